@@ -21,7 +21,6 @@
 #   INSTALL_K3S_SYMLINK         skip, or force to replace commands named kubectl, crictl, ctr, etcdctl
 #   INSTALL_K3S_SKIP_ENABLE, INSTALL_K3S_SKIP_START, INSTALL_K3S_FORCE_RESTART   true or not; what is not enabled is not
 #                               started either
-#   INSTALL_KVORUM_SKIP_PACKAGES   true: do not install the Debian packages that a node needs
 set -e
 set -o noglob
 
@@ -118,6 +117,27 @@ decide_architecture() {
     aarch64 | arm64) arch=arm64 suffix=-arm64 ;;
     *) fatal "there is no Kvorum for $(uname -m); it runs on x86_64 and aarch64" ;;
   esac
+  # Raspberry Pi OS (32-bit) boots a 64-bit kernel on newer boards.
+  [ "$(getconf LONG_BIT 2>/dev/null)" != 32 ] ||
+    fatal "this is a 32-bit system with a 64-bit kernel; install a 64-bit system, such as Raspberry Pi OS (64-bit)"
+}
+
+# Checks what the program needs to unpack and start, before anything is written.
+check_host() {
+  for tool in tar gzip sha256sum; do
+    command -v $tool >/dev/null 2>&1 || fatal "$tool is not installed; install it with your package manager, then run this again"
+  done
+  case $(ldd --version 2>&1) in
+    *musl*) fatal "Kvorum needs glibc, but this system has musl; use Debian, Ubuntu or a RHEL-compatible system" ;;
+  esac
+}
+
+# Prints what 'k3s check-config' finds, with the fixes. A host with findings may still run a server.
+check_configuration() {
+  if ! report=$(as_root env ${K3S_DATA_DIR:+K3S_DATA_DIR="$K3S_DATA_DIR"} "$bin/k3s" check-config 2>&1); then
+    echo "$report" | grep -q '^missing ' || fatal "$bin/k3s does not run on this host: $report"
+  fi
+  echo "$report" | sed -n -e 's/  */ /g' -e 's/^missing /[WARN]  &/p' -e 's/^warning /[WARN]  /p' >&2
 }
 
 decide_command() {
@@ -245,17 +265,10 @@ fingerprint() {
 }
 
 fetch() {
-  # fetch ADDRESS FILE
+  # fetch ADDRESS: writes it to standard output
   case $1 in
-    file:*) as_root cp "${1#file://}" "$2" ;;
-    /*) as_root cp "$1" "$2" ;;
-    *)
-      if command -v curl >/dev/null 2>&1; then
-        curl -sfL --retry 3 -o "$2" "$1"
-      else
-        wget -qO "$2" "$1"
-      fi
-      ;;
+    file:* | /*) as_root cat "${1#file://}" ;;
+    *) if command -v curl >/dev/null 2>&1; then curl -sfL --retry 3 "$1"; else wget -qO - "$1"; fi ;;
   esac || fatal "could not download $1"
 }
 
@@ -267,59 +280,30 @@ install_program() {
   fi
   releases=${GITHUB_URL:-$DEFAULT_RELEASES}
   [ -n "$releases" ] || fatal "set GITHUB_URL to where the releases are"
-  work=$(mktemp -d)
-  trap 'rm -rf "$work"' EXIT INT TERM
   version=${INSTALL_K3S_VERSION:-}
   if [ -z "$version" ]; then
-    fetch "$releases/channels/${INSTALL_K3S_CHANNEL:-stable}" "$work/version"
-    version=$(tr -d '[:space:]' <"$work/version")
+    version=$(fetch "$releases/channels/${INSTALL_K3S_CHANNEL:-stable}")
+    version=$(echo "$version" | tr -d '[:space:]')
   fi
   info "installing version $version"
-  fetch "$releases/download/$version/sha256sum-$arch.txt" "$work/sums"
-  wanted=$(awk -v name="k3s$suffix" '$2 == name || $2 == "*" name { print $1 }' "$work/sums")
+  sums=$(fetch "$releases/download/$version/sha256sum-$arch.txt")
+  wanted=$(echo "$sums" | awk -v name="k3s$suffix" '$2 == name || $2 == "*" name { print $1 }')
   [ -n "$wanted" ] || fatal "the list of checksums of $version has none for k3s$suffix"
   if [ "$(as_root sha256sum "$bin/k3s" 2>/dev/null | cut -d' ' -f1)" = "$wanted" ]; then
     info "$bin/k3s is this version already"
     return
   fi
-  fetch "$releases/download/$version/k3s$suffix" "$work/k3s"
-  found=$(sha256sum "$work/k3s" | cut -d' ' -f1)
-  [ "$found" = "$wanted" ] || fatal "the download is damaged: its SHA-256 is $found, not $wanted; try again"
-  chmod 755 "$work/k3s"
-  as_root cp "$work/k3s" "$bin/.k3s.new"
-  as_root chown root:root "$bin/.k3s.new"
+  trap 'as_root rm -f "$bin/.k3s.new"' EXIT
+  trap 'exit 1' INT TERM
+  # Not through /tmp, which may be small or in memory.
+  fetch "$releases/download/$version/k3s$suffix" | as_root sh -c 'cat >"$0"' "$bin/.k3s.new" ||
+    fatal "cannot write $bin/.k3s.new; it needs 300 MB"
+  found=$(as_root sha256sum "$bin/.k3s.new" | cut -d' ' -f1)
+  [ "$found" = "$wanted" ] || fatal "the download is incomplete or damaged: its SHA-256 is $found, not $wanted; try again"
+  as_root chmod 755 "$bin/.k3s.new"
   # a power cut must not leave an empty file under the program's name
   sync
   as_root mv -f "$bin/.k3s.new" "$bin/k3s"
-}
-
-archives_are_zst() {
-  as_root find "${K3S_DATA_DIR:-/var/lib/rancher/k3s}/agent/images" -name '*.zst' 2>/dev/null | grep -q .
-}
-
-# What a node works with; an air-gapped machine has it installed beforehand.
-install_packages() {
-  [ "${INSTALL_KVORUM_SKIP_PACKAGES:-}" != true ] || return 0
-  missing=
-  for pair in containerd:containerd runc:runc nft:nftables ip:iproute2 iptables:iptables conntrack:conntrack \
-    modprobe:kmod pgrep:procps; do
-    PATH=$PATH:/usr/sbin:/sbin command -v "${pair%%:*}" >/dev/null 2>&1 || missing="$missing ${pair##*:}"
-  done
-  # to unpack images with, which K3s's own archives of images need
-  ! command -v zstd >/dev/null 2>&1 && archives_are_zst && missing="$missing zstd"
-  [ -x /usr/lib/cni/bridge ] || [ -x /opt/cni/bin/bridge ] || [ -x /usr/libexec/cni/bridge ] ||
-    missing="$missing containernetworking-plugins"
-  [ -n "$missing" ] || return 0
-  command -v apt-get >/dev/null 2>&1 || fatal "a node needs$missing; install them, then run this again"
-  info "installing the packages$missing"
-  as_root apt-get -qq update || warn "the list of packages could not be renewed"
-  # shellcheck disable=SC2086
-  as_root env DEBIAN_FRONTEND=noninteractive apt-get -qq -y --no-install-recommends install $missing >/dev/null ||
-    fatal "these packages could not be installed:$missing; install them, then run this again"
-  case $missing in
-    # the node runs a containerd of its own
-    *" containerd"*) [ "$init" != systemd ] || as_root systemctl disable --now -q containerd 2>/dev/null || true ;;
-  esac
 }
 
 link_tools() {
@@ -378,7 +362,8 @@ write_systemd_unit() {
 [Unit]
 Description=Kvorum, a highly available Kubernetes for the edge
 Wants=network-online.target
-After=network-online.target
+# At shutdown the service stops its pods, which needs the network and D-Bus.
+After=network-online.target dbus.service
 
 [Install]
 WantedBy=multi-user.target
@@ -393,9 +378,11 @@ Delegate=yes
 User=root
 LimitNOFILE=1048576
 LimitNPROC=infinity
-LimitCORE=infinity
+# No core files, unless a process raises its own limit: a crash loop would fill the disk.
+LimitCORE=0:infinity
 TasksMax=infinity
 TimeoutStartSec=0
+NotifyAccess=main
 Restart=always
 RestartSec=5s
 # a JVM ends so when it is asked to
@@ -480,6 +467,7 @@ start_service() {
     info "nothing changed; $service goes on"
     return 0
   fi
+  check_configuration
   info "starting $service"
   if [ "$init" = systemd ]; then
     as_root systemctl daemon-reload
@@ -507,7 +495,7 @@ is_running() {
 decide_architecture
 decide_command "$@"
 decide_places
-install_packages
+check_host
 install_program
 link_tools
 write_environment

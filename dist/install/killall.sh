@@ -6,6 +6,8 @@
   K3S_DATA_DIR=$(cat /etc/systemd/system/k3s*.service.env /etc/rancher/k3s/k3s*.env 2>/dev/null |
     sed -n "s/^\(export \)\{0,1\}K3S_DATA_DIR=[\"']\(.*\)[\"']\$/\2/p" | head -n 1)
 data=${K3S_DATA_DIR:-/var/lib/rancher/k3s}
+# the programs that the node used, else the bundled ones
+PATH=/run/k3s/bin:$PATH:/usr/sbin:/sbin:$data/data/current/programs/bin
 
 for service in /etc/systemd/system/k3s*.service; do
   [ ! -s "$service" ] || systemctl stop "$(basename "$service")"
@@ -14,18 +16,26 @@ for service in /etc/init.d/k3s*; do
   [ ! -x "$service" ] || "$service" stop
 done
 
+# Prints the processes whose command line matches the pattern.
+processes() {
+  for process in /proc/[0-9]*; do
+    # shellcheck disable=SC2254 # a pattern
+    case $(tr '\0' ' ' 2>/dev/null <"$process/cmdline") in $1) echo "${process#/proc/}" ;; esac
+  done
+}
+
 # containers first: a shim's death leaves its containers to nobody
 with_descendants() {
   for process in "$@"; do
     echo "$process"
     # shellcheck disable=SC2046
-    with_descendants $(pgrep -P "$process" 2>/dev/null)
+    with_descendants $(grep -ls "^PPid:[[:space:]]*$process\$" /proc/[0-9]*/status | cut -d/ -f3)
   done
 }
-shims=$(pgrep -f "containerd-shim.* -address /run/k3s/containerd/containerd.sock" || true)
+shims=$(processes '*containerd-shim* -address /run/k3s/containerd/containerd.sock*')
 # shellcheck disable=SC2046,SC2086
 [ -z "$shims" ] || kill -9 $(with_descendants $shims) 2>/dev/null
-for pid in $(pgrep -f "containerd.*/agent/etc/containerd/config.toml" || true); do
+for pid in $(processes '*containerd*/agent/etc/containerd/config.toml*'); do
   kill -9 "$pid" 2>/dev/null
 done
 
@@ -92,15 +102,24 @@ for filter in $(filters); do
   done
   remove_host_ports "$filter"
 done
-# iptables leaves its table behind; one without a rule does nothing
-nft list table ip filter 2>/dev/null |
-  grep -Evq '^(table ip filter \{|[[:space:]]*chain (INPUT|FORWARD|OUTPUT) \{|[[:space:]]*type filter hook .* policy accept;|[[:space:]]*\}|)$' ||
-  nft delete table ip filter 2>/dev/null
+# iptables leaves its tables behind; one without a rule does nothing
+for table in 'ip filter' 'ip nat' 'ip6 nat'; do
+  nft "list table $table" 2>/dev/null |
+    grep -Evq '^[[:space:]]*(table .* \{|chain (INPUT|FORWARD|OUTPUT|PREROUTING|POSTROUTING) \{|type .* policy accept;|\}|)$' ||
+    nft "delete table $table" 2>/dev/null
+done
 # the kernel takes a moment to bury them
 for _ in 1 2 3 4 5 6 7 8 9 10; do
   [ -n "$(find /sys/fs/cgroup -path '*kubepods*' -name cgroup.procs -exec cat {} + 2>/dev/null)" ] || break
   sleep 0.2
 done
+[ ! -d /sys/fs/cgroup/kubepods.slice ] || systemctl stop kubepods.slice 2>/dev/null
 find /sys/fs/cgroup -depth -type d -path '*kubepods*' -exec rmdir {} + 2>/dev/null
+# Shims and runc use these directories for every containerd of the host, so only what is no longer in use goes.
+for socket in /run/containerd/s/* /run/nri/nri.sock; do
+  grep -qF "$socket" /proc/net/unix || rm -f "$socket"
+done
+rm -rf /run/containerd/runc/k8s.io
+rmdir /run/containerd/s /run/containerd/runc /run/containerd/fifo /run/containerd /run/nri 2>/dev/null
 rm -rf /run/k3s /run/flannel /var/lib/cni/networks/cbr0 /var/lib/cni/results/cbr0-*
 exit 0

@@ -28,7 +28,7 @@ done
 for tool in kubectl crictl ctr etcdctl; do
   [ "$(readlink "$bin/$tool" 2>/dev/null)" != k3s ] || rm -f "$bin/$tool"
 done
-rm -rf /etc/rancher/k3s /etc/rancher/node /run/k3s /run/flannel /var/lib/rancher/k3s
+rm -rf /etc/rancher/k3s /etc/rancher/node /run/k3s /run/flannel /var/lib/rancher/k3s /var/log/k3s-crash.log
 # data elsewhere, which may be a disk of its own with other things on it, such as a folder named data
 if [ -n "$K3S_DATA_DIR" ]; then
   programs=$K3S_DATA_DIR/data
@@ -50,7 +50,7 @@ for renew in update-ca-certificates:/usr/local/share/ca-certificates update-ca-t
   fi
 done
 # a disk of their own may be mounted there; what is mounted below, such as a share that could not be unmounted, keeps its files
-for folder in /var/lib/kubelet /var/lib/cni; do
+for folder in /var/lib/kubelet /var/lib/cni /var/log/pods /var/log/containers; do
   [ ! -d "$folder" ] || { find "$folder" -xdev -mindepth 1 -delete 2>/dev/null; rmdir "$folder" 2>/dev/null; }
 done
 rmdir /etc/rancher /var/lib/rancher 2>/dev/null

@@ -1,10 +1,35 @@
 package io.kvorum.model;
 
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.util.Properties;
+
 /**
- * What this build calls itself.
+ * The version of this build, which {@code dist/version} computes and the distribution stores on its class path.
  *
- * @param kubernetes the level of the API, in the form that tools parse
+ * @param kubernetes such as {@code v1.36.0+kvorum1204.1a2b3c4d}: Kubernetes version, build number and commit
+ * @param commit the full hash
  */
-public record Version(String kubernetes) {
-    public static final Version CURRENT = new Version("v1.36.0+kvorum1");
+public record Version(String kubernetes, String commit) {
+    public static final Version CURRENT = read();
+
+    private static final int SHORT_COMMIT_LENGTH = 8;
+
+    public String shortCommit() {
+        return commit.substring(0, Math.min(commit.length(), SHORT_COMMIT_LENGTH));
+    }
+
+    /** Outside a distribution, as in unit tests, the build number is 0. */
+    private static Version read() {
+        Properties values = new Properties();
+        try (InputStream file = Version.class.getResourceAsStream("/kvorum-version.properties")) {
+            if (file != null) {
+                values.load(file);
+            }
+        } catch (IOException failure) {
+            throw new UncheckedIOException("cannot read the version of this build", failure);
+        }
+        return new Version(values.getProperty("version", "v1.36.0+kvorum0"), values.getProperty("commit", "unknown"));
+    }
 }

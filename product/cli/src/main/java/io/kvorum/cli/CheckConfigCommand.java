@@ -3,9 +3,11 @@ package io.kvorum.cli;
 import io.kvorum.server.Prerequisites;
 import java.io.PrintWriter;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /** {@code check-config}: says whether this machine can run pods. */
@@ -17,12 +19,15 @@ final class CheckConfigCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
+    @Option(names = "--prefer-bundled-bin", description = "Check as for a node that is started with this flag.")
+    private boolean prefersBundledPrograms;
+
     @Override
     public Integer call() {
         PrintWriter out = spec.commandLine().getOut();
-        List<Prerequisites.Finding> findings = Prerequisites.check();
-        findings.forEach(finding ->
-                out.printf("%-8s %-24s %s%n", finding.isMet() ? "ok" : "missing", finding.what(), finding.detail()));
-        return findings.stream().allMatch(Prerequisites.Finding::isMet) ? 0 : 1;
+        List<Prerequisites.Finding> findings = Prerequisites.ofThisHost(prefersBundledPrograms);
+        findings.forEach(finding -> out.printf(
+                "%-8s %-24s %s%n", finding.status().name().toLowerCase(Locale.ROOT), finding.what(), finding.detail()));
+        return findings.stream().anyMatch(finding -> finding.status() == Prerequisites.Status.MISSING) ? 1 : 0;
     }
 }

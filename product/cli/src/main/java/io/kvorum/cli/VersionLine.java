@@ -7,15 +7,13 @@ final class VersionLine implements IVersionProvider {
     @Override
     public String[] getVersion() {
         return new String[] {
-            firstLine(System.getenv().getOrDefault("KVORUM_NAME", "kvorum"), Version.CURRENT.kubernetes()),
+            firstLine(System.getenv().getOrDefault("KVORUM_NAME", "kvorum"), Version.CURRENT),
             "java version " + Runtime.version().toString()
         };
     }
 
-    /** In K3s's form for whoever calls it so, which scripts take apart. */
-    static String firstLine(String calledAs, String version) {
-        return calledAs.equals("kvorum")
-                ? "kvorum version " + version
-                : "%s version %s (kvorum)".formatted(calledAs, version);
+    /** Has the format of K3s's, which scripts parse. */
+    static String firstLine(String calledAs, Version version) {
+        return "%s version %s (%s)".formatted(calledAs, version.kubernetes(), version.shortCommit());
     }
 }

@@ -3,6 +3,7 @@ package io.kvorum.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.certificates.BootstrapToken;
+import io.kvorum.model.Version;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.time.Instant;
@@ -46,6 +47,7 @@ final class TokenCommandTest {
     void helpAndVersionAreFoundWhereK3sHasThem() {
         assertThat(said("help", "etcd-snapshot")).contains("prune");
         assertThat(said("-v")).isEqualTo(said("--version")).contains(" version v");
-        assertThat(VersionLine.firstLine("k3s", "v1.36.0+kvorum")).isEqualTo("k3s version v1.36.0+kvorum (kvorum)");
+        assertThat(VersionLine.firstLine("k3s", new Version("v1.36.0+kvorum7.1a2b3c4d", "1a2b3c4d5e6f")))
+                .isEqualTo("k3s version v1.36.0+kvorum7.1a2b3c4d (1a2b3c4d)");
     }
 }

@@ -110,7 +110,7 @@ public final class ApiStart {
                                                 certificates.requestHeaderCa().chain())),
                                 liveServers,
                                 storeAddresses),
-                        new VersionInfo(Version.CURRENT.kubernetes(), "", ""),
+                        new VersionInfo(Version.CURRENT.kubernetes(), Version.CURRENT.commit(), ""),
                         address + ":" + port,
                         apiSettings.limits(),
                         apiSettings.admission()),

@@ -16,6 +16,8 @@ import org.junit.jupiter.api.io.TempDir;
 final class BuildScriptsTest {
     private static final Duration LIMIT = Duration.ofMinutes(1);
 
+    private static final String PREPARED = "need_build_host() { :; }; need_java() { :; }; need_packages() { :; }";
+
     /** A tree of its own: the scripts work in the one that they are in. */
     @TempDir
     private Path root;
@@ -39,7 +41,7 @@ final class BuildScriptsTest {
     @Test
     void nothingGoesOnAfterACheckWhoseBuildFailedSoon() throws IOException {
         copy("check");
-        program("proof/lab/prepare", "need_java() { :; }; need_packages() { :; }");
+        program("proof/lab/prepare", PREPARED);
         program("programs/mvn", ": >failed; exit 1");
         program("dist/images/build", "until [ -e failed ]; do sleep 0.05; done; sleep 1");
         program("proof/lab/rootfs", ": >fetched");
@@ -54,7 +56,7 @@ final class BuildScriptsTest {
     @Test
     void whatFailedBesideOthersIsRepeatedAloneWithoutAnotherBuild() throws IOException {
         copy("check");
-        program("proof/lab/prepare", "need_java() { :; }; need_packages() { :; }");
+        program("proof/lab/prepare", PREPARED);
         program("dist/images/build", "");
         program("proof/lab/rootfs", "");
         program("programs/mvn", """
@@ -95,7 +97,6 @@ final class BuildScriptsTest {
         program("programs/gcc", "");
         program("proof/lab/mkimage", "while [ \"$1\" != --out ]; do shift; done; echo image >\"$2\"");
         program("dist/tools/nginx", "exit 1");
-        program("dist/tools/kubectl", "");
         program("dist/tools/helm", "test -e network");
 
         assertThat(run("dist/images/build images 2>&1").expectSuccess()).contains("no helm");
@@ -105,6 +106,37 @@ final class BuildScriptsTest {
         Files.createFile(root.resolve("network"));
         run("dist/images/build images").expectSuccess();
         assertThat(root.resolve("images/on-demand/helm.tar")).exists();
+    }
+
+    @Test
+    void eachCommitAndEachUncommittedChangeHasItsOwnVersion() throws IOException {
+        copy("dist/version");
+        String commit = "git add -A && git -c user.name=a -c user.email=a@example.com commit -qm a && dist/version";
+
+        String first = run("git init -q && " + commit).expectSuccess();
+        String changed = run("echo 1 >file && dist/version").expectSuccess();
+        String changedAgain = run("echo 2 >file && dist/version").expectSuccess();
+        String second = run(commit).expectSuccess();
+
+        assertThat(first).matches("v1\\.36\\.0\\+kvorum1\\.([0-9a-f]{8}) \\1[0-9a-f]+\n");
+        assertThat(changed).contains("+kvorum1.", ".dirty").isNotEqualTo(changedAgain);
+        assertThat(second).contains("+kvorum2.").doesNotContain("dirty");
+    }
+
+    @Test
+    void packageWithAnotherChecksumIsNotUnpacked() throws IOException {
+        copy("dist/programs/unpack");
+        copy("dist/programs/debian");
+        Files.writeString(
+                root.resolve("dist/programs/packages.lock"),
+                "snapshot 20260101T000000Z\namd64 runc 1 %s pool/runc.deb\n".formatted("0".repeat(64)));
+        program("programs/curl", "while [ \"$1\" != -o ]; do shift; done; echo other >\"$2\"");
+        program("programs/dpkg-deb", ": >unpacked");
+
+        assertThat(run("dist/programs/unpack amd64 out").expectFailure())
+                .contains("does not have the pinned checksum", "./dev lock");
+
+        assertThat(root.resolve("unpacked")).doesNotExist();
     }
 
     @Test
@@ -127,10 +159,22 @@ final class BuildScriptsTest {
     }
 
     @Test
+    void quickstartInstallsNothingOnAHostThatCannotRunIt() throws IOException {
+        copy("quickstart");
+        copy("dev");
+        program("proof/lab/prepare", "need_java() { : >installed; }; need_packages() { : >installed; }");
+        program("proof/lab/lab", "echo 'lab: cannot run here: the fix' >&2; exit 77");
+
+        assertThat(run("./quickstart").expectFailure()).contains("the fix", "nothing was installed");
+
+        assertThat(root.resolve("installed")).doesNotExist();
+    }
+
+    @Test
     void quickstartDownEndsTheQuickstartThatIsStillBuilding() throws IOException {
         copy("quickstart");
         copy("dev");
-        program("proof/lab/prepare", "need_java() { :; }; need_packages() { :; }");
+        program("proof/lab/prepare", PREPARED);
         program("proof/lab/lab", "[ \"$1\" != up ] || { : >hosts; exit 1; }");
         program("programs/id", "echo 0");
         program("programs/git", "");

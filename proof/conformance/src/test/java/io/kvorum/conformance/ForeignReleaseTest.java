@@ -1,6 +1,7 @@
 package io.kvorum.conformance;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -41,38 +42,46 @@ final class ForeignReleaseTest {
                 .expectSuccess();
     }
 
+    /** ./dev arm64 builds the images too, which takes a cross compiler and minutes. */
+    private Path withoutImages() throws IOException {
+        return Files.createDirectories(folder.resolve("more/images")).getParent();
+    }
+
     @Test
-    void itHoldsWhatRunsAnywhereAndSaysWhatItGoesWithout() throws IOException {
+    void releaseHasJavaAndTheBundledProgramsOfItsArchitecture() throws IOException {
+        assumeTrue(
+                Files.isExecutable(Path.of("/usr/bin/qemu-aarch64")),
+                "QEMU is not installed (apt-get install qemu-user)");
         Path out = folder.resolve("release");
-        Shell.Outcome made = release("--out", out.toString());
-        made.expectSuccess();
-        assertThat(made.err())
-                .contains(
-                        "goes without runtime/bin/java", "goes without tools/kubectl", "goes without images/pause.tar");
+        release("--out", out.toString(), "--add", withoutImages().toString()).expectSuccess();
 
         Path stable = out.resolve("download/stable");
         run("sh", "-c", "cd %s; sha256sum -c sha256sum-arm64.txt".formatted(stable));
-        String packed = run("sh", "-c", "tar -tzf %s/kvorum-*-linux-arm64.tar.gz".formatted(stable));
-        assertThat(packed).contains("./bin/kvorum", "./lib/kvorum.jar").doesNotContain("kvorum.aot", "./runtime/");
+        String packed = run("sh", "-c", "tar -xvzf %s/kvorum-*-linux-arm64.tar.gz -C %s".formatted(stable, folder));
+        assertThat(packed)
+                .contains(
+                        "./programs/bin/containerd", "./programs/licenses/runc", "libnetty_tcnative_linux_aarch_64.so")
+                .doesNotContain("kvorum.aot");
         // the one library that is not Java, of which all machines' versions travel together
         assertThat(run(
                         "sh",
                         "-c",
                         "unzip -l %s/org.lmdbjava.native-*.jar".formatted(Distribution.FOLDER.resolve("lib"))))
                 .contains("aarch64-linux-gnu");
-        // with a Java of the machine's own it runs, whatever that machine is
-        assertThat(run(stable.resolve("k3s-arm64").toString(), "--version")).contains("kvorum");
+        run("sed", "-i", "s/^exec /exec qemu-aarch64 /", folder + "/runtime/bin/java", folder + "/programs/start");
+        assertThat(run(folder + "/bin/k3s", "--version")).startsWith("k3s version v1.36");
+        assertThat(run(folder + "/bin/kubectl", "version", "--client", "-o", "yaml"))
+                .contains("linux/arm64");
     }
 
     @Test
     void aProgramForTheWrongMachineIsNotPacked() throws IOException {
-        Path tools = Files.createDirectories(folder.resolve("more/tools"));
-        Files.copy(Path.of(JAVA, "bin/java"), tools.resolve("kubectl"));
-        assertThat(release(
-                                "--out",
-                                folder.resolve("release").toString(),
-                                "--add",
-                                tools.getParent().toString())
+        Path more = withoutImages();
+        Files.copy(
+                Path.of(JAVA, "bin/java"),
+                Files.createDirectories(more.resolve("tools")).resolve("kubectl"));
+
+        assertThat(release("--out", folder.resolve("release").toString(), "--add", more.toString())
                         .expectFailure())
                 .contains("tools/kubectl is no program for arm64");
     }
@@ -90,7 +99,6 @@ final class ForeignReleaseTest {
                 .with("INSTALL_K3S_BIN_DIR", folder.resolve("bin").toString())
                 .with("INSTALL_K3S_SYSTEMD_DIR", folder.resolve("units").toString())
                 .with("INSTALL_K3S_SKIP_START", "true")
-                .with("INSTALL_KVORUM_SKIP_PACKAGES", "true")
                 .with("INSTALL_K3S_VERSION", "v1.36.0+kvorum1")
                 .run(
                         LIMIT,

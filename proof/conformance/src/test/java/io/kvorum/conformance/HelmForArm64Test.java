@@ -26,7 +26,6 @@ final class HelmForArm64Test {
     void copyScript() throws IOException {
         Files.createDirectories(root.resolve(SCRIPT).getParent());
         Files.copy(Lab.repository().resolve(SCRIPT), root.resolve(SCRIPT), StandardCopyOption.COPY_ATTRIBUTES);
-        program("uname", "echo aarch64");
     }
 
     private void program(String name, String does) throws IOException {
@@ -48,7 +47,7 @@ final class HelmForArm64Test {
     private Shell.Outcome helm() {
         return new Shell()
                 .with("PATH", root.resolve("programs") + ":" + System.getenv("PATH"))
-                .run(LIMIT, List.of(root.resolve(SCRIPT).toString(), root.toString()));
+                .run(LIMIT, List.of(root.resolve(SCRIPT).toString(), root.toString(), "arm64"));
     }
 
     @Test
@@ -70,14 +69,14 @@ final class HelmForArm64Test {
     void whyTheSourceDidNotComeIsSaid() throws IOException {
         program("go", "printf '{\\n\\t\"Error\": \"no such host\"\\n}\\n'; exit 1");
 
-        assertThat(helm().expectFailure()).contains("did not come: no such host");
+        assertThat(helm().expectFailure()).contains("cannot download Helm", "no such host");
     }
 
     @Test
     void aSourceWithAnotherChecksumIsNotBuilt() throws IOException {
         goKnows("h1:another");
 
-        assertThat(helm().expectFailure()).contains("another checksum", "h1:another");
+        assertThat(helm().expectFailure()).contains("pinned checksum", "h1:another");
 
         assertThat(root.resolve("helm")).doesNotExist();
     }

@@ -1,6 +1,7 @@
 package io.kvorum.conformance;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -10,6 +11,8 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** When the install script has written what it installs to the disk; its programs are the test's. */
 final class InstallSyncTest {
@@ -33,7 +36,6 @@ final class InstallSyncTest {
                 .with("PATH", folder.resolve("path") + ":" + System.getenv("PATH"))
                 .with("INSTALL_K3S_BIN_DIR", folder.resolve("bin").toString())
                 .with("INSTALL_K3S_SYSTEMD_DIR", folder.resolve("units").toString())
-                .with("INSTALL_KVORUM_SKIP_PACKAGES", "true")
                 .with("INSTALL_K3S_SYMLINK", "skip")
                 .with("INSTALL_K3S_SKIP_START", "true")
                 .run(
@@ -53,6 +55,17 @@ final class InstallSyncTest {
 
         assertThat(install(new Shell().with("INSTALL_K3S_SKIP_DOWNLOAD", "true")))
                 .containsSubsequence("k3s-uninstall.sh", "k3s.service", "k3s.service.env", "systemctl enable");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"getconf, 32, 32-bit system", "ldd, musl libc, needs glibc"})
+    void unsupportedSystemIsRejectedBeforeAnythingIsWritten(String program, String output, String message)
+            throws IOException {
+        provide("path/" + program, "echo " + output);
+
+        assertThatThrownBy(() -> install(new Shell())).hasMessageContaining(message);
+
+        assertThat(folder.resolve("bin")).doesNotExist();
     }
 
     @Test

@@ -43,7 +43,6 @@ final class InstallWordsTest {
                 .with("INSTALL_K3S_SKIP_DOWNLOAD", "true")
                 .with("INSTALL_K3S_SKIP_ENABLE", "true")
                 .with("INSTALL_K3S_SKIP_START", "true")
-                .with("INSTALL_KVORUM_SKIP_PACKAGES", "true")
                 .with("INSTALL_K3S_SYMLINK", "skip")
                 .with("INSTALL_K3S_EXEC", words);
     }

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 record Kubectl(Path folder, Path kubeconfig) {
     private static Optional<Path> program() {
         return Stream.concat(
-                        Stream.of(Path.of("../../dist/target/kvorum/tools/kubectl")),
+                        Stream.of(Path.of("../../dist/target/kvorum/programs/bin/kubectl")),
                         Stream.of(System.getenv("PATH").split(":")).map(each -> Path.of(each, "kubectl")))
                 .filter(Files::isExecutable)
                 .findFirst();
