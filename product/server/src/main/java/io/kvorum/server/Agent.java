@@ -94,7 +94,6 @@ public final class Agent implements AutoCloseable {
 
     private void startParts() throws InterruptedException {
         parts.started("data folder lock", DataFolderLock.take(config.dataDir()));
-        Prerequisites.warnOfMissing();
         JoiningNode node = new JoiningNode(
                 config.node().name(),
                 List.of(config.node().address()),
@@ -130,6 +129,7 @@ public final class Agent implements AutoCloseable {
                         "service proxy's client", client("kube-proxy", servers, credentials, credentials.kubeProxy())));
         NodeAgent agent =
                 parts.started("node agent", AgentStart.start(order(credentials, settings), clients, runtime, clock));
+        parts.started("node shutdown", new NodeShutdown(agent));
         if (settings.sharesImages()) {
             new ImageSharing(
                             order(credentials, settings).door(),

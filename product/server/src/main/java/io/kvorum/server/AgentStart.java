@@ -8,6 +8,7 @@ import io.kvorum.kubelet.NodeRuntime;
 import io.kvorum.kubelet.config.NodeAgentConfig;
 import io.kvorum.kubelet.config.NodePaths;
 import io.kvorum.kubelet.containerd.ContainerdUnavailable;
+import io.kvorum.kubelet.containerd.NodePrograms;
 import io.kvorum.kubelet.containerd.PodNetwork;
 import io.kvorum.kubelet.registry.RegistryHosts;
 import io.kvorum.model.OperatorError;
@@ -48,9 +49,13 @@ final class AgentStart {
      */
     static NodeRuntime startRuntime(Path dataDir, NodeSettings node, PodNetwork network) {
         NodePaths paths = NodePaths.under(dataDir);
+        NodePrograms programs = programs(node.prefersBundledPrograms());
+        new Prerequisites(Path.of("/"), programs).logProblems();
         try {
             return NodeRuntime.start(new NodeRuntime.Plan(
                     paths,
+                    programs,
+                    IsolationArguments.cgroupDriver(kubeletSettings(node, paths)),
                     network,
                     pauseImage(node),
                     node.containers(),
@@ -60,6 +65,14 @@ final class AgentStart {
         } catch (ContainerdUnavailable e) {
             throw unavailable(e);
         }
+    }
+
+    static NodePrograms programs(boolean prefersBundled) {
+        return new NodePrograms(distribution().resolve("programs"), prefersBundled);
+    }
+
+    private static KubeletSettings kubeletSettings(NodeSettings node, NodePaths paths) {
+        return KubeletFiles.with(node.kubeletArguments(), paths.agent().resolve("etc/kubelet.conf.d"));
     }
 
     private static RegistryHosts registries(NodeSettings node) {
@@ -139,8 +152,7 @@ final class AgentStart {
 
     private static NodeAgentConfig agentConfig(Order order, NodePaths paths) {
         NodeSettings node = order.node();
-        KubeletSettings arguments =
-                KubeletFiles.with(node.kubeletArguments(), paths.agent().resolve("etc/kubelet.conf.d"));
+        KubeletSettings arguments = kubeletSettings(node, paths);
         return new NodeAgentConfig(
                 new NodeAgentConfig.Identity(
                         node.name(),

@@ -53,7 +53,7 @@ final class EvictionArguments {
         }
         return new EvictionSettings(
                 thresholds,
-                duration("eviction-pressure-transition-period", arguments, usual.transition()),
+                arguments.duration("eviction-pressure-transition-period", usual.transition()),
                 longestGrace(arguments, usual.longestGrace()));
     }
 
@@ -126,7 +126,7 @@ final class EvictionArguments {
             throw arguments.wrong(
                     "image-gc-low-threshold", "at most image-gc-high-threshold, which is " + high, "" + low, null);
         }
-        return new ImageRules(high, low, duration("minimum-image-ttl-duration", arguments, usual.minimumAge()));
+        return new ImageRules(high, low, arguments.duration("minimum-image-ttl-duration", usual.minimumAge()));
     }
 
     private static int whole(String name, KubeletSettings arguments, int otherwise) {
@@ -140,14 +140,5 @@ final class EvictionArguments {
             throw arguments.wrong(name, "a number", String.valueOf(text), e);
         }
         throw arguments.wrong(name, "a number of at least 0", String.valueOf(text), null);
-    }
-
-    private static Duration duration(String name, KubeletSettings arguments, Duration otherwise) {
-        String text = arguments.text(name);
-        try {
-            return text == null ? otherwise : GoDuration.parse(text);
-        } catch (IllegalArgumentException e) {
-            throw arguments.wrong(name, "a duration such as 5m", String.valueOf(text), e);
-        }
     }
 }

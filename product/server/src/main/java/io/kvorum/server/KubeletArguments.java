@@ -31,10 +31,11 @@ final class KubeletArguments {
                         limits.containerLogBytes()),
                 parsed(arguments, "container-log-max-files", Integer::parseInt, "a number", limits.containerLogFiles()),
                 security(limits.security(), arguments),
+                IsolationArguments.isolation(arguments),
+                ShutdownArguments.shutdown(arguments),
                 limits.leaseRenewal());
     }
 
-    /** Of processes, which are no resource to the scheduler, nothing is kept. */
     private static Reserved reserved(Reserved others, String name, KubeletSettings arguments) {
         Reserved reserved = others;
         String text = arguments.text(name, "");
@@ -48,7 +49,7 @@ final class KubeletArguments {
                 if (amount.getNumericalAmount().signum() < 0) {
                     throw new IllegalArgumentException("pods would get more than there is");
                 }
-                reserved = pair[0].equals("pid") ? reserved : reserved.plus(pair[0], amount);
+                reserved = reserved.plus(pair[0], amount);
             } catch (IllegalArgumentException e) {
                 throw arguments.wrong(name, "like cpu=500m,memory=512Mi,ephemeral-storage=1Gi", text, e);
             }
@@ -59,10 +60,6 @@ final class KubeletArguments {
     /** Kernel parameters that are given replace the usual ones, as in K3s. */
     private static PodSecurity security(PodSecurity usual, KubeletSettings arguments) {
         String sysctls = arguments.text("allowed-unsafe-sysctls");
-        String seccomp = arguments.text("seccomp-default", Boolean.toString(usual.seccompByDefault()));
-        if (!List.of("true", "false").contains(seccomp)) {
-            throw arguments.wrong("seccomp-default", "true or false", seccomp, null);
-        }
         return new PodSecurity(
                 sysctls == null
                         ? usual.sysctls()
@@ -70,7 +67,7 @@ final class KubeletArguments {
                                 .map(String::strip)
                                 .filter(name -> !name.isEmpty())
                                 .toList()),
-                Boolean.parseBoolean(seccomp));
+                arguments.isOn("seccomp-default", usual.seccompByDefault()));
     }
 
     static long bytes(String text) {

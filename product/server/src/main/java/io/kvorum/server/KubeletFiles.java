@@ -35,6 +35,14 @@ final class KubeletFiles {
             entry("providerID", "provider-id"),
             entry("systemReserved", "system-reserved"),
             entry("kubeReserved", "kube-reserved"),
+            entry("enforceNodeAllocatable", "enforce-node-allocatable"),
+            entry("podPidsLimit", "pod-max-pids"),
+            entry("cgroupDriver", "cgroup-driver"),
+            // Upstream has no flags for these four.
+            entry("singleProcessOOMKill", "single-process-oom-kill"),
+            entry("shutdownGracePeriod", "shutdown-grace-period"),
+            entry("shutdownGracePeriodCriticalPods", "shutdown-grace-period-critical-pods"),
+            entry("shutdownGracePeriodByPodPriority", "shutdown-grace-period-by-pod-priority"),
             entry("allowedUnsafeSysctls", "allowed-unsafe-sysctls"),
             entry("seccompDefault", "seccomp-default"),
             entry("containerLogMaxSize", "container-log-max-size"),
@@ -134,7 +142,10 @@ final class KubeletFiles {
                 pairs.entrySet().stream()
                         .map(pair -> pair.getKey() + between + pair.getValue())
                         .collect(Collectors.joining(","));
-            case List<?> items -> items.stream().map(String::valueOf).collect(Collectors.joining(","));
+            case List<?> items ->
+                items.stream()
+                        .map(item -> item instanceof Map<?, ?> ? "{" + text(item, between) + "}" : String.valueOf(item))
+                        .collect(Collectors.joining(","));
             default -> String.valueOf(value);
         };
     }

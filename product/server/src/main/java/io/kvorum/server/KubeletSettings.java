@@ -1,6 +1,9 @@
 package io.kvorum.server;
 
+import io.kvorum.model.GoDuration;
 import io.kvorum.model.OperatorError;
+import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -31,6 +34,25 @@ record KubeletSettings(Map<String, String> values, Map<String, String> places) {
 
     String text(String name, String otherwise) {
         return values.getOrDefault(name, otherwise);
+    }
+
+    /** @throws OperatorError if the value is neither true nor false */
+    boolean isOn(String name, boolean otherwise) {
+        String text = text(name, Boolean.toString(otherwise));
+        if (!List.of("true", "false").contains(text)) {
+            throw wrong(name, "true or false", text, null);
+        }
+        return Boolean.parseBoolean(text);
+    }
+
+    /** @throws OperatorError if the value is not in Go's format */
+    Duration duration(String name, Duration otherwise) {
+        String text = text(name);
+        try {
+            return text == null ? otherwise : GoDuration.parse(text);
+        } catch (IllegalArgumentException e) {
+            throw wrong(name, "a duration such as 5m", String.valueOf(text), e);
+        }
     }
 
     OperatorError wrong(String name, String expected, String text, @Nullable Throwable cause) {

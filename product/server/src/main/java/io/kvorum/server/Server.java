@@ -284,7 +284,6 @@ public final class Server implements AutoCloseable {
 
     /** It comes up while the rest starts. */
     private NodeRuntime startRuntime() {
-        Prerequisites.warnOfMissing();
         return parts.started(
                 "container runtime",
                 AgentStart.startRuntime(
@@ -376,6 +375,7 @@ public final class Server implements AutoCloseable {
         parts.started("DNS service", new DnsService(supervisor, config.network().clusterDns()))
                 .start();
         NodeAgent agent = parts.started("node agent", AgentStart.start(config, certificates, clients, runtime, clock));
+        parts.started("node shutdown", new NodeShutdown(agent));
         if (config.cluster().sharesImages()) {
             new ImageSharing(
                             AgentStart.door(config, certificates),

@@ -8,6 +8,7 @@ import java.lang.foreign.SymbolLookup;
 import java.lang.foreign.ValueLayout;
 import java.lang.invoke.MethodHandle;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -43,6 +44,11 @@ public final class ServiceManager {
     /** The service is on its way down. */
     public void stopping() {
         say("STOPPING=1");
+    }
+
+    /** Asks for this much more time to start or stop. */
+    void extendTimeout(Duration time) {
+        say("EXTEND_TIMEOUT_USEC=" + time.toMillis() * 1000);
     }
 
     /** One line for {@code systemctl status}. */

@@ -160,6 +160,10 @@ final class Lab implements BeforeAllCallback, BeforeEachCallback, AfterEachCallb
         lab("poweroff", host).expectSuccess();
     }
 
+    boolean isOn(String host) {
+        return lab("pid", host).exitCode() == 0;
+    }
+
     void powerOn(String host) {
         lab("poweron", host).expectSuccess();
     }

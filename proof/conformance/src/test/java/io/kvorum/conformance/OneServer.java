@@ -13,6 +13,8 @@ import org.jspecify.annotations.Nullable;
 final class OneServer {
     private static final Duration START_LIMIT = Duration.ofSeconds(90);
     private static final String SERVICE = "kvorum";
+    /** Most users run these. The suites with several servers use the host's programs. */
+    private static final String BUNDLED = "--prefer-bundled-bin";
 
     private final Lab lab;
     private final Path kubeconfig;
@@ -40,7 +42,7 @@ final class OneServer {
 
     /** The command of the server with further flags. */
     List<String> serverCommand(String... flags) {
-        List<String> command = Distribution.command("kvorum", "server", "--write-kubeconfig-mode", "644");
+        List<String> command = Distribution.command("kvorum", "server", BUNDLED, "--write-kubeconfig-mode", "644");
         command.addAll(List.of(flags));
         return command;
     }
@@ -48,7 +50,7 @@ final class OneServer {
     /** The command of an agent that joins this server, with further flags. */
     List<String> agentCommand(String... further) {
         List<String> command = Distribution.command(
-                "kvorum", "agent", "--server", "https://" + lab.address("h1") + ":6443", "--token", token());
+                "kvorum", "agent", BUNDLED, "--server", "https://" + lab.address("h1") + ":6443", "--token", token());
         command.addAll(List.of(further));
         return command;
     }

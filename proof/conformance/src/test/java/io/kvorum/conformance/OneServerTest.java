@@ -419,11 +419,7 @@ class OneServerTest {
     }
 
     private static String ctr(String... arguments) {
-        String[] command = new String[arguments.length + 5];
-        System.arraycopy(
-                new String[] {"ctr", "-a", "/run/k3s/containerd/containerd.sock", "-n", "k8s.io"}, 0, command, 0, 5);
-        System.arraycopy(arguments, 0, command, 5, arguments.length);
-        return lab.exec("h1", SOON, command).expectSuccess();
+        return lab.exec("h1", SOON, Distribution.command("ctr", arguments)).expectSuccess();
     }
 
     private static String pod(String name, String script) {

@@ -474,8 +474,9 @@ final class RunbookTest {
               -o -print | sort -u
             awk '{ print "mount", $2 }' /proc/self/mounts | sort -u
             ip -o link | sed 's/^[0-9]*: \\([^:@]*\\).*/link \\1/' | sort
-            nft list ruleset
+            %s/programs/bin/nft list ruleset
             find /sys/fs/cgroup -type d -name '*kubepods*'
-            """).lines().toList();
+            find /var/log /run -maxdepth 1 -name pods -o -name containers -o -name containerd -o -name nri
+            """.formatted(Distribution.FOLDER)).lines().toList();
     }
 }

@@ -16,12 +16,19 @@ class StartFailureTest {
     private static final Lab lab = new Lab("fail", "10.98.0", 1);
 
     @Test
-    void missingCniPluginsAreNamedWithTheirPackage() {
-        String script =
-                "mount -t tmpfs none /usr/lib/cni; %s server --data-dir /tmp/cni; code=$?; umount /usr/lib/cni; exit"
-                        + " $code";
+    void unsupportedRegistryRewriteIsNamed() {
+        String script = "echo 'mirrors: {docker.io: {rewrite: {a: b}}}' >/etc/registries.yaml;"
+                + " exec %s server --data-dir /var/lib/rancher/rewrite --private-registry /etc/registries.yaml";
 
-        assertThat(onlyLine(run(script))).contains("CNI plugins").contains("containernetworking-plugins");
+        assertThat(onlyLine(run(script))).contains("/etc/registries.yaml line 1", "rewrite is not supported");
+    }
+
+    @Test
+    void missingCniPluginsAreNamed() {
+        String script = "unshare --mount sh -c 'for d in /usr/lib/cni /opt/cni/bin " + Distribution.FOLDER
+                + "/programs/cni; do [ ! -d $d ] || mount -t tmpfs none $d; done; exec %s server --data-dir /tmp/cni'";
+
+        assertThat(onlyLine(run(script))).contains("CNI plugins").contains("install Kvorum again");
     }
 
     @Test

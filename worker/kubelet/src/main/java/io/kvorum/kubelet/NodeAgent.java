@@ -19,9 +19,16 @@ import io.kvorum.kubelet.api.ApiDriverDirectory;
 import io.kvorum.kubelet.api.ApiObjects;
 import io.kvorum.kubelet.api.ApiPodEvents;
 import io.kvorum.kubelet.api.ApiPodStatusSink;
+import io.kvorum.kubelet.cgroup.CgroupManager;
+import io.kvorum.kubelet.cgroup.NodeCapacity;
+import io.kvorum.kubelet.cgroup.PodCgroups;
+import io.kvorum.kubelet.cgroup.QosCgroups;
 import io.kvorum.kubelet.claims.ClaimedDevices;
 import io.kvorum.kubelet.claims.DeviceDrivers;
+import io.kvorum.kubelet.config.IsolationSettings;
 import io.kvorum.kubelet.config.NodeAgentConfig;
+import io.kvorum.kubelet.config.Reserved;
+import io.kvorum.kubelet.config.ShutdownSettings;
 import io.kvorum.kubelet.csi.DriverStatistics;
 import io.kvorum.kubelet.csi.DriverVolumes;
 import io.kvorum.kubelet.csi.PluginRegistry;
@@ -38,6 +45,7 @@ import io.kvorum.kubelet.iscsi.DisksInUse;
 import io.kvorum.kubelet.linux.Cgroups;
 import io.kvorum.kubelet.linux.LinuxMounts;
 import io.kvorum.kubelet.linux.MachineFacts;
+import io.kvorum.kubelet.linux.SystemdSlices;
 import io.kvorum.kubelet.manifest.StaticPods;
 import io.kvorum.kubelet.node.HealthCheck;
 import io.kvorum.kubelet.node.NodePresence;
@@ -118,6 +126,8 @@ public final class NodeAgent implements AutoCloseable {
     private volatile Supplier<List<Node>> knownNodes = List::of;
     private volatile Supplier<SortedMap<ObjectKey, Path>> claimFolders = Collections::emptySortedMap;
     private volatile Supplier<SortedMap<String, Boolean>> answeringNodes = Collections::emptySortedMap;
+    private volatile Optional<HealthCheck> health = Optional.empty();
+    private volatile Optional<PodWorkers> workers = Optional.empty();
     private final Parts parts = new Parts();
 
     /**
@@ -188,6 +198,7 @@ public final class NodeAgent implements AutoCloseable {
                 new PressureGauge(config.limits().eviction(), config.paths(), new MachineFacts(), clock);
         HealthCheck health =
                 new HealthCheck(runtime.cri(), runtime::isUp, pressure::look, this::volumesInUse, devices::counts);
+        this.health = Optional.of(health);
         Housekeeping housekeeping = started(new Housekeeping(config, runtime, pressure, statistics, clock));
         EventRecorder events =
                 started(new EventRecorder(api, "kubelet", config.identity().name(), clock));
@@ -207,6 +218,7 @@ public final class NodeAgent implements AutoCloseable {
             takeUpLastRange(network);
             started(devices).start();
             local.workers().start();
+            workers = Optional.of(local.workers());
             Thread.ofVirtual().name("static-pods").start(() -> keepStaticPods(local));
             started(plugins(api, presence)).start();
             if (presence.register() && setUpNetwork(api, network)) {
@@ -274,7 +286,7 @@ public final class NodeAgent implements AutoCloseable {
                 devices,
                 new ClaimedDevices(config.paths(), objects, deviceDrivers, CDI_FOLDERS),
                 policies,
-                new Cgroups(),
+                podCgroups(),
                 new ApiPodEvents(events),
                 probeResults,
                 new PodEnvironment.Machine(
@@ -285,6 +297,15 @@ public final class NodeAgent implements AutoCloseable {
         PodWorkers workers = started(new PodWorkers(environment, fixed));
         fixed.runBy(new StaticPods.Runner(workers::desire, workers::vanish));
         return new LocalPods(workers, fixed, events, policies);
+    }
+
+    private PodCgroups podCgroups() {
+        IsolationSettings settings = config.limits().isolation();
+        CgroupManager manager = new CgroupManager(runtime.cgroupDriver(), new Cgroups(), new SystemdSlices());
+        Reserved reserved = settings.enforcesAllocatable() ? config.limits().reserved() : Reserved.NOTHING;
+        QosCgroups classes = started(new QosCgroups(manager, reserved, NodeCapacity::read));
+        classes.start();
+        return new PodCgroups(manager, classes, settings, NodeCapacity.read());
     }
 
     /** After a reboot without any server the range of before is good enough for static pods. */
@@ -445,7 +466,8 @@ public final class NodeAgent implements AutoCloseable {
                         probeResults,
                         () -> claimFolders.get(),
                         statistics,
-                        () -> answeringNodes.get()),
+                        () -> answeringNodes.get(),
+                        runtime.cgroupDriver()),
                 client,
                 clock);
         HttpsServer https = started(new HttpsServer(
@@ -478,6 +500,18 @@ public final class NodeAgent implements AutoCloseable {
     /** Waits until pods are run; false when the time was too short. */
     public boolean awaitRunningPods(Duration time) throws InterruptedException {
         return runningPods.await(time.toMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    public ShutdownSettings shutdownSettings() {
+        return config.limits().shutdown();
+    }
+
+    /** Reports the node as not Ready and stops its pods, because the host shuts down. Call it before {@link #close}. */
+    public void shutDown() throws InterruptedException {
+        health.ifPresent(HealthCheck::shutDown);
+        if (workers.isPresent()) {
+            workers.get().shutDown(shutdownSettings());
+        }
     }
 
     private static String hostName() {

@@ -4,16 +4,26 @@ import io.fabric8.kubernetes.api.model.Node;
 import io.kvorum.cri.CriClient;
 import io.kvorum.cri.CriException;
 import io.kvorum.cri.runtime.Image;
+import io.kvorum.kubelet.cgroup.CgroupDriverSelection;
 import io.kvorum.kubelet.config.NodePaths;
+import io.kvorum.kubelet.containerd.CniFolders;
 import io.kvorum.kubelet.containerd.ContainerDefaults;
 import io.kvorum.kubelet.containerd.Containerd;
 import io.kvorum.kubelet.containerd.ContainerdSettings;
+import io.kvorum.kubelet.containerd.ContainerdTemplate;
 import io.kvorum.kubelet.containerd.ContainerdUnavailable;
+import io.kvorum.kubelet.containerd.HostFeatures;
 import io.kvorum.kubelet.containerd.ImageArchives;
 import io.kvorum.kubelet.containerd.ImageRepair;
+import io.kvorum.kubelet.containerd.NodePrograms;
 import io.kvorum.kubelet.containerd.PodNetwork;
 import io.kvorum.kubelet.image.ImagePulls;
 import io.kvorum.kubelet.image.ImageSync;
+import io.kvorum.kubelet.linux.CgroupDriver;
+import io.kvorum.kubelet.linux.Cgroups;
+import io.kvorum.kubelet.linux.MachineFacts;
+import io.kvorum.kubelet.linux.OomScore;
+import io.kvorum.kubelet.linux.SystemdSlices;
 import io.kvorum.kubelet.mirror.ImageMirror;
 import io.kvorum.kubelet.registry.RegistryHosts;
 import io.kvorum.network.Command;
@@ -43,6 +53,7 @@ public final class NodeRuntime implements AutoCloseable {
     private static final Duration SYNC_DEADLINE = Duration.ofMinutes(5);
 
     private final Plan plan;
+    private final CgroupDriver cgroupDriver;
     private final Containerd containerd;
     private final CriClient cri;
     private final ImageArchives archives;
@@ -56,12 +67,15 @@ public final class NodeRuntime implements AutoCloseable {
     /**
      * What it is told at start.
      *
+     * @param cgroupDriver empty unless the administrator has chosen one
      * @param registries where images come from other than their names say
      * @param imagesOnDemand a folder of archives that are imported when a pod asks for an image in them
      * @param bringArchives puts further archives where they are imported from, before the first import
      */
     public record Plan(
             NodePaths paths,
+            NodePrograms programs,
+            Optional<CgroupDriver> cgroupDriver,
             PodNetwork network,
             String pauseImage,
             ContainerDefaults defaults,
@@ -70,16 +84,36 @@ public final class NodeRuntime implements AutoCloseable {
             Runnable bringArchives) {}
 
     private NodeRuntime(Plan plan) {
-        ContainerdSettings settings = Containerd.settingsFor(
-                plan.paths(), plan.network(), plan.pauseImage(), plan.defaults(), STREAM_PORT, plan.registries());
+        HostFeatures host = hostFeatures(plan);
+        ContainerdSettings settings = new ContainerdSettings(
+                plan.paths(),
+                plan.programs().containerd(),
+                CniFolders.of(plan.network(), plan.paths()),
+                plan.pauseImage(),
+                plan.defaults(),
+                host,
+                STREAM_PORT,
+                plan.registries());
         this.plan = plan;
-        this.containerd = new Containerd(settings);
+        this.cgroupDriver = host.cgroupDriver();
+        this.containerd = new Containerd(settings, plan.programs());
         this.cri = new CriClient(plan.paths().containerdSocket());
         this.archives = new ImageArchives(settings, plan.imagesOnDemand());
         Path root = plan.paths().containerdRoot();
         Command sync = Command.of(SYNC_DEADLINE, "sync", "-f", root.toString());
         this.imageSync = new ImageSync(root.resolve("images-on-disk"), this::imageIds, sync::runOrThrow);
         this.imageRepair = new ImageRepair(settings, cri);
+    }
+
+    private static HostFeatures hostFeatures(Plan plan) {
+        Cgroups cgroups = new Cgroups();
+        Optional<CgroupDriver> configured =
+                ContainerdTemplate.cgroupDriver(plan.paths().containerdConfig()).or(plan::cgroupDriver);
+        return new HostFeatures(
+                OomScore.protectThisProcess(),
+                new MachineFacts().securityModules().appArmor(),
+                cgroups.hasController("hugetlb"),
+                CgroupDriverSelection.select(cgroups, SystemdSlices.isAvailable(), configured));
     }
 
     /**
@@ -99,6 +133,8 @@ public final class NodeRuntime implements AutoCloseable {
         close();
         return start(new Plan(
                 plan.paths(),
+                plan.programs(),
+                plan.cgroupDriver(),
                 network,
                 plan.pauseImage(),
                 plan.defaults(),
@@ -215,6 +251,10 @@ public final class NodeRuntime implements AutoCloseable {
                 return archives.bringBack(image);
             }
         };
+    }
+
+    CgroupDriver cgroupDriver() {
+        return cgroupDriver;
     }
 
     boolean isUp() {

@@ -60,7 +60,11 @@ public record Command(List<String> words, String input, Duration deadline) {
 
     /** As {@link #run}, and a bad exit status is a {@link CommandFailed} with what the program said. */
     public String runOrThrow() {
-        Outcome outcome = run();
+        return outputOf(run());
+    }
+
+    /** @throws CommandFailed with the program's error output, if that outcome of this command is a failure */
+    public String outputOf(Outcome outcome) {
         if (!outcome.succeeded()) {
             String said = outcome.errors().isBlank() ? outcome.output() : outcome.errors();
             throw new CommandFailed(words, "ended with status " + outcome.exitCode() + ": " + said.strip());

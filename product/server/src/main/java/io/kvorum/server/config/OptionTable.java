@@ -386,6 +386,9 @@ public final class OptionTable {
                                         "cloud-provider",
                                         "system-reserved",
                                         "kube-reserved",
+                                        "enforce-node-allocatable",
+                                        "pod-max-pids",
+                                        "cgroup-driver",
                                         "allowed-unsafe-sysctls",
                                         "seccomp-default",
                                         "container-log-max-size",
@@ -433,7 +436,10 @@ public final class OptionTable {
                                 "K3S_SYSTEM_DEFAULT_REGISTRY"),
                         accepted("image-credential-provider-bin-dir", VALUE, "Credential providers"),
                         accepted("image-credential-provider-config", VALUE, "Their configuration"),
-                        accepted("prefer-bundled-bin", SWITCH, "Prefer packed tools to the host's"),
+                        acting(
+                                "prefer-bundled-bin",
+                                SWITCH,
+                                "Use the bundled containerd, runc, CNI plugins and network tools even if the host has its own"),
                         accepted("docker", SWITCH, "Use Docker")));
     }
 

@@ -203,6 +203,7 @@ public record ServerConfig(
             Map<String, String> kubeletArguments,
             Path registriesFile,
             boolean usesMirrorsAlone,
+            boolean prefersBundledPrograms,
             SortedMap<String, String> startAnnotations) {
         public NodeSettings {
             externalAddresses = List.copyOf(externalAddresses);

@@ -307,6 +307,7 @@ public final class ServerConfigReader {
                 arguments("kubelet-arg"),
                 Path.of(settings.text("private-registry", "/etc/rancher/k3s/registries.yaml")),
                 settings.isOn("disable-default-registry-endpoint"),
+                settings.isOn("prefer-bundled-bin"),
                 settings.startAnnotations());
     }
 

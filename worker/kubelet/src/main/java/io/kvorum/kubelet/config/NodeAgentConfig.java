@@ -124,6 +124,8 @@ public record NodeAgentConfig(
             long containerLogBytes,
             int containerLogFiles,
             PodSecurity security,
+            IsolationSettings isolation,
+            ShutdownSettings shutdown,
             Duration leaseRenewal) {
         /** As the upstream kubelet's defaults. */
         public static Limits usual() {
@@ -135,12 +137,23 @@ public record NodeAgentConfig(
                     10L << 20,
                     5,
                     PodSecurity.usual(),
+                    IsolationSettings.DEFAULT,
+                    ShutdownSettings.DEFAULT,
                     Duration.ofSeconds(10));
         }
 
         public Limits withLeaseRenewal(Duration every) {
             return new Limits(
-                    maxPods, reserved, eviction, images, containerLogBytes, containerLogFiles, security, every);
+                    maxPods,
+                    reserved,
+                    eviction,
+                    images,
+                    containerLogBytes,
+                    containerLogFiles,
+                    security,
+                    isolation,
+                    shutdown,
+                    every);
         }
     }
 

@@ -52,6 +52,11 @@ public record NodePaths(Path agent, Path kubelet, Path run, Path podLogs, Path c
         return containerdRoot().resolve("containerd.log");
     }
 
+    /** Links to the programs that this node has selected. */
+    public Path programs() {
+        return run.resolve("bin");
+    }
+
     public Path containerdRun() {
         return run.resolve("containerd");
     }

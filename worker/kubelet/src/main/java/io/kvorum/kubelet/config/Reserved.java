@@ -32,6 +32,16 @@ public record Reserved(SortedMap<String, BigDecimal> amounts) {
         return resource.equals(CPU) ? new Quantity(whole(left.movePointRight(3)) + "m") : new Quantity(whole(left));
     }
 
+    /** As {@link #leftOf(String, Quantity)}; CPU is counted in millicores. */
+    public long leftOf(String resource, long capacity) {
+        BigDecimal reserved = amounts.getOrDefault(resource, BigDecimal.ZERO);
+        BigDecimal scaled = resource.equals(CPU) ? reserved.movePointRight(3) : reserved;
+        return BigDecimal.valueOf(capacity)
+                .subtract(scaled)
+                .max(BigDecimal.ZERO)
+                .longValue();
+    }
+
     private static String whole(BigDecimal amount) {
         return amount.setScale(0, RoundingMode.DOWN).toPlainString();
     }

@@ -54,7 +54,7 @@ public final class AlternativeRuntimes {
      * @param programs where a program is, if this machine has it
      * @param template the operator's own; what it says of a runtime must not be said twice
      */
-    static String toToml(Function<String, Optional<Path>> programs, String template) {
+    static String toToml(Function<String, Optional<Path>> programs, String template, boolean usesSystemd) {
         StringBuilder toml = new StringBuilder();
         for (Alternative runtime : KNOWN) {
             Optional<Path> program = programs.apply(runtime.program());
@@ -63,7 +63,7 @@ public final class AlternativeRuntimes {
                 toml.append("  runtime_type = \"%s\"\n".formatted(runtime.type()));
                 if (runtime.type().equals(RUNC_SHIM)) {
                     toml.append('\n').append(TABLE.formatted(runtime.handler(), ".options"));
-                    toml.append("  BinaryName = \"%s\"\n  SystemdCgroup = false\n".formatted(program.get()));
+                    toml.append("  BinaryName = \"%s\"\n  SystemdCgroup = %s\n".formatted(program.get(), usesSystemd));
                 }
             }
         }

@@ -1,6 +1,7 @@
 package io.kvorum.kubelet.containerd;
 
 import io.kvorum.files.AtomicFile;
+import io.kvorum.kubelet.config.NodePaths;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -20,6 +21,13 @@ public record CniFolders(Path configurations, Path plugins) {
 
     /** containerd itself needs the first; networks build on the others without bringing them. */
     private static final List<String> BASIC = List.of("loopback", "bridge", "host-local", "portmap");
+
+    public static CniFolders of(PodNetwork network, NodePaths paths) {
+        return switch (network) {
+            case BUILT_IN -> new CniFolders(paths.cniConfig(), paths.cniPlugins());
+            case INSTALLED -> USUAL;
+        };
+    }
 
     /**
      * Links to all plugins of that folder of the machine, beside those that others put here. K3s's links are replaced: they lead

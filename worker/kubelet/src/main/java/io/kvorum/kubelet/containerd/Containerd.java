@@ -2,9 +2,6 @@ package io.kvorum.kubelet.containerd;
 
 import io.kvorum.cri.CriClient;
 import io.kvorum.cri.CriException;
-import io.kvorum.kubelet.config.NodePaths;
-import io.kvorum.kubelet.linux.MachineFacts;
-import io.kvorum.kubelet.registry.RegistryHosts;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -38,39 +35,17 @@ public final class Containerd implements AutoCloseable {
     private static final Path CNI_RECORDS = Path.of("/var/lib/cni");
 
     private final ContainerdSettings settings;
+    private final NodePrograms programs;
     private final Path pidFile;
     private volatile Optional<ProcessHandle> process = Optional.empty();
     private volatile boolean closing;
     private volatile boolean isFirstSinceBoot;
     private Thread keeper = Thread.currentThread();
 
-    public Containerd(ContainerdSettings settings) {
+    public Containerd(ContainerdSettings settings, NodePrograms programs) {
         this.settings = settings;
+        this.programs = programs;
         this.pidFile = settings.paths().containerdRun().resolve("containerd.pid");
-    }
-
-    /** The settings fitting this machine. */
-    public static ContainerdSettings settingsFor(
-            NodePaths paths,
-            PodNetwork network,
-            String pauseImage,
-            ContainerDefaults defaults,
-            int streamPort,
-            RegistryHosts registries) {
-        ContainerdPrograms programs = ContainerdPrograms.find();
-        return new ContainerdSettings(
-                paths,
-                programs,
-                switch (network) {
-                    case BUILT_IN -> new CniFolders(paths.cniConfig(), paths.cniPlugins());
-                    case INSTALLED -> CniFolders.USUAL;
-                },
-                pauseImage,
-                defaults,
-                MachineLimits.keepsOomScore(),
-                !new MachineFacts().securityModules().appArmor(),
-                streamPort,
-                registries);
     }
 
     /**
@@ -84,7 +59,7 @@ public final class Containerd implements AutoCloseable {
         cleanUpNetworkRecords();
         boolean unchanged = writeConfiguration();
         Optional<ProcessHandle> previous = findPrevious();
-        if (previous.isPresent() && unchanged && answers()) {
+        if (previous.filter(this::isSelectedProgram).isPresent() && unchanged && answers()) {
             process = previous;
             LOG.atInfo().addKeyValue("pid", previous.get().pid()).log("adopted the containerd that was running");
         } else {
@@ -93,6 +68,17 @@ public final class Containerd implements AutoCloseable {
             awaitAnswer();
         }
         keeper = Thread.ofVirtual().name("containerd-keeper").start(this::keepAlive);
+    }
+
+    /** After an upgrade, or a change of --prefer-bundled-bin, the running containerd is another program. */
+    private boolean isSelectedProgram(ProcessHandle running) {
+        try {
+            return Files.isSameFile(
+                    Path.of("/proc/" + running.pid() + "/exe"),
+                    settings.programs().containerd());
+        } catch (IOException gone) {
+            return false;
+        }
     }
 
     private void cleanUpNetworkRecords() {
@@ -129,14 +115,19 @@ public final class Containerd implements AutoCloseable {
                     settings.paths().containerdRun())) {
                 Files.createDirectories(folder);
             }
+            programs.linkInto(settings.paths().run(), settings.programs());
             if (settings.cni().equals(CniFolders.USUAL)) {
                 settings.cni().provideBasicPlugins(settings.programs().cniPlugins());
             } else {
                 settings.cni().linkPlugins(settings.programs().cniPlugins());
             }
             settings.registries().writeInto(settings.paths().registryHosts());
-            String runtimes = AlternativeRuntimes.toToml(NodePrograms::findRuntime, ContainerdTemplate.text(file));
-            String wanted = ContainerdTemplate.render(file, settings.toToml() + runtimes);
+            String runtimes = AlternativeRuntimes.toToml(
+                    programs::alternativeRuntime,
+                    ContainerdTemplate.text(file),
+                    settings.host().usesSystemd());
+            String wanted = ContainerdTemplate.render(
+                    file, settings.toToml() + runtimes, settings.host().usesSystemd());
             AlternativeRuntimes.require(settings.defaults().runtime(), wanted);
             settings.defaults().requireSnapshotter(wanted, settings.paths().containerdRoot());
             boolean unchanged = Files.exists(file) && Files.readString(file).equals(wanted);
@@ -195,6 +186,8 @@ public final class Containerd implements AutoCloseable {
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
         builder.environment().putAll(ownVariables(builder.environment()));
         builder.environment().remove("NOTIFY_SOCKET");
+        builder.environment()
+                .merge("PATH", settings.paths().programs().toString(), (rest, first) -> first + ":" + rest);
         try {
             Process started = builder.start();
             process = Optional.of(started.toHandle());

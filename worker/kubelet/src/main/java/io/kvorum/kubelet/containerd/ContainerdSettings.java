@@ -10,8 +10,7 @@ public record ContainerdSettings(
         CniFolders cni,
         String pauseImage,
         ContainerDefaults defaults,
-        boolean keepsOomScore,
-        boolean lacksAppArmor,
+        HostFeatures host,
         int streamPort,
         RegistryHosts registries) {
 
@@ -38,6 +37,7 @@ public record ContainerdSettings(
                   sandbox_image = "%s"
                   disable_apparmor = %s
                   restrict_oom_score_adj = %s
+                  disable_hugetlb_controller = %s
                   max_container_log_line_size = 16384
 
                 [plugins."io.containerd.grpc.v1.cri".containerd]
@@ -48,7 +48,7 @@ public record ContainerdSettings(
                   runtime_type = "io.containerd.runc.v2"
 
                 [plugins."io.containerd.grpc.v1.cri".containerd.runtimes.runc.options]
-                  SystemdCgroup = false
+                  SystemdCgroup = %s
 
                 [plugins."io.containerd.grpc.v1.cri".cni]
                   bin_dir = "%s"
@@ -63,10 +63,12 @@ public record ContainerdSettings(
                                 paths.containerdRoot(),
                                 streamPort,
                                 pauseImage,
-                                lacksAppArmor,
-                                keepsOomScore,
+                                !host.hasAppArmor(),
+                                !host.canLowerOomScore(),
+                                !host.hasHugePageController(),
                                 defaults.snapshotter(),
                                 defaults.runtime(),
+                                host.usesSystemd(),
                                 cni.plugins(),
                                 cni.configurations(),
                                 paths.registryHosts())

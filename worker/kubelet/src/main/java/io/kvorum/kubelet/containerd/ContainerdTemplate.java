@@ -1,8 +1,10 @@
 package io.kvorum.kubelet.containerd;
 
+import io.kvorum.kubelet.linux.CgroupDriver;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
@@ -10,15 +12,37 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The operator's own version of containerd's configuration, {@code config.toml.tmpl}: a whole file, or one that takes up ours
- * by {@code {{ template "base" . }}} and adds to it. What else Go's templates know is not understood. Stateless.
+ * by {@code {{ template "base" . }}} and adds to it. Of the rest of Go's template language, only
+ * {@code {{ .SystemdCgroup }}} is supported. Stateless.
  */
-final class ContainerdTemplate {
+public final class ContainerdTemplate {
     private static final Logger LOG = LoggerFactory.getLogger(ContainerdTemplate.class);
     private static final String NAME = "config.toml.tmpl";
     private static final Pattern COMMENT = Pattern.compile("\\{\\{-?\\s*/\\*.*?\\*/\\s*-?}}", Pattern.DOTALL);
     private static final Pattern BASE = Pattern.compile("\\{\\{-?\\s*template\\s+\"base\"\\s+\\.\\s*-?}}");
+    private static final Pattern DRIVER_FIELD = Pattern.compile("\\{\\{-?\\s*\\.SystemdCgroup\\s*-?}}");
+    private static final Pattern DRIVER_VALUE = Pattern.compile("(?m)^\\s*SystemdCgroup\\s*=\\s*(true|false)");
 
     private ContainerdTemplate() {}
+
+    /** The cgroup driver that the template gives runc, which the kubelet must use too; empty if it leaves the choice. */
+    public static Optional<CgroupDriver> cgroupDriver(Path configuration) {
+        String text;
+        try {
+            text = text(configuration);
+        } catch (IOException failure) {
+            throw new ContainerdUnavailable(
+                    "cannot read %s: %s".formatted(configuration.resolveSibling(NAME), failure), failure);
+        }
+        Matcher value = DRIVER_VALUE.matcher(text);
+        if (value.find()) {
+            return Optional.of(value.group(1).equals("true") ? CgroupDriver.SYSTEMD : CgroupDriver.CGROUPFS);
+        }
+        boolean definesRunc = !text.isBlank() && (!BASE.matcher(text).find() || text.contains("io.containerd.runc."));
+        return definesRunc && !DRIVER_FIELD.matcher(text).find()
+                ? Optional.of(CgroupDriver.CGROUPFS)
+                : Optional.empty();
+    }
 
     /** What the operator wrote; empty without a template. */
     static String text(Path configuration) throws IOException {
@@ -27,7 +51,7 @@ final class ContainerdTemplate {
     }
 
     /** @param base what counts without a template, and with one that is not understood */
-    static String render(Path configuration, String base) throws IOException {
+    static String render(Path configuration, String base, boolean usesSystemd) throws IOException {
         Path template = configuration.resolveSibling(NAME);
         Path newer = configuration.resolveSibling("config-v3.toml.tmpl");
         if (!Files.exists(template)) {
@@ -40,12 +64,13 @@ final class ContainerdTemplate {
             return base;
         }
         String text = COMMENT.matcher(Files.readString(template)).replaceAll("");
-        String filled = BASE.matcher(text).replaceAll(Matcher.quoteReplacement(base));
+        String withDriver = DRIVER_FIELD.matcher(text).replaceAll(Boolean.toString(usesSystemd));
+        String filled = BASE.matcher(withDriver).replaceAll(Matcher.quoteReplacement(base));
         if (filled.contains("{{")) {
             LOG.atWarn()
                     .addKeyValue("file", template)
                     .log(
-                            "template is not used: of Go's template language only {{ template \"base\" . }} is understood");
+                            "template is not used: of Go's template language only {{ template \"base\" . }} and {{ .SystemdCgroup }} are supported");
             return base;
         }
         return filled;

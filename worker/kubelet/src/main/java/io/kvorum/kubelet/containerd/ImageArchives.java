@@ -9,10 +9,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
-import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -29,21 +27,17 @@ public final class ImageArchives {
     /** Before an archive's name: the note of what was in it. */
     private static final String CONTENT = "images of ";
 
-    private static final Pattern IMAGE = Pattern.compile("(?<=^|\\s)[a-z0-9][\\w.:-]*/\\S*[:@]\\S+");
-
     /** What an archive on demand is tagged with that stands for all tags of its image. */
     private static final String ANY = ":any";
 
     private static final Pattern TAG = Pattern.compile(":[^:/@]+$");
-
-    private static final Duration LOOK = Duration.ofSeconds(10);
 
     private final Path folder;
     private final Path onDemand;
     private final Path notes;
     private final Path ctr;
     private final Path socket;
-    private final String snapshotter;
+    private final List<String> importCommand;
 
     /** @param onDemand a folder of archives that few nodes need, see {@link #bring} */
     public ImageArchives(ContainerdSettings settings, Path onDemand) {
@@ -52,7 +46,13 @@ public final class ImageArchives {
         this.notes = settings.paths().containerdRoot().resolve("imported-archives");
         this.ctr = settings.programs().ctr();
         this.socket = settings.paths().containerdSocket();
-        this.snapshotter = settings.defaults().snapshotter();
+        List<String> words = new ArrayList<>(
+                ctr("import", "--snapshotter", settings.defaults().snapshotter()));
+        if (settings.programs().version().major() >= 2) {
+            // The transfer service, ctr's default since 2.0, unpacks only for the default snapshotter.
+            words.add("--local");
+        }
+        this.importCommand = List.copyOf(words);
     }
 
     /** Imports what is new; a broken archive is logged and tried again when it changes. Returns how many were imported. */
@@ -63,10 +63,9 @@ public final class ImageArchives {
             String name = archive.getFileName().toString();
             String mark = markOf(archive);
             if (!mark.isEmpty() && !mark.equals(imported.getProperty(name))) {
-                Optional<String> images = importOne(archive);
-                if (images.isPresent()) {
+                if (importOne(archive)) {
                     count++;
-                    imported.setProperty(CONTENT + name, images.get());
+                    imported.setProperty(CONTENT + name, String.join(" ", namesIn(archive)));
                 }
                 imported.setProperty(name, mark);
             }
@@ -84,15 +83,15 @@ public final class ImageArchives {
      * @return false when none has it
      */
     public boolean bring(String image) {
-        String anyTag = TAG.matcher(image).replaceFirst(ANY);
+        String name = ImageArchive.fullName(image);
+        String anyTag = TAG.matcher(name).replaceFirst(ANY);
         for (Path archive : archives(onDemand)) {
-            String index = indexOf(archive);
-            if (nameIn(index, image).isPresent()) {
-                return importOne(archive).isPresent();
+            Set<String> names = namesIn(archive);
+            if (names.contains(name)) {
+                return importOne(archive);
             }
-            Optional<String> other = nameIn(index, anyTag);
-            if (other.isPresent()) {
-                return importOne(archive).isPresent() && name(other.get(), image);
+            if (names.contains(anyTag)) {
+                return importOne(archive) && name(anyTag, name);
             }
         }
         return false;
@@ -104,34 +103,25 @@ public final class ImageArchives {
      * @return false when none that is there had it
      */
     public boolean bringBack(String image) {
-        String tagged = TAG.matcher(image).find() ? image : image + ":latest";
-        Set<String> names = Set.of(tagged, "docker.io/" + tagged, "docker.io/library/" + tagged);
+        String name = ImageArchive.fullName(image);
         Properties imported = readNotes();
         return archives(folder).stream()
                 .filter(archive -> Stream.of(imported.getProperty(CONTENT + archive.getFileName(), "")
                                 .split(" "))
-                        .anyMatch(names::contains))
-                .anyMatch(archive -> importOne(archive).isPresent());
+                        .anyMatch(name::equals))
+                .anyMatch(this::importOne);
     }
 
-    private static String indexOf(Path archive) {
+    private static Set<String> namesIn(Path archive) {
         try {
-            return Command.of(LOOK, "tar", "--occurrence=1", "-xOf", archive.toString(), "index.json")
-                    .runOrThrow();
+            return new ImageArchive(archive).imageNames();
         } catch (CommandFailed failure) {
             LOG.atWarn()
                     .addKeyValue("archive", archive)
                     .addKeyValue("reason", failure.getMessage())
                     .log("image archive cannot be read");
-            return "";
+            return Set.of();
         }
-    }
-
-    /** The image's full name, if the archive has it. */
-    private static Optional<String> nameIn(String index, String image) {
-        return Stream.of("docker.io/" + image, image)
-                .filter(name -> index.contains("\"" + name + "\""))
-                .findFirst();
     }
 
     /** Gives an image that is there one more name, with the tag that was asked for. */
@@ -204,50 +194,23 @@ public final class ImageArchives {
         }
     }
 
-    /** The names of what was in it; empty when it cannot be imported. */
-    private Optional<String> importOne(Path archive) {
+    /** False if the archive cannot be imported. */
+    private boolean importOne(Path archive) {
         long start = System.nanoTime();
         try {
-            String said = importCommand(archive).runOrThrow();
+            new ImageArchive(archive).readBy(importCommand, List.of()).runOrThrow();
             LOG.atInfo()
                     .addKeyValue("archive", archive.getFileName())
                     .addKeyValue("millis", (System.nanoTime() - start) / 1_000_000)
                     .log("imported images");
-            return Optional.of(String.join(" ", namesIn(said)));
+            return true;
         } catch (CommandFailed failure) {
             LOG.atError()
                     .addKeyValue("archive", archive)
                     .addKeyValue("reason", failure.getMessage())
                     .log("image archive cannot be imported");
-            return Optional.empty();
+            return false;
         }
-    }
-
-    /** What {@code ctr} says of each image differs from version to version; its name is in all of them. */
-    static List<String> namesIn(String output) {
-        return IMAGE.matcher(output)
-                .results()
-                .map(MatchResult::group)
-                .distinct()
-                .toList();
-    }
-
-    /** Layers inside may be compressed, which containerd reads itself; a compressed archive is unpacked on the way. */
-    private Command importCommand(Path archive) {
-        String name = archive.getFileName().toString();
-        List<String> importWords = ctr("import", "--snapshotter", snapshotter);
-        if (name.endsWith(".tar")) {
-            List<String> words = new ArrayList<>(importWords);
-            words.add(archive.toString());
-            return new Command(words, "", DEADLINE);
-        }
-        String unpack = name.endsWith(".zst") ? "zstd" : "gzip";
-        String script =
-                "command -v %1$s >/dev/null || { echo 'the program %1$s is missing: install the package' >&2; exit 127; }; %1$s -dc -- \"$0\" | \"$@\" -"
-                        .formatted(unpack);
-        List<String> words = new ArrayList<>(List.of("sh", "-c", script, archive.toString()));
-        words.addAll(importWords);
-        return new Command(words, "", DEADLINE);
     }
 
     private Properties readNotes() {

@@ -52,13 +52,18 @@ public enum QosClass {
         return guaranteed ? GUARANTEED : BURSTABLE;
     }
 
-    /** The pod's cgroup, the parent of its containers'. */
-    public String cgroup(String podUid) {
+    /** The name of the cgroup that holds the pods of this class. That of Guaranteed holds the other two as well. */
+    public String cgroup() {
         return switch (this) {
-            case GUARANTEED -> "/kubepods/pod" + podUid;
-            case BURSTABLE -> "/kubepods/burstable/pod" + podUid;
-            case BEST_EFFORT -> "/kubepods/besteffort/pod" + podUid;
+            case GUARANTEED -> "/kubepods";
+            case BURSTABLE -> "/kubepods/burstable";
+            case BEST_EFFORT -> "/kubepods/besteffort";
         };
+    }
+
+    /** The name of the pod's cgroup, the parent of its containers' cgroups. */
+    public String cgroup(String podUid) {
+        return cgroup() + "/pod" + podUid;
     }
 
     /** How eagerly the kernel kills a container of this pod that requests this share of the machine's memory. */

@@ -4,7 +4,9 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -12,11 +14,13 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The cgroups below {@code /kubepods} in every hierarchy of v1, or in the one of v2. Any thread. */
+/** The cgroup file system: every hierarchy of cgroup v1, or the single one of v2. Thread-safe. */
 public final class Cgroups {
     private static final Logger LOG = LoggerFactory.getLogger(Cgroups.class);
     private static final List<String> HIERARCHIES =
             List.of("cpu", "cpuacct", "cpuset", "memory", "devices", "freezer", "blkio", "pids", "hugetlb", "systemd");
+
+    private static final List<String> CONTROLLERS = List.of("cpu", "memory", "pids", "hugetlb");
 
     private final Path root;
     private final boolean unified;
@@ -25,86 +29,153 @@ public final class Cgroups {
         this(Path.of("/sys/fs/cgroup"));
     }
 
-    Cgroups(Path root) {
+    public Cgroups(Path root) {
         this.root = root;
         this.unified = Files.exists(root.resolve("cgroup.controllers"));
     }
 
-    /** Makes a cgroup such as {@code /kubepods/burstable/podX} and gives it its values; what a kernel lacks is left out. */
+    /** True on cgroup v2. */
+    public boolean isUnified() {
+        return unified;
+    }
+
+    public boolean hasController(String name) {
+        return unified
+                ? words(root.resolve("cgroup.controllers")).contains(name)
+                : Files.isDirectory(root.resolve(name));
+    }
+
+    public boolean exists(String path) {
+        return hierarchies().stream().anyMatch(hierarchy -> Files.isDirectory(hierarchy.resolve(path.substring(1))));
+    }
+
+    /** True if the cgroup or one below it has a process; always false on cgroup v1. */
+    public boolean isPopulated(String path) {
+        List<String> events = words(root.resolve(path.substring(1)).resolve("cgroup.events"));
+        return Collections.indexOfSubList(events, List.of("populated", "1")) >= 0;
+    }
+
+    /** Creates or updates a cgroup. Values for controllers that the kernel lacks are left out. */
     public void create(String path, CgroupValues values) {
         for (Path hierarchy : hierarchies()) {
-            Path folder = hierarchy.resolve(path.substring(1));
+            Path directory = hierarchy.resolve(path.substring(1));
             try {
-                createFolders(hierarchy, folder);
+                createDirectories(hierarchy, directory);
             } catch (IOException failure) {
-                LOG.atWarn().addKeyValue("cgroup", folder).setCause(failure).log("cgroup cannot be made");
+                LOG.atWarn().addKeyValue("cgroup", directory).setCause(failure).log("failed to create a cgroup");
             }
         }
-        fileValues(values).forEach((file, value) -> write(path, file, value));
+        (unified ? v2Files(values) : v1Files(values)).forEach((file, value) -> write(path, file, value));
     }
 
-    /** Controllers must be handed down, and cpuset copied down, on every level. */
-    private void createFolders(Path hierarchy, Path folder) throws IOException {
-        List<Path> levels = new ArrayList<>();
-        Path reached = hierarchy;
-        for (Path name : hierarchy.relativize(folder)) {
-            reached = reached.resolve(name);
-            levels.add(reached);
-        }
-        for (Path level : levels) {
-            // Other pods make the upper ones at the same time.
-            Files.createDirectories(level);
-            if (unified && !level.equals(folder)) {
-                Files.writeString(level.resolve("cgroup.subtree_control"), "+cpu +memory +pids");
+    private void createDirectories(Path hierarchy, Path directory) throws IOException {
+        Path parent = hierarchy;
+        for (Path name : hierarchy.relativize(directory)) {
+            Path level = Files.createDirectories(parent.resolve(name));
+            if (unified) {
+                enableControllers(parent);
+            } else {
+                inheritCpuset(parent, level);
             }
-            for (String inherited : List.of("cpuset.cpus", "cpuset.mems")) {
-                Path own = level.resolve(inherited);
-                if (!unified && Files.exists(own) && Files.readString(own).isBlank()) {
-                    Files.writeString(own, Files.readString(level.resolveSibling(inherited)));
-                }
-            }
+            parent = level;
         }
     }
 
-    /** File name relative to a hierarchy's folder -> what is written to it. Pods never swap, as upstream's default has it. */
-    SortedMap<String, String> fileValues(CgroupValues values) {
+    /** One at a time: the kernel rejects the whole write if it names a controller that cannot be enabled. */
+    private static void enableControllers(Path parent) {
+        Path control = parent.resolve("cgroup.subtree_control");
+        List<String> wanted = new ArrayList<>(CONTROLLERS);
+        wanted.retainAll(words(parent.resolve("cgroup.controllers")));
+        wanted.removeAll(words(control));
+        for (String controller : wanted) {
+            try {
+                Files.writeString(control, "+" + controller + "\n", StandardOpenOption.APPEND);
+            } catch (IOException failure) {
+                LOG.atWarn()
+                        .addKeyValue("file", control)
+                        .addKeyValue("controller", controller)
+                        .addKeyValue("why", failure.getMessage())
+                        .log("failed to enable a cgroup controller");
+            }
+        }
+    }
+
+    private static void inheritCpuset(Path parent, Path child) throws IOException {
+        for (String name : List.of("cpuset.cpus", "cpuset.mems")) {
+            Path own = child.resolve(name);
+            if (Files.exists(own) && Files.readString(own).isBlank()) {
+                Files.writeString(own, Files.readString(parent.resolve(name)));
+            }
+        }
+    }
+
+    private static List<String> words(Path file) {
+        try {
+            return List.of(Files.readString(file).strip().split("\\s+"));
+        } catch (IOException missing) {
+            return List.of();
+        }
+    }
+
+    /** Pods never swap, which is upstream's default. */
+    private static SortedMap<String, String> v2Files(CgroupValues values) {
         SortedMap<String, String> files = new TreeMap<>();
-        if (unified) {
-            files.put("cpu.weight", Long.toString(values.cpuWeight()));
-            files.put(
-                    "cpu.max",
-                    (values.cpuQuotaMicros() > 0 ? Long.toString(values.cpuQuotaMicros()) : "max") + " "
-                            + values.cpuPeriodMicros());
-            files.put("memory.max", values.memoryLimitBytes() > 0 ? Long.toString(values.memoryLimitBytes()) : "max");
-            files.put("memory.swap.max", "0");
-        } else {
-            files.put("cpu/cpu.shares", Long.toString(values.cpuShares()));
-            files.put("cpu/cpu.cfs_period_us", Long.toString(values.cpuPeriodMicros()));
-            files.put("cpu/cpu.cfs_quota_us", orNone(values.cpuQuotaMicros()));
-            files.put("memory/memory.limit_in_bytes", orNone(values.memoryLimitBytes()));
-            files.put("memory/memory.swappiness", "0");
-        }
+        files.put("cpu.weight", Long.toString(values.cpuWeight()));
+        files.put("cpu.max", limit(values.cpuQuotaMicros(), "max") + " " + values.cpuPeriodMicros());
+        files.put("memory.max", limit(values.memoryLimitBytes(), "max"));
+        files.put("memory.swap.max", "0");
+        files.put("pids.max", limit(values.pidsLimit(), "max"));
+        putHugePages(files, values, "max");
         return files;
     }
 
-    private static String orNone(long limit) {
-        return limit > 0 ? Long.toString(limit) : "-1";
+    private static SortedMap<String, String> v1Files(CgroupValues values) {
+        SortedMap<String, String> files = new TreeMap<>();
+        files.put("cpu.shares", Long.toString(values.cpuShares()));
+        files.put("cpu.cfs_period_us", Long.toString(values.cpuPeriodMicros()));
+        files.put("cpu.cfs_quota_us", limit(values.cpuQuotaMicros(), "-1"));
+        files.put("memory.limit_in_bytes", limit(values.memoryLimitBytes(), "-1"));
+        files.put("memory.swappiness", "0");
+        files.put("pids.max", limit(values.pidsLimit(), "max"));
+        putHugePages(files, values, "limit_in_bytes");
+        return files;
+    }
+
+    /** With the limit on reservations, mmap fails; with the other one alone, the process gets SIGBUS later. */
+    private static void putHugePages(SortedMap<String, String> files, CgroupValues values, String suffix) {
+        values.hugePageLimitBytes().forEach((size, bytes) -> {
+            files.put("hugetlb.%s.%s".formatted(size, suffix), bytes.toString());
+            files.put("hugetlb.%s.rsvd.%s".formatted(size, suffix), bytes.toString());
+        });
+    }
+
+    private static String limit(long value, String none) {
+        return value > 0 ? Long.toString(value) : none;
     }
 
     private void write(String path, String file, String value) {
-        int slash = file.indexOf('/');
-        Path target = unified
-                ? root.resolve(path.substring(1)).resolve(file)
-                : root.resolve(file.substring(0, slash))
-                        .resolve(path.substring(1))
-                        .resolve(file.substring(slash + 1));
+        Path target = file(path, file);
         try {
             if (Files.exists(target)) {
                 Files.writeString(target, value);
             }
         } catch (IOException failure) {
-            LOG.atWarn().addKeyValue("file", target).addKeyValue("value", value).log("cgroup value was refused");
+            LOG.atWarn()
+                    .addKeyValue("file", target)
+                    .addKeyValue("value", value)
+                    .log("the kernel rejected a cgroup value");
         }
+    }
+
+    /** True if the kernel enforces this limit on the processes of the cgroup. */
+    public boolean hasPidsLimit(String path, long limit) {
+        return words(file(path, "pids.max")).equals(List.of(Long.toString(limit)));
+    }
+
+    /** The name of a file starts with its controller, which on cgroup v1 names the hierarchy. */
+    private Path file(String path, String name) {
+        Path hierarchy = unified ? root : root.resolve(name.substring(0, name.indexOf('.')));
+        return hierarchy.resolve(path.substring(1)).resolve(name);
     }
 
     /** Removes a cgroup and what is below it; a process still in it keeps it alive, and the next call tries again. */
@@ -126,14 +197,10 @@ public final class Cgroups {
         }
     }
 
-    /** The pod uids that have a cgroup, whatever their class. */
-    public List<String> podUids() {
+    /** The names of the entries in a cgroup's directory, of all hierarchies. */
+    public List<String> entries(String path) {
         return hierarchies().stream()
-                .flatMap(hierarchy -> Stream.of("kubepods", "kubepods/burstable", "kubepods/besteffort")
-                        .map(hierarchy::resolve))
-                .flatMap(Cgroups::children)
-                .filter(name -> name.startsWith("pod"))
-                .map(name -> name.substring(3))
+                .flatMap(hierarchy -> children(hierarchy.resolve(path.substring(1))))
                 .distinct()
                 .sorted()
                 .toList();

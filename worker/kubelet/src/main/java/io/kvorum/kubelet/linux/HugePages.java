@@ -49,6 +49,11 @@ public final class HugePages {
         return all;
     }
 
+    /** The kernel's name of a resource's page size: {@code 2MB} for {@code hugepages-2Mi}. */
+    public static String kernelSize(String resource) {
+        return resource.substring(RESOURCE.length()).replace('i', 'B');
+    }
+
     /** As Kubernetes writes it: 2048 are {@code 2Mi}. */
     public static String text(long kibibytes) {
         int unit = 0;

@@ -45,9 +45,10 @@ public final class MachineFacts {
 
     public SecurityModules securityModules() {
         return new SecurityModules(
-                read("/sys/module/apparmor/parameters/enabled")
-                        .filter(text -> text.startsWith("Y"))
-                        .isPresent(),
+                Files.exists(Path.of("/sys/kernel/security/apparmor"))
+                        && read("/sys/module/apparmor/parameters/enabled")
+                                .filter(text -> text.startsWith("Y"))
+                                .isPresent(),
                 Files.exists(Path.of("/sys/fs/selinux/enforce")));
     }
 

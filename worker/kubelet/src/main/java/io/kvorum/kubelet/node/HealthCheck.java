@@ -23,6 +23,7 @@ public final class HealthCheck {
     private final Supplier<Pressure> pressure;
     private final Supplier<List<String>> volumesInUse;
     private final Supplier<SortedMap<String, DeviceCount>> devices;
+    private volatile boolean isShuttingDown;
     private volatile String runtimeVersion = "containerd://unknown";
 
     public HealthCheck(
@@ -51,7 +52,15 @@ public final class HealthCheck {
                 devices.get());
     }
 
+    /** From now on the node is not Ready. */
+    public void shutDown() {
+        isShuttingDown = true;
+    }
+
     private Optional<String> trouble() {
+        if (isShuttingDown) {
+            return Optional.of("node is shutting down");
+        }
         if (!runtimeIsUp.getAsBoolean()) {
             return Optional.of("container runtime is down");
         }

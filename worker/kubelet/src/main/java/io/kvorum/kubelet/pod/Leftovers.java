@@ -1,13 +1,12 @@
 package io.kvorum.kubelet.pod;
 
+import io.kvorum.kubelet.cgroup.PodCgroups;
 import io.kvorum.kubelet.claims.ClaimedDevices;
-import io.kvorum.kubelet.desired.QosClass;
-import io.kvorum.kubelet.linux.Cgroups;
 import io.kvorum.kubelet.volume.PodVolumes;
 import java.io.IOException;
 
 /** What is still on this machine of pods that neither the API nor the runtime knows, as after a power cut. Any thread. */
-record Leftovers(ClaimedDevices devices, PodVolumes volumes, Cgroups cgroups) {
+record Leftovers(ClaimedDevices devices, PodVolumes volumes, PodCgroups cgroups) {
     /**
      * Safe to repeat.
      *
@@ -16,8 +15,6 @@ record Leftovers(ClaimedDevices devices, PodVolumes volumes, Cgroups cgroups) {
     void remove(String podUid) throws IOException {
         devices.release(podUid); // only the pod's folder says what drivers hold for it
         volumes.tearDown(podUid);
-        for (QosClass each : QosClass.values()) {
-            cgroups.remove(each.cgroup(podUid));
-        }
+        cgroups.remove(podUid);
     }
 }

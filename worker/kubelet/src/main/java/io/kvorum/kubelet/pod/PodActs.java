@@ -10,7 +10,6 @@ import io.kvorum.kubelet.desired.ContainerEnvironment;
 import io.kvorum.kubelet.desired.PodFields;
 import io.kvorum.kubelet.desired.PodRef;
 import io.kvorum.kubelet.desired.PodResources;
-import io.kvorum.kubelet.desired.QosClass;
 import io.kvorum.kubelet.desired.SetupFailed;
 import io.kvorum.kubelet.volume.FileVariables;
 import io.kvorum.network.policy.PoliciesNotInForce;
@@ -49,11 +48,7 @@ final class PodActs {
     String createSandbox(Pod pod, int attempt) {
         admit(pod);
         String handler = RuntimeHandler.of(pod, environment.objects());
-        environment
-                .cgroups()
-                .create(
-                        QosClass.of(pod).cgroup(ref.uid()),
-                        new PodResources(pod).total().forCgroup());
+        environment.cgroups().apply(pod, new PodResources(pod).total());
         environment.claimedDevices().prepare(pod);
         environment.volumes().setUp(fields(pod, List.of()));
         makeFolder(new SandboxSpec(pod).logFolder(environment.paths()));
@@ -76,7 +71,10 @@ final class PodActs {
     private PodSandboxConfig sandboxConfig(Pod pod, int attempt) {
         var network = environment.config().network();
         DnsSettings dns = DnsSettings.of(pod, network, DnsSettings.ofMachine(network.resolvConf()));
-        return new SandboxSpec(pod).config(attempt, environment.paths(), dns, network.clusterDomain());
+        PodSandboxConfig.Builder config =
+                new SandboxSpec(pod).config(attempt, environment.paths(), dns, network.clusterDomain()).toBuilder();
+        config.getLinuxBuilder().setCgroupParent(environment.cgroups().path(pod));
+        return config.build();
     }
 
     /** Volumes as they should be now; also how config maps, secrets and tokens are kept fresh. */
@@ -112,7 +110,8 @@ final class PodActs {
                         environment.paths().kubelet().resolve("seccomp"),
                         environment.config().limits().security().seccompByDefault()),
                 processesOf));
-        ContainerConfig withDevices = environment.devices().give(pod, container).addTo(config);
+        ContainerConfig isolated = environment.cgroups().addTo(config, pod, container);
+        ContainerConfig withDevices = environment.devices().give(pod, container).addTo(isolated);
         ContainerConfig complete = environment.claimedDevices().addTo(withDevices, pod, container);
         String id = create(sandbox, complete, sandboxConfig(pod, sandbox.attempt()));
         environment
@@ -232,9 +231,7 @@ final class PodActs {
         } catch (IOException failure) {
             throw stuck(pod, failure);
         }
-        for (QosClass each : QosClass.values()) {
-            environment.cgroups().remove(each.cgroup(ref.uid()));
-        }
+        environment.cgroups().remove(ref.uid());
         environment.images().forget(ref.uid());
         environment.policies().ifPresent(policies -> policies.forget(ref.uid()));
     }

@@ -1,13 +1,13 @@
 package io.kvorum.kubelet.pod;
 
 import io.kvorum.cri.CriClient;
+import io.kvorum.kubelet.cgroup.PodCgroups;
 import io.kvorum.kubelet.claims.ClaimedDevices;
 import io.kvorum.kubelet.config.NodeAgentConfig;
 import io.kvorum.kubelet.config.NodePaths;
 import io.kvorum.kubelet.desired.ClusterObjects;
 import io.kvorum.kubelet.devices.DevicePlugins;
 import io.kvorum.kubelet.image.ImagePulls;
-import io.kvorum.kubelet.linux.Cgroups;
 import io.kvorum.kubelet.linux.SecurityModules;
 import io.kvorum.kubelet.probe.ProbeResults;
 import io.kvorum.kubelet.volume.PodVolumes;
@@ -29,7 +29,7 @@ public record PodEnvironment(
         DevicePlugins devices,
         ClaimedDevices claimedDevices,
         Optional<NetworkPolicies> policies,
-        Cgroups cgroups,
+        PodCgroups cgroups,
         PodEvents events,
         ProbeResults probeResults,
         Machine machine,

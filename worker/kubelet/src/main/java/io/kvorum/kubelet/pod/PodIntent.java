@@ -7,14 +7,18 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * What is wanted of one pod: that it runs, or that it ends, and why. {@link #evict} and {@link #vanish} are called from anywhere,
+ * What is wanted of one pod: that it runs, or that it ends, and why. {@link #evict}, {@link #shutDown} and {@link #vanish} are called from anywhere,
  * all else by the thread of the pod's life.
  */
 final class PodIntent {
     /** Why and how fast the node wants to be rid of it. */
     private record Eviction(Duration grace, String message) {}
 
+    /** @param failsPod false if the pod is to start again when the host is back */
+    private record Shutdown(Duration grace, Instant since, boolean failsPod) {}
+
     private final PodEvents events;
+    private volatile Optional<Shutdown> shutdown = Optional.empty();
     private volatile Optional<Eviction> eviction = Optional.empty();
     private volatile boolean vanished;
     private Optional<Instant> vanishedAt = Optional.empty();
@@ -36,6 +40,14 @@ final class PodIntent {
         return true;
     }
 
+    void shutDown(Duration grace, Instant now, boolean failsPod) {
+        shutdown = Optional.of(new Shutdown(grace, now, failsPod));
+    }
+
+    boolean isShuttingDown() {
+        return shutdown.isPresent();
+    }
+
     /** The object is gone from the API. */
     void vanish() {
         vanished = true;
@@ -52,6 +64,20 @@ final class PodIntent {
 
     /** What is wanted of the pod at this moment. */
     Intent at(Pod pod, Instant now) {
+        Intent intent = whileHostRuns(pod, now);
+        return shutdown.map(host -> atShutdown(pod, host)).orElse(intent);
+    }
+
+    /** A pod that is being deleted or evicted is only stopped as well; the rest follows after the boot. */
+    private Intent atShutdown(Pod pod, Shutdown host) {
+        if (host.failsPod() && ending.isEmpty() && !PodPhase.isOverInApi(pod)) {
+            ending = Optional.of(PodStatusView.Ending.NODE_SHUTDOWN);
+        }
+        Duration own = PodPlan.graceOf(pod);
+        return new Intent.Finish(own.compareTo(host.grace()) < 0 ? own : host.grace(), host.since());
+    }
+
+    private Intent whileHostRuns(Pod pod, Instant now) {
         if (vanished || pod.getMetadata().getDeletionTimestamp() != null) {
             Duration grace = Optional.ofNullable(pod.getMetadata().getDeletionGracePeriodSeconds())
                     .map(Duration::ofSeconds)

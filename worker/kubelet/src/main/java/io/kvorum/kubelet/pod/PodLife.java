@@ -20,6 +20,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
@@ -56,6 +57,7 @@ final class PodLife {
     private final BlockingQueue<News> inbox = new ArrayBlockingQueue<>(256);
 
     private final Map<String, ContainerNote> notes = new HashMap<>();
+    private final CountDownLatch stoppedForShutdown = new CountDownLatch(1);
     private volatile Pod desired;
     private volatile boolean stopped;
     private Instant refreshed = Instant.EPOCH;
@@ -104,6 +106,17 @@ final class PodLife {
         return isNews;
     }
 
+    Pod pod() {
+        return desired;
+    }
+
+    /** Stops the pod because the host shuts down; the latch opens when nothing of it runs. */
+    CountDownLatch shutDown(Duration grace, boolean failsPod) {
+        intent.shutDown(grace, environment.clock().instant(), failsPod);
+        poke();
+        return stoppedForShutdown;
+    }
+
     /** The object is gone from the API. */
     void vanish() {
         intent.vanish();
@@ -130,6 +143,7 @@ final class PodLife {
                     publisher.forget(ref.uid());
                     resize.release();
                     probes.close();
+                    stoppedForShutdown.countDown();
                     return true;
                 }
             } catch (CriException failure) {
@@ -183,9 +197,13 @@ final class PodLife {
             adopt(pod, observed);
             PodPlan.Situation situation = situation(pod, observed);
             report(situation);
+            environment.cgroups().account(pod, situation.intent() instanceof Intent.Run);
             refreshVolumes(situation);
             PodPlan plan = PodPlan.of(situation);
             if (concluded || plan.actions().isEmpty()) {
+                if (intent.isShuttingDown() && observed.isStopped()) {
+                    stoppedForShutdown.countDown();
+                }
                 letGoOfVolumes(situation);
                 return plan.wakeAt();
             }
@@ -198,9 +216,8 @@ final class PodLife {
 
     /** An ended pod keeps its logs and files, but a driver's volume may be wanted on another node. */
     private void letGoOfVolumes(PodPlan.Situation situation) {
-        boolean isOver = PodPhase.isOverInApi(situation.pod())
-                && situation.observed().currentSandbox().isEmpty()
-                && situation.observed().containers().stream().noneMatch(ObservedContainer::mayRun);
+        boolean isOver =
+                PodPhase.isOverInApi(situation.pod()) && situation.observed().isStopped();
         if (isOver && !concluded && !volumesLetGo) {
             acts.letGo(situation.pod());
             volumesLetGo = true;
@@ -262,6 +279,7 @@ final class PodLife {
     private void adopt(Pod pod, PodObservation observed) {
         probes.endAllBut(observed);
         resize.forgetAllBut(observed);
+        boolean hasAdopted = false;
         for (Container container : PodPhase.allContainers(pod)) {
             Optional<ObservedContainer> running =
                     observed.latest(container.getName()).filter(ObservedContainer::isRunning);
@@ -277,7 +295,20 @@ final class PodLife {
                 note(container.getName(), old -> old.launched(id, RestartBackoff.FIRST, started, ready));
                 resize.adopt(id, container, before.map(ContainerStatus::getResources));
                 probes.begin(pod, subject(pod, container, id, observed), started);
+                hasAdopted = true;
             }
+        }
+        if (hasAdopted) {
+            updateCgroup(pod, observed);
+        }
+    }
+
+    /** Gives a running pod the limits of the current settings, such as pod-max-pids. */
+    private void updateCgroup(Pod pod, PodObservation observed) {
+        try {
+            resizeActs.settle(resize.actuated(pod, observed));
+        } catch (SetupFailed failure) {
+            environment.events().warning(pod, Optional.empty(), failure.reason(), failure.message());
         }
     }
 

@@ -47,4 +47,9 @@ record PodObservation(List<ObservedSandbox> sandboxes, List<ObservedContainer> c
     boolean isNothing() {
         return sandboxes.isEmpty() && containers.isEmpty();
     }
+
+    /** True if no container runs and no sandbox is ready. */
+    boolean isStopped() {
+        return currentSandbox().isEmpty() && containers.stream().noneMatch(ObservedContainer::mayRun);
+    }
 }

@@ -41,6 +41,12 @@ final class PodStatusView {
     /** Why a pod was ended by the node itself, such as {@code DeadlineExceeded}. */
     record Ending(String reason, String message) {
         static final String EVICTED = "Evicted";
+        static final Ending NODE_SHUTDOWN =
+                new Ending("Terminated", "Pod was terminated in response to imminent node shutdown.");
+
+        boolean isDisruption() {
+            return isEviction() || equals(NODE_SHUTDOWN);
+        }
 
         boolean isEviction() {
             return reason.equals(EVICTED);
@@ -167,7 +173,7 @@ final class PodStatusView {
         }
         List<PodCondition> known = before.getConditions() == null ? List.of() : before.getConditions();
         conditions.replaceAll(condition -> keepTransition(condition, known));
-        ending.filter(Ending::isEviction)
+        ending.filter(Ending::isDisruption)
                 .filter(why -> known.stream()
                         .noneMatch(condition -> condition.getType().equals(DISRUPTION)))
                 .ifPresent(why -> conditions.add(disruption(why)));

@@ -8,6 +8,7 @@ import io.kvorum.cri.CriException;
 import io.kvorum.cri.TaskNotice;
 import io.kvorum.cri.runtime.ContainerStatus;
 import io.kvorum.cri.runtime.PodSandboxStatus;
+import io.kvorum.kubelet.config.ShutdownSettings;
 import io.kvorum.kubelet.desired.PodRef;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -32,6 +33,7 @@ import org.slf4j.LoggerFactory;
 public final class PodWorkers implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PodWorkers.class);
     private static final Duration RELIST = Duration.ofSeconds(10);
+    private static final Duration LAST_STATUS_LIMIT = Duration.ofSeconds(3);
     private static final int RELISTS_PER_CLEANING = 6;
     private static final List<Integer> ECHO_MILLIS = List.of(30, 100, 400, 1500);
 
@@ -46,6 +48,7 @@ public final class PodWorkers implements AutoCloseable {
     private final CountDownLatch closing = new CountDownLatch(1);
     private final List<Thread> threads = new ArrayList<>();
     private volatile boolean complete;
+    private volatile boolean isShuttingDown;
 
     public PodWorkers(PodEnvironment environment, PodStatusSink sink) {
         this.environment = environment;
@@ -69,7 +72,7 @@ public final class PodWorkers implements AutoCloseable {
                 worker.life().desire(pod);
                 return worker;
             }
-            return begin(new PodLife(environment, pod, runtime, publisher, allocations), pod);
+            return isShuttingDown ? null : begin(new PodLife(environment, pod, runtime, publisher, allocations), pod);
         });
     }
 
@@ -84,6 +87,15 @@ public final class PodWorkers implements AutoCloseable {
         return Optional.ofNullable(workers.get(pod.getMetadata().getUid()))
                 .map(worker -> worker.life().evict(grace, message))
                 .orElse(false);
+    }
+
+    /** Stops all pods in priority order, starts no more, and reports their status if the API is reachable. */
+    public void shutDown(ShutdownSettings settings) throws InterruptedException {
+        isShuttingDown = true;
+        Map<String, PodLife> lives = new TreeMap<>();
+        workers.forEach((uid, worker) -> lives.put(uid, worker.life()));
+        new PodShutdown(new ShutdownOrder(settings), lives, environment.cri()).run();
+        publisher.flush(LAST_STATUS_LIMIT);
     }
 
     /** By pod's uid and container's name, how many bytes each container wrote to its own root. */

@@ -6,7 +6,6 @@ import io.kvorum.cri.CriException;
 import io.kvorum.cri.runtime.ContainerStatsFilter;
 import io.kvorum.cri.runtime.LinuxContainerResources;
 import io.kvorum.kubelet.desired.PodResources;
-import io.kvorum.kubelet.desired.QosClass;
 import io.kvorum.kubelet.desired.ResourceAmounts;
 import java.util.Optional;
 
@@ -32,7 +31,7 @@ final class ResizeActs {
     }
 
     private void limit(Pod pod, ResourceAmounts amounts) {
-        environment.cgroups().create(QosClass.of(pod).cgroup(pod.getMetadata().getUid()), amounts.forCgroup());
+        environment.cgroups().apply(pod, amounts);
     }
 
     /** Resizes a running container in place; why not, if that fails. */

@@ -17,7 +17,6 @@ import io.kvorum.cri.runtime.Protocol;
 import io.kvorum.cri.runtime.SupplementalGroupsPolicy;
 import io.kvorum.kubelet.config.NodePaths;
 import io.kvorum.kubelet.desired.PodRef;
-import io.kvorum.kubelet.desired.QosClass;
 import io.kvorum.kubelet.desired.SetupFailed;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -147,9 +146,7 @@ final class SandboxSpec {
     }
 
     private LinuxPodSandboxConfig linux() {
-        LinuxPodSandboxConfig.Builder linux = LinuxPodSandboxConfig.newBuilder()
-                .setCgroupParent(QosClass.of(pod).cgroup(ref.uid()))
-                .setSecurityContext(security());
+        LinuxPodSandboxConfig.Builder linux = LinuxPodSandboxConfig.newBuilder().setSecurityContext(security());
         PodSecurityContext context = spec.getSecurityContext();
         if (context != null && context.getSysctls() != null) {
             context.getSysctls().forEach(sysctl -> linux.putSysctls(sysctl.getName(), sysctl.getValue()));

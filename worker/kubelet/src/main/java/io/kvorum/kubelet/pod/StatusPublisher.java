@@ -45,6 +45,14 @@ final class StatusPublisher {
         hand(pod.getMetadata().getUid(), new Report(pod, status, true));
     }
 
+    /** Waits until the statuses that were published so far are delivered, or the time is up. */
+    void flush(Duration limit) throws InterruptedException {
+        long deadline = System.nanoTime() + limit.toNanos();
+        for (Thread sender : senders.values()) {
+            var _ = sender.join(Duration.ofNanos(deadline - System.nanoTime()));
+        }
+    }
+
     private static boolean isLast(@Nullable Report report) {
         return report != null && report.last();
     }

@@ -3,6 +3,7 @@ package io.kvorum.kubelet.registry;
 import io.kvorum.kubelet.registry.Registries.Access;
 import io.kvorum.kubelet.registry.Registries.ClientCertificate;
 import io.kvorum.kubelet.registry.Registries.Credentials;
+import io.kvorum.model.OperatorError;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -24,7 +25,7 @@ import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 
 /**
  * Reads K3s's {@code registries.yaml}: {@code mirrors} and {@code configs}. What makes no sense there is left out and told, and
- * the rest counts, for a node has to start. One thread.
+ * the rest counts, so that a node starts. Only an unsupported {@code rewrite} is an {@link OperatorError}. One thread.
  */
 final class RegistriesFile {
     private static final int LIMIT_BYTES = 1 << 20;
@@ -123,19 +124,30 @@ final class RegistriesFile {
 
     private void mirror(YamlField mirror) {
         List<URI> endpoints = new ArrayList<>();
+        Optional<MirrorRewrite> rewrite = Optional.empty();
         for (YamlField field : fields(mirror)) {
             switch (field.name()) {
                 case "endpoint" ->
                     field.texts().forEach(text -> endpoint(field, text).ifPresent(endpoints::add));
-                case "rewrite" ->
-                    complain(
-                            field,
-                            "is left out: this machine's containerd cannot rewrite images' names, so the mirror must have"
-                                    + " them under their own");
+                case "rewrite" -> rewrite = rewrite(field);
                 default -> complain(field, "is not known and left out");
             }
         }
+        rewrite.ifPresent(rule -> endpoints.replaceAll(rule::applyTo));
         mirrors.put(mirror.name(), endpoints.stream().distinct().toList());
+    }
+
+    /** Without its rule, a mirror would be asked for other images than the administrator meant. */
+    private Optional<MirrorRewrite> rewrite(YamlField field) {
+        List<YamlField> rules = fields(field);
+        Optional<MirrorRewrite> rewrite = MirrorRewrite.of(rules);
+        if (rewrite.isEmpty() && !rules.isEmpty()) {
+            throw new OperatorError(file + " "
+                    + field.complaint(
+                            "is not supported: the only supported rule adds a prefix to all names, such as \"^(.*)\": \"mirror/$1\";"
+                                    + " change or remove it"));
+        }
+        return rewrite;
     }
 
     private Optional<URI> endpoint(YamlField field, String given) {

@@ -3,6 +3,7 @@ package io.kvorum.kubelet.server;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.kvorum.kubelet.desired.PodRef;
 import io.kvorum.kubelet.desired.QosClass;
+import io.kvorum.kubelet.linux.CgroupDriver;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,9 +16,11 @@ import java.util.stream.Collectors;
 /** Where the kernel counts what containers use, for one answer about the pods of this moment. One thread. */
 final class ContainerCgroups {
     private final CgroupReadings readings;
+    private final CgroupDriver driver;
     private final Map<String, Pod> pods;
 
-    ContainerCgroups(CgroupReadings readings, List<Pod> pods) {
+    ContainerCgroups(CgroupReadings readings, CgroupDriver driver, List<Pod> pods) {
+        this.driver = driver;
         this.readings = readings;
         this.pods = pods.stream()
                 .collect(Collectors.toMap(pod -> pod.getMetadata().getUid(), pod -> pod, (one, other) -> one));
@@ -27,9 +30,9 @@ final class ContainerCgroups {
     String of(PodRef pod, String containerId) {
         return Optional.ofNullable(pods.get(pod.uid()))
                 .map(QosClass::of)
-                .map(each -> each.cgroup(pod.uid()) + "/" + containerId)
+                .map(each -> driver.containerPath(each.cgroup(pod.uid()), containerId))
                 .orElseGet(() -> Arrays.stream(QosClass.values())
-                        .map(each -> each.cgroup(pod.uid()) + "/" + containerId)
+                        .map(each -> driver.containerPath(each.cgroup(pod.uid()), containerId))
                         .filter(path -> readings.anyProcess(path).isPresent())
                         .findFirst()
                         .orElse("/" + containerId));

@@ -6,6 +6,7 @@ import io.kvorum.cri.runtime.Container;
 import io.kvorum.cri.runtime.ContainerState;
 import io.kvorum.cri.runtime.ContainerStats;
 import io.kvorum.kubelet.desired.PodRef;
+import io.kvorum.kubelet.linux.CgroupDriver;
 import io.kvorum.kubelet.linux.MachineFacts;
 import io.kvorum.kubelet.pod.PodLabels;
 import java.io.IOException;
@@ -26,11 +27,13 @@ final class ContainerMetrics {
     private static final Path DISK = Path.of("/var/lib/kubelet");
 
     private final CriClient cri;
+    private final CgroupDriver driver;
     private final Supplier<List<Pod>> pods;
     private final CgroupReadings cgroups = new CgroupReadings(Path.of("/sys/fs/cgroup"));
     private final MachineFacts machine = new MachineFacts();
 
-    ContainerMetrics(CriClient cri, Supplier<List<Pod>> pods) {
+    ContainerMetrics(CriClient cri, Supplier<List<Pod>> pods, CgroupDriver driver) {
+        this.driver = driver;
         this.cri = cri;
         this.pods = pods;
     }
@@ -38,7 +41,7 @@ final class ContainerMetrics {
     String text() {
         MetricsText text = new MetricsText();
         machine(text);
-        ContainerCgroups places = new ContainerCgroups(cgroups, pods.get());
+        ContainerCgroups places = new ContainerCgroups(cgroups, driver, pods.get());
         Map<String, Long> written = new HashMap<>();
         for (ContainerStats stats : cri.containerStats()) {
             written.put(

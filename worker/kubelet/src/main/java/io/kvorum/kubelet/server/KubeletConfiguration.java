@@ -1,8 +1,10 @@
 package io.kvorum.kubelet.server;
 
 import io.kvorum.kubelet.config.Amount;
+import io.kvorum.kubelet.config.IsolationSettings;
 import io.kvorum.kubelet.config.NodeAgentConfig;
 import io.kvorum.kubelet.config.Threshold;
+import io.kvorum.kubelet.linux.CgroupDriver;
 import java.time.Duration;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
@@ -11,7 +13,7 @@ import tools.jackson.databind.node.ObjectNode;
 final class KubeletConfiguration {
     private KubeletConfiguration() {}
 
-    static ObjectNode of(NodeAgentConfig config) {
+    static ObjectNode of(NodeAgentConfig config, CgroupDriver driver) {
         ObjectNode root = JsonNodeFactory.instance.objectNode();
         ObjectNode settings = root.putObject("kubeletconfig");
         settings.put("kind", "KubeletConfiguration")
@@ -25,6 +27,7 @@ final class KubeletConfiguration {
                 .put("healthzBindAddress", "127.0.0.1")
                 .put("clusterDomain", config.network().clusterDomain());
         settings.putArray("clusterDNS").add(config.network().podDnsAddress());
+        IsolationSettings isolation = config.limits().isolation();
         settings.put("resolvConf", config.network().resolvConf())
                 .put("maxPods", config.limits().maxPods())
                 .put("imageMinimumGCAge", text(config.limits().images().minimumAge()))
@@ -33,7 +36,10 @@ final class KubeletConfiguration {
                 .put("containerLogMaxSize", Long.toString(config.limits().containerLogBytes()))
                 .put("containerLogMaxFiles", config.limits().containerLogFiles())
                 .put("seccompDefault", config.limits().security().seccompByDefault())
-                .put("cgroupDriver", "cgroupfs")
+                .put("cgroupDriver", driver.text())
+                .put("podPidsLimit", isolation.podMaxPids() == 0 ? -1 : isolation.podMaxPids())
+                .put("singleProcessOOMKill", isolation.singleProcessOomKill())
+                .put("shutdownGracePeriod", text(config.limits().shutdown().total()))
                 .put("containerRuntimeEndpoint", "unix://" + config.paths().containerdSocket());
         eviction(settings, config);
         return root;

@@ -17,6 +17,7 @@ import io.kvorum.http.Exchange;
 import io.kvorum.http.QueryParameters;
 import io.kvorum.kubelet.config.NodeAgentConfig;
 import io.kvorum.kubelet.csi.DriverStatistics;
+import io.kvorum.kubelet.linux.CgroupDriver;
 import io.kvorum.kubelet.linux.MachineFacts;
 import io.kvorum.kubelet.probe.ProbeResults;
 import io.kvorum.kubelet.volume.FileWork;
@@ -50,6 +51,7 @@ public final class KubeletEndpoint implements Endpoint {
     private final FileWork volumeFiles = new FileWork(8, Duration.ofSeconds(10));
     private final Supplier<List<Pod>> pods;
     private final KubernetesClient client;
+    private final CgroupDriver cgroupDriver;
     private final Callers callers;
     private final InstantSource clock;
 
@@ -67,7 +69,8 @@ public final class KubeletEndpoint implements Endpoint {
             ProbeResults probes,
             Supplier<SortedMap<ObjectKey, Path>> claimFolders,
             DriverStatistics drivers,
-            Supplier<SortedMap<String, Boolean>> answeringNodes) {}
+            Supplier<SortedMap<String, Boolean>> answeringNodes,
+            CgroupDriver cgroupDriver) {}
 
     /** @param client speaks as the node; asked about callers */
     public KubeletEndpoint(
@@ -77,9 +80,10 @@ public final class KubeletEndpoint implements Endpoint {
         this.config = config;
         this.metrics = new ResourceMetrics(cri, new MachineFacts());
         VolumeMetrics volumes = new VolumeMetrics(facts.claimFolders(), facts.drivers()::of);
-        this.summary = new StatsSummary(cri, facts.pods(), volumes, config);
-        this.containerMetrics = new ContainerMetrics(cri, facts.pods());
+        this.summary = new StatsSummary(cri, facts.pods(), volumes, config, facts.cgroupDriver());
+        this.containerMetrics = new ContainerMetrics(cri, facts.pods(), facts.cgroupDriver());
         this.agentMetrics = new AgentMetrics(cri, config.identity(), facts.probes(), volumes, facts.answeringNodes());
+        this.cgroupDriver = facts.cgroupDriver();
         this.pods = facts.pods();
         this.client = client;
         this.callers = new Callers(new ApiReviews(client, config.identity().name()), clock);
@@ -116,7 +120,7 @@ public final class KubeletEndpoint implements Endpoint {
                     exchange.respond(
                             200,
                             "application/json",
-                            bytes(KubeletConfiguration.of(config).toString()));
+                            bytes(KubeletConfiguration.of(config, cgroupDriver).toString()));
                 case "metrics" -> metrics(exchange, path);
                 case "localVolumes" -> localVolumes(exchange, path);
                 default -> text(exchange, 404, "404 page not found");

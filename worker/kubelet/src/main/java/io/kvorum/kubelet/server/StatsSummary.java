@@ -11,6 +11,7 @@ import io.kvorum.kubelet.config.NodeAgentConfig;
 import io.kvorum.kubelet.config.NodePaths;
 import io.kvorum.kubelet.csi.VolumeStatistics;
 import io.kvorum.kubelet.desired.PodRef;
+import io.kvorum.kubelet.linux.CgroupDriver;
 import io.kvorum.kubelet.linux.MachineFacts;
 import io.kvorum.kubelet.pod.PodLabels;
 import java.nio.file.Path;
@@ -38,11 +39,18 @@ final class StatsSummary {
     private final String nodeName;
     private final NodePaths paths;
     private final VolumeMetrics volumes;
+    private final CgroupDriver driver;
     private final MachineFacts machine = new MachineFacts();
     private final CgroupReadings cgroups = new CgroupReadings(Path.of("/sys/fs/cgroup"));
     private final ProcessorUse processors = new ProcessorUse();
 
-    StatsSummary(CriClient cri, Supplier<List<Pod>> pods, VolumeMetrics volumes, NodeAgentConfig config) {
+    StatsSummary(
+            CriClient cri,
+            Supplier<List<Pod>> pods,
+            VolumeMetrics volumes,
+            NodeAgentConfig config,
+            CgroupDriver driver) {
+        this.driver = driver;
         this.cri = cri;
         this.pods = pods;
         this.volumes = volumes;
@@ -59,7 +67,7 @@ final class StatsSummary {
             written.put(stats.getAttributes().getId(), stats.getWritableLayer());
         }
         List<Pod> present = pods.get();
-        ContainerCgroups places = new ContainerCgroups(cgroups, present);
+        ContainerCgroups places = new ContainerCgroups(cgroups, driver, present);
         SortedMap<ObjectKey, VolumeStatistics> full = volumes.measure();
         Map<String, ObjectNode> known = new HashMap<>();
         Set<String> measured = new HashSet<>(Set.of(NODE));

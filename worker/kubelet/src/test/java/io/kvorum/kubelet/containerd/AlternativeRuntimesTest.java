@@ -3,9 +3,6 @@ package io.kvorum.kubelet.containerd;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.kvorum.kubelet.config.NodePaths;
-import io.kvorum.kubelet.registry.Registries;
-import io.kvorum.kubelet.registry.RegistryHosts;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -14,7 +11,9 @@ import org.junit.jupiter.api.Test;
 class AlternativeRuntimesTest {
     private static String toml(List<String> programs, String template) {
         return AlternativeRuntimes.toToml(
-                name -> programs.contains(name) ? Optional.of(Path.of("/usr/bin", name)) : Optional.empty(), template);
+                name -> programs.contains(name) ? Optional.of(Path.of("/usr/bin", name)) : Optional.empty(),
+                template,
+                false);
     }
 
     @Test
@@ -46,18 +45,10 @@ class AlternativeRuntimesTest {
 
     @Test
     void aDefaultRuntimeHasToBeThere() {
-        String configuration = new ContainerdSettings(
-                                NodePaths.under(Path.of("/data")),
-                                new ContainerdPrograms(Path.of("a"), Path.of("b"), Path.of("c"), Path.of("d")),
-                                new CniFolders(Path.of("e"), Path.of("f")),
-                                "pause",
-                                ContainerDefaults.USUAL,
-                                true,
-                                true,
-                                0,
-                                new RegistryHosts(Registries.NONE))
-                        .toToml()
-                + toml(List.of("nvidia-container-runtime"), "");
+        String configuration =
+                ContainerdFixture.settings(Path.of("/data"), ContainerDefaults.USUAL, ContainerdFixture.HOST)
+                                .toToml()
+                        + toml(List.of("nvidia-container-runtime"), "");
 
         AlternativeRuntimes.require("runc", configuration);
         AlternativeRuntimes.require("nvidia", configuration);

@@ -2,38 +2,19 @@ package io.kvorum.kubelet.containerd;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kvorum.kubelet.config.NodePaths;
-import io.kvorum.kubelet.registry.Registries;
-import io.kvorum.kubelet.registry.RegistryHosts;
+import io.kvorum.kubelet.linux.CgroupDriver;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 
 class ContainerdSettingsTest {
-    private static final ContainerdPrograms PROGRAMS = new ContainerdPrograms(
-            Path.of("/usr/bin/containerd"),
-            Path.of("/usr/bin/ctr"),
-            Path.of("/usr/sbin/runc"),
-            Path.of("/usr/lib/cni"));
-
-    private static final CniFolders CNI =
-            new CniFolders(Path.of("/var/lib/rancher/k3s/agent/etc/cni/net.d"), Path.of("/usr/lib/cni"));
-    private static final RegistryHosts NONE = new RegistryHosts(Registries.NONE);
+    private static String toml(ContainerDefaults defaults, HostFeatures host) {
+        return ContainerdFixture.settings(Path.of("/var/lib/rancher/k3s"), defaults, host)
+                .toToml();
+    }
 
     @Test
     void theRuntimeKeepsItsThingsWhereK3sDoes() {
-        NodePaths paths = NodePaths.under(Path.of("/var/lib/rancher/k3s"));
-
-        String toml = new ContainerdSettings(
-                        paths,
-                        PROGRAMS,
-                        CNI,
-                        "rancher/mirrored-pause:3.6",
-                        ContainerDefaults.USUAL,
-                        true,
-                        true,
-                        10010,
-                        NONE)
-                .toToml();
+        String toml = toml(ContainerDefaults.USUAL, ContainerdFixture.HOST);
 
         assertThat(toml)
                 .contains("root = \"/var/lib/rancher/k3s/agent/containerd\"")
@@ -44,34 +25,18 @@ class ContainerdSettingsTest {
     }
 
     @Test
-    void anOomScoreIsOnlyLeftAloneWhereItCannotBeLowered() {
-        NodePaths paths = NodePaths.under(Path.of("/data"));
-
-        assertThat(new ContainerdSettings(paths, PROGRAMS, CNI, "pause", ContainerDefaults.USUAL, true, false, 0, NONE)
-                        .toToml())
-                .contains("restrict_oom_score_adj = true")
-                .contains("disable_apparmor = false");
-        assertThat(new ContainerdSettings(paths, PROGRAMS, CNI, "pause", ContainerDefaults.USUAL, false, true, 0, NONE)
-                        .toToml())
-                .contains("restrict_oom_score_adj = false")
-                .contains("disable_apparmor = true");
+    void usesOnlyTheFeaturesThatTheHostHas() {
+        assertThat(toml(ContainerDefaults.USUAL, new HostFeatures(false, true, false, CgroupDriver.CGROUPFS)))
+                .contains("restrict_oom_score_adj = true", "disable_apparmor = false")
+                .contains("disable_hugetlb_controller = true", "SystemdCgroup = false");
+        assertThat(toml(ContainerDefaults.USUAL, new HostFeatures(true, false, true, CgroupDriver.SYSTEMD)))
+                .contains("restrict_oom_score_adj = false", "disable_apparmor = true")
+                .contains("disable_hugetlb_controller = false", "SystemdCgroup = true");
     }
 
     @Test
     void theOperatorChoosesTheUsualRuntimeAndHowImagesAreLaidOnTheDisk() {
-        NodePaths paths = NodePaths.under(Path.of("/data"));
-
-        assertThat(new ContainerdSettings(
-                                paths,
-                                PROGRAMS,
-                                CNI,
-                                "pause",
-                                new ContainerDefaults("nvidia", "native"),
-                                true,
-                                true,
-                                0,
-                                NONE)
-                        .toToml())
+        assertThat(toml(new ContainerDefaults("nvidia", "native"), ContainerdFixture.HOST))
                 .contains("default_runtime_name = \"nvidia\"")
                 .contains("snapshotter = \"native\"");
     }

@@ -3,8 +3,6 @@ package io.kvorum.kubelet.containerd;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.kubelet.config.NodePaths;
-import io.kvorum.kubelet.registry.Registries;
-import io.kvorum.kubelet.registry.RegistryHosts;
 import io.kvorum.network.Command;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -36,19 +34,46 @@ class ImageArchivesTest {
         Path archive = onDemand.resolve("spare.tar");
         Command.of(Duration.ofSeconds(10), "tar", "-cf", archive.toString(), "-C", place.toString(), "index.json")
                 .runOrThrow();
-        var programs = new ContainerdPrograms(place, ctr(), place, place);
+        ctr();
         return new ImageArchives(
-                new ContainerdSettings(
-                        NodePaths.under(place),
-                        programs,
-                        new CniFolders(place, place),
-                        "pause",
-                        ContainerDefaults.USUAL,
-                        true,
-                        true,
-                        0,
-                        new RegistryHosts(Registries.NONE)),
-                onDemand);
+                ContainerdFixture.settings(place, ContainerDefaults.USUAL, ContainerdFixture.HOST), onDemand);
+    }
+
+    /** Puts an archive with this one file into agent/images; tar compresses it as its name says. */
+    private void provide(String archive, String file, String content) throws IOException {
+        Files.createDirectories(NodePaths.under(place).containerdRoot());
+        Path images = Files.createDirectories(NodePaths.under(place).images());
+        Files.writeString(place.resolve(file), content);
+        Command.of(
+                        Duration.ofSeconds(10),
+                        "tar",
+                        "-caf",
+                        images.resolve(archive).toString(),
+                        "-C",
+                        place.toString(),
+                        file)
+                .runOrThrow();
+    }
+
+    /** ctr 2 prints hyphens as spaces and cuts names at 40 characters. */
+    @Test
+    void imageNamesComeFromTheArchiveAndNotFromCtr() throws IOException {
+        ImageArchives archives = withOnDemand(IMAGE);
+        Files.writeString(
+                ctr(), "cat >/dev/null; echo 'docker.io/rancher/k3s:v1.28.5 k3s1 saved'\n", StandardOpenOption.APPEND);
+        provide("oci.tar", "index.json", """
+                {"manifests": [{"annotations": {"io.containerd.image.name": "docker.io/rancher/k3s:v1.28.5-k3s1"}}]}""");
+        provide("docker.tar.gz", "./manifest.json", """
+                [{"RepoTags": ["shop-till:1", "localhost:5000/a-b"]}, {"RepoTags": null}, {"RepoTags": ["shop/db:2"]}]""");
+
+        assertThat(archives.importNew()).isEqualTo(2);
+
+        assertThat(archives.images())
+                .containsExactlyInAnyOrder(
+                        "docker.io/rancher/k3s:v1.28.5-k3s1",
+                        "docker.io/library/shop-till:1",
+                        "localhost:5000/a-b:latest",
+                        "docker.io/shop/db:2");
     }
 
     @Test
@@ -70,10 +95,7 @@ class ImageArchivesTest {
     @Test
     void aRemovedImageIsImportedAgainFromTheArchiveThatBroughtIt() throws IOException {
         ImageArchives archives = withOnDemand(IMAGE);
-        Files.writeString(ctr(), "echo docker.io/library/till:latest\n", StandardOpenOption.APPEND);
-        Files.writeString(
-                Files.createDirectories(NodePaths.under(place).images()).resolve("till.tar"), "");
-        Files.createDirectories(NodePaths.under(place).containerdRoot());
+        provide("till.tar", "manifest.json", "[{\"RepoTags\": [\"till:latest\"]}]");
         assertThat(archives.importNew()).isEqualTo(1);
         assertThat(archives.importNew()).isZero();
         Files.delete(place.resolve("told"));

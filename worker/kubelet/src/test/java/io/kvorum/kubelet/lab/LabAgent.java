@@ -9,6 +9,7 @@ import io.kvorum.kubelet.NodeRuntime;
 import io.kvorum.kubelet.config.NodeAgentConfig;
 import io.kvorum.kubelet.config.NodePaths;
 import io.kvorum.kubelet.containerd.ContainerDefaults;
+import io.kvorum.kubelet.containerd.NodePrograms;
 import io.kvorum.kubelet.containerd.PodNetwork;
 import io.kvorum.kubelet.registry.Registries;
 import io.kvorum.kubelet.registry.RegistryHosts;
@@ -16,6 +17,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CountDownLatch;
 
@@ -55,6 +57,8 @@ public final class LabAgent {
         NodeAgentConfig config = config(address, Path.of(arguments[1]));
         NodeRuntime runtime = NodeRuntime.start(new NodeRuntime.Plan(
                 config.paths(),
+                new NodePrograms(Path.of("/nonexistent"), false),
+                Optional.empty(),
                 PodNetwork.BUILT_IN,
                 config.images().pauseImage(),
                 ContainerDefaults.USUAL,

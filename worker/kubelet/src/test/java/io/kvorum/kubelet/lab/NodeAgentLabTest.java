@@ -188,8 +188,7 @@ class NodeAgentLabTest {
         await("folder", () -> host.on("ls", "/var/lib/kubelet/pods/" + uid).contains("No such file"));
         await(
                 "cgroup",
-                () -> host.on("ls", "/sys/fs/cgroup/memory/kubepods/besteffort/pod" + uid)
-                        .contains("No such file"));
+                () -> host.on("find", "/sys/fs/cgroup", "-name", "pod" + uid).isBlank());
     }
 
     @Test

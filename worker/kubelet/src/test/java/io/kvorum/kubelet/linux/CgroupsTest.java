@@ -26,6 +26,16 @@ class CgroupsTest {
     }
 
     @Test
+    void enablesEachAvailableControllerSeparatelyFromTheRootDown() throws IOException {
+        Files.writeString(root.resolve("cgroup.controllers"), "cpuset cpu io pids\n");
+        Path control = Files.writeString(root.resolve("cgroup.subtree_control"), "pids\n");
+
+        new Cgroups(root).create("/kubepods", WITHOUT_LIMIT);
+
+        assertThat(control).hasContent("pids\n+cpu\n");
+    }
+
+    @Test
     void theOlderKernelInterfaceIsToldToo() throws IOException {
         Path pod = Files.createDirectories(root.resolve("memory/kubepods/pod1"));
         Path swappiness = Files.writeString(pod.resolve("memory.swappiness"), "60");

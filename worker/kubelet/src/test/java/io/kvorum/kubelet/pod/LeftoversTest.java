@@ -3,13 +3,15 @@ package io.kvorum.kubelet.pod;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.kvorum.kubelet.cgroup.CgroupFixture;
 import io.kvorum.kubelet.claims.CardDriver;
 import io.kvorum.kubelet.claims.ClaimedDevices;
 import io.kvorum.kubelet.claims.DeviceDrivers;
+import io.kvorum.kubelet.config.IsolationSettings;
 import io.kvorum.kubelet.config.NodePaths;
 import io.kvorum.kubelet.csi.DriverVolumes;
 import io.kvorum.kubelet.csi.StorageDrivers;
-import io.kvorum.kubelet.linux.Cgroups;
+import io.kvorum.kubelet.linux.CgroupDriver;
 import io.kvorum.kubelet.volume.HeldImages;
 import io.kvorum.kubelet.volume.HeldObjects;
 import io.kvorum.kubelet.volume.NoMounts;
@@ -43,7 +45,7 @@ class LeftoversTest {
                                 new HeldImages(mounts)),
                         mounts,
                         InstantSource.system()),
-                new Cgroups());
+                new CgroupFixture(folder.resolve("cgroup"), CgroupDriver.CGROUPFS).pods(IsolationSettings.DEFAULT));
         Path pod = Files.createDirectories(paths.pod("a"));
         Files.writeString(pod.resolve("resource-claims.json"), """
                 [{"namespace": "default", "name": "card", "uid": "1", "drivers": ["%s"]}]

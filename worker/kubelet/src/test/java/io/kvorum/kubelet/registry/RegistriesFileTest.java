@@ -1,7 +1,9 @@
 package io.kvorum.kubelet.registry;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.kvorum.model.OperatorError;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -31,6 +33,27 @@ class RegistriesFileTest {
                 .containsExactly(folder.resolve("registries.yaml")
                         + " line 3: mirrors.docker.io.endpoint \"not a url\" is left out: an endpoint is a URL such as"
                         + " https://registry.local:5000");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"'^(.*)': 'hub/cache/$1'", "'(.*)': 'hub/cache/${1}'", "'^(.+)$': 'hub/cache/$1'"})
+    void rewriteThatAddsAPrefixBecomesPartOfTheEndpoints(String rule) throws IOException {
+        RegistriesFile.Reading read =
+                read("mirrors: {docker.io: {rewrite: {%s}, endpoint: ['https://a:5000/', 'http://b/api/v2']}}"
+                        .formatted(rule));
+
+        assertThat(read.registries().mirrors().get("docker.io"))
+                .containsExactly(URI.create("https://a:5000/v2/hub/cache"), URI.create("http://b/api/v2/hub/cache"));
+        assertThat(read.complaints()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"'^rancher/(.*)': 'mirror/$1'", "'^(.*)': '$1-x'", "'^(.*)': '../$1'", "'(.*)': 'a/$1', b: c"})
+    void anyOtherRewriteIsRejected(String rules) {
+        assertThatThrownBy(() -> read("mirrors: {docker.io: {endpoint: [a], rewrite: {%s}}}".formatted(rules)))
+                .isInstanceOf(OperatorError.class)
+                .hasMessageContaining("registries.yaml line 1: mirrors.docker.io.rewrite is not supported");
     }
 
     /** containerd refuses a file that has one twice. */

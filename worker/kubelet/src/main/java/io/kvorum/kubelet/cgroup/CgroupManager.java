@@ -1,0 +1,55 @@
+package io.kvorum.kubelet.cgroup;
+
+import io.kvorum.kubelet.linux.CgroupDriver;
+import io.kvorum.kubelet.linux.CgroupValues;
+import io.kvorum.kubelet.linux.Cgroups;
+import io.kvorum.kubelet.linux.SystemdSlices;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** Creates and removes cgroups by name, with the node's cgroup driver. Thread-safe, with one thread for each cgroup. */
+public final class CgroupManager {
+    private final CgroupDriver driver;
+    private final Cgroups files;
+    private final SystemdSlices slices;
+    /** One entry for each existing cgroup, so that unchanged values cost no call to systemd. */
+    private final Map<String, CgroupValues> knownToSystemd = new ConcurrentHashMap<>();
+
+    public CgroupManager(CgroupDriver driver, Cgroups files, SystemdSlices slices) {
+        this.driver = driver;
+        this.files = files;
+        this.slices = slices;
+    }
+
+    CgroupDriver driver() {
+        return driver;
+    }
+
+    Cgroups files() {
+        return files;
+    }
+
+    /**
+     * The files are written with either driver: systemd applies values asynchronously, and has none for huge pages.
+     *
+     * @throws io.kvorum.network.CommandFailed if systemd rejects the slice
+     */
+    void apply(String name, CgroupValues values) {
+        String path = driver.path(name);
+        if (driver == CgroupDriver.SYSTEMD && !(values.equals(knownToSystemd.get(name)) && files.exists(path))) {
+            slices.apply(path, values);
+            knownToSystemd.put(name, values);
+        }
+        files.create(path, values);
+    }
+
+    /** A process in the cgroup may keep it; the next call tries again. */
+    void remove(String name) {
+        String path = driver.path(name);
+        knownToSystemd.remove(name);
+        if (driver == CgroupDriver.SYSTEMD && files.exists(path)) {
+            slices.stop(path);
+        }
+        files.remove(path);
+    }
+}

@@ -1,0 +1,18 @@
+package io.kvorum.kubelet.cgroup;
+
+import io.kvorum.kubelet.linux.HugePages;
+import io.kvorum.kubelet.linux.MachineFacts;
+import java.util.SortedMap;
+
+/**
+ * The resources of the host.
+ *
+ * @param hugePageKibibytes by resource name
+ */
+public record NodeCapacity(long cpuMilli, long memoryBytes, long pids, SortedMap<String, Long> hugePageKibibytes) {
+    public static NodeCapacity read() {
+        MachineFacts host = new MachineFacts();
+        return new NodeCapacity(
+                host.processors() * 1000L, host.memoryBytes(), host.largestPid(), HugePages.kibibytes());
+    }
+}

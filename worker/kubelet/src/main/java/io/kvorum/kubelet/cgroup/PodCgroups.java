@@ -1,0 +1,115 @@
+package io.kvorum.kubelet.cgroup;
+
+import io.fabric8.kubernetes.api.model.Container;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.kvorum.cri.runtime.ContainerConfig;
+import io.kvorum.cri.runtime.HugepageLimit;
+import io.kvorum.cri.runtime.LinuxContainerResources;
+import io.kvorum.kubelet.config.IsolationSettings;
+import io.kvorum.kubelet.desired.PodResources;
+import io.kvorum.kubelet.desired.QosClass;
+import io.kvorum.kubelet.desired.ResourceAmounts;
+import io.kvorum.kubelet.desired.SetupFailed;
+import io.kvorum.network.CommandFailed;
+import java.util.List;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Manages the cgroup of each pod, and adds the node's isolation settings to containers. Thread-safe, with one thread for each pod. */
+public final class PodCgroups {
+    private static final Logger LOG = LoggerFactory.getLogger(PodCgroups.class);
+    private static final String FAILURE_REASON = "FailedToCreatePodContainer";
+
+    private final CgroupManager cgroups;
+    private final QosCgroups classes;
+    private final IsolationSettings settings;
+    private final HugePageLimits hugePages;
+
+    /** @param capacity names the huge page sizes, which do not change while the host runs */
+    public PodCgroups(CgroupManager cgroups, QosCgroups classes, IsolationSettings settings, NodeCapacity capacity) {
+        this.cgroups = cgroups;
+        this.classes = classes;
+        this.settings = settings;
+        this.hugePages = new HugePageLimits(capacity.hugePageKibibytes());
+    }
+
+    /** The cgroup parent of the pod's sandbox. */
+    public String path(Pod pod) {
+        return cgroups.driver().path(name(pod));
+    }
+
+    /**
+     * Creates or updates the pod's cgroup.
+     *
+     * @throws SetupFailed if the pod would run without it, or without its PID limit
+     */
+    public void apply(Pod pod, ResourceAmounts amounts) {
+        try {
+            classes.ensureCreated();
+            cgroups.apply(name(pod), amounts.forCgroup().withLimits(settings.podMaxPids(), hugePages.ofPod(pod)));
+        } catch (CommandFailed failure) {
+            throw new SetupFailed(FAILURE_REASON, "unable to ensure pod container exists: " + failure.getMessage());
+        }
+        if (settings.podMaxPids() > 0 && !cgroups.files().hasPidsLimit(path(pod), settings.podMaxPids())) {
+            throw new SetupFailed(
+                    FAILURE_REASON,
+                    "cannot enforce pod-max-pids on %s; enable the pids cgroup controller, or remove the setting"
+                            .formatted(path(pod)));
+        }
+    }
+
+    /** Counts the pod's CPU request towards the weight of its QoS class, for as long as it is active. */
+    public void account(Pod pod, boolean isActive) {
+        if (QosClass.of(pod) == QosClass.BURSTABLE) {
+            classes.setBurstableRequest(
+                    pod.getMetadata().getUid(),
+                    isActive ? new PodResources(pod).total().cpuRequestMilli() : 0);
+        }
+    }
+
+    /** Adds the huge page limits and, on cgroup v2, has the OOM killer end all processes of the container together. */
+    public ContainerConfig addTo(ContainerConfig config, Pod pod, Container container) {
+        ContainerConfig.Builder complete = config.toBuilder();
+        LinuxContainerResources.Builder resources = complete.getLinuxBuilder().getResourcesBuilder();
+        if (cgroups.files().hasController("hugetlb")) {
+            hugePages
+                    .ofContainer(pod, container)
+                    .forEach((size, bytes) -> resources.addHugepageLimits(
+                            HugepageLimit.newBuilder().setPageSize(size).setLimit(bytes)));
+        }
+        if (cgroups.files().isUnified()
+                && cgroups.files().hasController("memory")
+                && !settings.singleProcessOomKill()) {
+            resources.putUnified("memory.oom.group", "1");
+        }
+        return complete.build();
+    }
+
+    /** Removes the pod's cgroup, whatever its class. */
+    public void remove(String podUid) {
+        classes.setBurstableRequest(podUid, 0);
+        for (QosClass each : QosClass.values()) {
+            try {
+                cgroups.remove(each.cgroup(podUid));
+            } catch (CommandFailed failure) {
+                LOG.atWarn()
+                        .addKeyValue("pod", podUid)
+                        .addKeyValue("why", failure.getMessage())
+                        .log("failed to remove a pod's cgroup, will retry");
+            }
+        }
+    }
+
+    /** The UIDs of the pods that have a cgroup. */
+    public List<String> podUids() {
+        return Stream.of(QosClass.values())
+                .flatMap(each -> cgroups.files().entries(cgroups.driver().path(each.cgroup())).stream())
+                .flatMap(entry -> cgroups.driver().podUid(entry).stream())
+                .toList();
+    }
+
+    private static String name(Pod pod) {
+        return QosClass.of(pod).cgroup(pod.getMetadata().getUid());
+    }
+}

@@ -1,0 +1,38 @@
+package io.kvorum.kubelet.containerd;
+
+import io.kvorum.network.Command;
+import io.kvorum.network.CommandFailed;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** The version of a containerd program. */
+public record ContainerdVersion(int major, int minor) {
+    private static final Pattern NUMBER = Pattern.compile("\\sv?(\\d{1,4})\\.(\\d{1,4})\\.");
+    /** The program is read from an SD card for the first time. */
+    private static final Duration DEADLINE = Duration.ofMinutes(1);
+
+    /** Empty if the program does not run on this host. */
+    static Optional<ContainerdVersion> of(Path program) {
+        try {
+            return parse(Command.of(DEADLINE, program.toString(), "--version").runOrThrow());
+        } catch (CommandFailed failure) {
+            return Optional.empty();
+        }
+    }
+
+    static Optional<ContainerdVersion> parse(String output) {
+        Matcher number = NUMBER.matcher(output);
+        return number.find()
+                ? Optional.of(
+                        new ContainerdVersion(Integer.parseInt(number.group(1)), Integer.parseInt(number.group(2))))
+                : Optional.empty();
+    }
+
+    /** Version 1 of the CRI came with containerd 1.6. */
+    boolean isSupported() {
+        return major > 1 || (major == 1 && minor >= 6);
+    }
+}

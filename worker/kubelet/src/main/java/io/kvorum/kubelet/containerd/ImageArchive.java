@@ -1,0 +1,78 @@
+package io.kvorum.kubelet.containerd;
+
+import io.kvorum.network.Command;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+
+/** An image archive in OCI or Docker format: a tar file that may be compressed with gzip or zstd. */
+record ImageArchive(Path file) {
+    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final Duration DEADLINE = Duration.ofMinutes(10);
+    private static final String NAME = "io.containerd.image.name";
+
+    /** A command that reads the archive: its argument, the file or {@code -} for a compressed one, stands between these. */
+    Command readBy(List<String> before, List<String> after) {
+        String name = file.getFileName().toString();
+        List<String> words = new ArrayList<>();
+        if (name.endsWith(".tar")) {
+            words.addAll(before);
+            words.add(file.toString());
+        } else {
+            String script =
+                    "command -v %1$s >/dev/null || { echo '%1$s is not installed' >&2; exit 127; }; %1$s -dc -- \"$0\" | \"$@\""
+                            .formatted(name.endsWith(".zst") ? "zstd" : "gzip");
+            words.addAll(List.of("sh", "-c", script, file.toString()));
+            words.addAll(before);
+            words.add("-");
+        }
+        words.addAll(after);
+        return new Command(words, "", DEADLINE);
+    }
+
+    /**
+     * The full names of its images, from its index. The output of ctr cannot be used: version 2 shortens the names.
+     *
+     * @throws io.kvorum.network.CommandFailed if tar cannot be run
+     */
+    SortedSet<String> imageNames() {
+        // tar reports the files that this archive lacks as an error.
+        String indexes = readBy(
+                        List.of("tar", "-xOf"),
+                        List.of("index.json", "./index.json", "manifest.json", "./manifest.json"))
+                .run()
+                .output();
+        SortedSet<String> names = new TreeSet<>();
+        try {
+            // The documents follow each other without a separator; JSON's grammar tells where each ends.
+            JSON.readerFor(JsonNode.class)
+                    .<JsonNode>readValues(JSON.createParser(indexes))
+                    .forEachRemaining(document -> {
+                        document.findValues(NAME).forEach(name -> names.add(fullName(name.asString())));
+                        document.findValues("RepoTags")
+                                .forEach(tags -> tags.forEach(tag -> names.add(fullName(tag.asString()))));
+                    });
+        } catch (JacksonException malformed) {
+            return names; // ctr reports what is wrong with the archive
+        }
+        return names;
+    }
+
+    /** Adds what containerd assumes: {@code nginx} is {@code docker.io/library/nginx:latest}. */
+    static String fullName(String image) {
+        int slash = image.indexOf('/');
+        String first = slash < 0 ? "" : image.substring(0, slash);
+        boolean hasRegistry = first.contains(".") || first.contains(":") || first.equals("localhost");
+        String name = hasRegistry ? image : "docker.io/" + image;
+        if (name.startsWith("docker.io/") && name.indexOf('/', "docker.io/".length()) < 0) {
+            name = "docker.io/library/" + name.substring("docker.io/".length());
+        }
+        return name.indexOf(':', name.lastIndexOf('/')) < 0 ? name + ":latest" : name;
+    }
+}

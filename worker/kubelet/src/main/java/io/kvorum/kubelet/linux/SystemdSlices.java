@@ -1,0 +1,96 @@
+package io.kvorum.kubelet.linux;
+
+import io.kvorum.network.Command;
+import io.kvorum.network.CommandFailed;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+
+/**
+ * Manages transient slices over D-Bus, with systemd's busctl. systemd overwrites the cgroup values of a slice at each
+ * daemon-reload, so it has to know them. Thread-safe.
+ */
+public final class SystemdSlices {
+    private static final Duration DEADLINE = Duration.ofSeconds(30);
+    private static final String UNLIMITED = Long.toUnsignedString(-1);
+    private static final long MICROS_PER_SECOND = 1_000_000;
+    /** systemd stores a quota in whole percent. */
+    private static final long QUOTA_STEP_MICROS = 10_000;
+
+    private final Function<Command, Command.Outcome> runner;
+
+    public SystemdSlices() {
+        this(Command::run);
+    }
+
+    public SystemdSlices(Function<Command, Command.Outcome> runner) {
+        this.runner = runner;
+    }
+
+    /** True if systemd is this host's init and D-Bus is there. */
+    public static boolean isAvailable() {
+        return Files.isDirectory(Path.of("/run/systemd/system"))
+                && Files.exists(Path.of("/run/dbus/system_bus_socket"));
+    }
+
+    /**
+     * Starts the slice with this path, or updates it. Its parent must have been started.
+     *
+     * @throws CommandFailed if systemd rejects it
+     */
+    public void apply(String path, CgroupValues values) {
+        List<String> properties = properties(values);
+        int count = properties.size() / 3;
+        // With the default dependencies, systemd would stop the pods at shutdown before the kubelet does so in order.
+        List<String> start =
+                new ArrayList<>(List.of("ssa(sv)a(sa(sv))", unit(path), "replace", Integer.toString(count + 1)));
+        start.addAll(List.of("DefaultDependencies", "b", "false"));
+        start.addAll(properties);
+        start.add("0");
+        if (!runner.apply(call("StartTransientUnit", start)).succeeded()) {
+            List<String> update = new ArrayList<>(List.of("sba(sv)", unit(path), "true", Integer.toString(count)));
+            update.addAll(properties);
+            Command command = call("SetUnitProperties", update);
+            command.outputOf(runner.apply(command));
+        }
+    }
+
+    /** Stops the slice and what is in it. A slice that does not exist is not an error. */
+    public void stop(String path) {
+        var _ = runner.apply(call("StopUnit", List.of("ss", unit(path), "replace")));
+    }
+
+    /** Name, type and value of each property. */
+    private static List<String> properties(CgroupValues values) {
+        long perSecond = values.cpuQuotaMicros() * MICROS_PER_SECOND / values.cpuPeriodMicros();
+        long quota = Math.ceilDiv(perSecond, QUOTA_STEP_MICROS) * QUOTA_STEP_MICROS;
+        List<String> properties = new ArrayList<>();
+        properties.addAll(List.of("CPUWeight", "t", Long.toString(values.cpuWeight())));
+        properties.addAll(List.of("CPUQuotaPerSecUSec", "t", limit(quota)));
+        properties.addAll(List.of("MemoryMax", "t", limit(values.memoryLimitBytes())));
+        properties.addAll(List.of("MemorySwapMax", "t", "0"));
+        properties.addAll(List.of("TasksMax", "t", limit(values.pidsLimit())));
+        properties.addAll(List.of("IOAccounting", "b", "true"));
+        return properties;
+    }
+
+    private static String limit(long value) {
+        return value > 0 ? Long.toString(value) : UNLIMITED;
+    }
+
+    private static String unit(String path) {
+        return path.substring(path.lastIndexOf('/') + 1);
+    }
+
+    /** With NOTIFY_SOCKET, busctl would report its exit status to systemd as if it were the service. */
+    private static Command call(String method, List<String> arguments) {
+        List<String> words = new ArrayList<>(List.of("env", "-u", "NOTIFY_SOCKET", "busctl", "--quiet", "call"));
+        words.addAll(List.of(
+                "org.freedesktop.systemd1", "/org/freedesktop/systemd1", "org.freedesktop.systemd1.Manager", method));
+        words.addAll(arguments);
+        return new Command(words, "", DEADLINE);
+    }
+}

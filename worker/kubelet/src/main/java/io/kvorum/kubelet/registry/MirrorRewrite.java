@@ -1,0 +1,34 @@
+package io.kvorum.kubelet.registry;
+
+import java.net.URI;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * A {@code rewrite} rule of a mirror that puts a prefix before every repository name, such as {@code "^(.*)": "proxy/$1"}. Only K3s's
+ * own containerd can apply other rules; any containerd can apply this one, as a part of the mirror's URL.
+ *
+ * @param prefix without a trailing slash
+ */
+record MirrorRewrite(String prefix) {
+    private static final Pattern WHOLE_NAME = Pattern.compile("\\^?\\(\\.[*+]\\)\\$?");
+    private static final Pattern PREFIXED = Pattern.compile("((?:[a-z0-9][a-z0-9._-]*/)+)\\$(?:1|\\{1})");
+
+    /** Empty if the rules do anything else. */
+    static Optional<MirrorRewrite> of(List<YamlField> rules) {
+        if (rules.size() != 1 || !WHOLE_NAME.matcher(rules.getFirst().name()).matches()) {
+            return Optional.empty();
+        }
+        Matcher replacement = PREFIXED.matcher(rules.getFirst().text());
+        return replacement.matches()
+                ? Optional.of(new MirrorRewrite(replacement.group(1).replaceFirst("/$", "")))
+                : Optional.empty();
+    }
+
+    URI applyTo(URI endpoint) {
+        String path = endpoint.getRawPath().replaceFirst("/+$", "");
+        return endpoint.resolve((path.isEmpty() ? "/v2" : path) + "/" + prefix);
+    }
+}

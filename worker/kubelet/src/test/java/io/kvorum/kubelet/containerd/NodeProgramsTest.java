@@ -1,0 +1,101 @@
+package io.kvorum.kubelet.containerd;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class NodeProgramsTest {
+    private static final String RUNTIME = "containerd containerd-shim-runc-v2 ctr";
+    private static final String CNI = "bridge host-local loopback portmap";
+
+    @TempDir
+    private Path host;
+
+    @TempDir
+    private Path bundle;
+
+    @BeforeEach
+    void fillBundle() throws IOException {
+        provide(
+                bundle.resolve("bin"),
+                RUNTIME + " runc nft iptables iptables-save iptables-restore ip bridge",
+                "2.1.9+unknown");
+        provide(bundle.resolve("cni"), CNI, "");
+    }
+
+    private static void provide(Path directory, String names, String version) throws IOException {
+        for (String name : names.split(" ")) {
+            Path file = Files.writeString(
+                    Files.createDirectories(directory).resolve(name),
+                    "#!/bin/sh\necho containerd github.com/containerd/containerd/v2 " + version);
+            Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwx------"));
+        }
+    }
+
+    private NodePrograms programs(boolean prefersBundled) {
+        return new NodePrograms(host, bundle, prefersBundled);
+    }
+
+    @Test
+    void hostProgramsComeFirstUnlessBundledOnesArePreferred() throws IOException {
+        provide(host.resolve("usr/bin"), RUNTIME + " nft", "v1.7.24");
+
+        assertThat(programs(false).containerd())
+                .isEqualTo(new ContainerdPrograms(
+                        host.resolve("usr/bin/containerd"),
+                        new ContainerdVersion(1, 7),
+                        host.resolve("usr/bin/ctr"),
+                        bundle.resolve("cni")));
+        assertThat(programs(false).tools()).contains(host.resolve("usr/bin/nft"), bundle.resolve("bin/runc"));
+        assertThat(programs(true).containerd().version()).isEqualTo(new ContainerdVersion(2, 1));
+        assertThat(programs(true).tools()).allMatch(tool -> tool.startsWith(bundle));
+    }
+
+    @Test
+    void oldContainerdAndIncompleteCniPluginsOfTheHostAreSkipped() throws IOException {
+        provide(host.resolve("usr/bin"), RUNTIME, "1.4.13~ds1");
+        provide(host.resolve("opt/cni/bin"), "bridge loopback", "");
+
+        ContainerdPrograms selected = programs(false).containerd();
+
+        assertThat(selected.containerd()).isEqualTo(bundle.resolve("bin/containerd"));
+        assertThat(selected.cniPlugins()).isEqualTo(bundle.resolve("cni"));
+    }
+
+    @Test
+    void ctrThatLinksToKvorumIsNotUsed() throws IOException {
+        provide(host.resolve("usr/local/bin"), "containerd containerd-shim-runc-v2 k3s", "1.6.20");
+        Files.createSymbolicLink(host.resolve("usr/local/bin/ctr"), Path.of("k3s"));
+
+        assertThat(programs(false).containerd().ctr()).isEqualTo(bundle.resolve("bin/ctr"));
+    }
+
+    @Test
+    void linksFollowTheSelection() throws IOException {
+        Path run = host.resolve("run");
+        provide(host.resolve("sbin"), "runc", "");
+
+        programs(false).linkInto(run, programs(false).containerd());
+        assertThat(Files.readSymbolicLink(run.resolve("bin/runc"))).isEqualTo(host.resolve("sbin/runc"));
+
+        programs(true).linkInto(run, programs(true).containerd());
+        assertThat(Files.readSymbolicLink(run.resolve("bin/runc"))).isEqualTo(bundle.resolve("bin/runc"));
+        assertThat(Files.readSymbolicLink(run.resolve("lib"))).isEqualTo(bundle.resolve("lib"));
+    }
+
+    @Test
+    void containerdThatDoesNotRunIsReportedWithTheFix() throws IOException {
+        Files.writeString(bundle.resolve("bin/containerd"), "#!/bin/sh\nexit 1");
+
+        assertThatThrownBy(programs(false)::containerd)
+                .hasMessageContaining("glibc 2.34")
+                .hasMessageContaining("install containerd");
+    }
+}
