@@ -19,6 +19,7 @@ import org.slf4j.LoggerFactory;
 /** Manages the cgroup of each pod, and adds the node's isolation settings to containers. Thread-safe, with one thread for each pod. */
 public final class PodCgroups {
     private static final Logger LOG = LoggerFactory.getLogger(PodCgroups.class);
+    private static final String OOM_GROUP = "memory.oom.group";
     private static final String FAILURE_REASON = "FailedToCreatePodContainer";
 
     private final CgroupManager cgroups;
@@ -78,12 +79,23 @@ public final class PodCgroups {
                     .forEach((size, bytes) -> resources.addHugepageLimits(
                             HugepageLimit.newBuilder().setPageSize(size).setLimit(bytes)));
         }
-        if (cgroups.files().isUnified()
-                && cgroups.files().hasController("memory")
-                && !settings.singleProcessOomKill()) {
-            resources.putUnified("memory.oom.group", "1");
+        if (killsWholeContainers()) {
+            resources.putUnified(OOM_GROUP, "1");
         }
         return complete.build();
+    }
+
+    /** Sets memory.oom.group again: systemd clears it at each daemon-reload, and earlier releases did not set it. */
+    public void restoreOomGroup(Pod pod, String containerId) {
+        if (killsWholeContainers()) {
+            cgroups.files().write(cgroups.driver().containerPath(name(pod), containerId), OOM_GROUP, "1");
+        }
+    }
+
+    private boolean killsWholeContainers() {
+        return cgroups.files().isUnified()
+                && !settings.singleProcessOomKill()
+                && cgroups.files().hasController("memory");
     }
 
     /** Removes the pod's cgroup, whatever its class. */

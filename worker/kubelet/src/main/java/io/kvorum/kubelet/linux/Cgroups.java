@@ -153,7 +153,8 @@ public final class Cgroups {
         return value > 0 ? Long.toString(value) : none;
     }
 
-    private void write(String path, String file, String value) {
+    /** Does nothing if the cgroup lacks this file. */
+    public void write(String path, String file, String value) {
         Path target = file(path, file);
         try {
             if (Files.exists(target)) {

@@ -197,7 +197,7 @@ final class PodLife {
             adopt(pod, observed);
             PodPlan.Situation situation = situation(pod, observed);
             report(situation);
-            environment.cgroups().account(pod, situation.intent() instanceof Intent.Run);
+            maintainCgroups(situation);
             refreshVolumes(situation);
             PodPlan plan = PodPlan.of(situation);
             if (concluded || plan.actions().isEmpty()) {
@@ -212,6 +212,13 @@ final class PodLife {
             }
         }
         return Optional.of(environment.clock().instant().plus(RETRY));
+    }
+
+    private void maintainCgroups(PodPlan.Situation situation) {
+        environment.cgroups().account(situation.pod(), situation.intent() instanceof Intent.Run);
+        situation.observed().containers().stream()
+                .filter(ObservedContainer::isRunning)
+                .forEach(container -> environment.cgroups().restoreOomGroup(situation.pod(), container.id()));
     }
 
     /** An ended pod keeps its logs and files, but a driver's volume may be wanted on another node. */

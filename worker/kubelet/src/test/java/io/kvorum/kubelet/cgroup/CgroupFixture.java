@@ -19,7 +19,13 @@ public final class CgroupFixture {
     private static final NodeCapacity CAPACITY = new NodeCapacity(
             2000, 2L << 30, 32_768, new TreeMap<>(Map.of("hugepages-2Mi", 65_536L, "hugepages-1Gi", 0L)));
     private static final List<String> FILES = List.of(
-            "cpu.weight", "memory.max", "pids.max", "hugetlb.2MB.max", "hugetlb.2MB.rsvd.max", "hugetlb.1GB.max");
+            "cpu.weight",
+            "memory.oom.group",
+            "memory.max",
+            "pids.max",
+            "hugetlb.2MB.max",
+            "hugetlb.2MB.rsvd.max",
+            "hugetlb.1GB.max");
 
     final List<String> systemdCalls = new ArrayList<>();
     final List<String> rejectedMethods = new ArrayList<>();

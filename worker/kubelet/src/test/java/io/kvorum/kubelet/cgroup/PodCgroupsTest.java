@@ -132,6 +132,17 @@ class PodCgroupsTest {
                 .isEmpty();
     }
 
+    @Test
+    void oomGroupOfARunningContainerIsRestored() throws IOException {
+        CgroupFixture host = new CgroupFixture(root, CgroupDriver.SYSTEMD);
+        String scope = "kubepods.slice/kubepods-burstable.slice/" + SLICE + "/cri-containerd-12ab.scope";
+        host.provide(scope);
+
+        host.pods(IsolationSettings.DEFAULT).restoreOomGroup(pod("a-1", container("cpu", "1")), "12ab");
+
+        assertThat(host.read(scope + "/memory.oom.group")).isEqualTo("1");
+    }
+
     private static LinuxContainerResources resources(PodCgroups pods, Container container) {
         return pods.addTo(ContainerConfig.getDefaultInstance(), pod("a", container), container)
                 .getLinux()
