@@ -21,7 +21,7 @@ import java.util.regex.Pattern;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 
-/** A registry with one image, which only who knows the password may pull, and whose authority nobody knows. */
+/** A registry with one image, shop/till, which only who knows the password may pull, and whose authority nobody knows. */
 final class PrivateRegistry implements AutoCloseable {
     private static final String PASSWORD = "changeit";
     private static final Pattern WANTED = Pattern.compile("/v2/(.+)/(manifests|blobs)/(.+)");
@@ -120,7 +120,7 @@ final class PrivateRegistry implements AutoCloseable {
                 return;
             }
             Matcher wanted = WANTED.matcher(exchange.getRequestURI().getPath());
-            if (!wanted.matches()) {
+            if (!wanted.matches() || !wanted.group(1).equals("shop/till")) {
                 exchange.sendResponseHeaders(exchange.getRequestURI().getPath().equals("/v2/") ? 200 : 404, -1);
                 return;
             }

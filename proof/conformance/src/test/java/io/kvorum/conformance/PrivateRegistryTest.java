@@ -32,6 +32,9 @@ class PrivateRegistryTest {
             mirrors:
               registry.example.com:
                 endpoint: ["https://%1$s"]
+              other.example.com:
+                endpoint: ["https://%1$s"]
+                rewrite: {"^(.*)": "shop/$1"}
             configs:
               "%1$s":
                 auth: {username: till, password: open sesame}
@@ -52,6 +55,13 @@ class PrivateRegistryTest {
         server.kubectl("run", "till", "--image=registry.example.com/shop/till:1", "--", "sleep", "3600");
         server.kubectl("wait", "--for=condition=Ready", "pod/till", "--timeout=60s");
         assertThat(server.kubectl("describe", "pod", "till")).contains("Successfully pulled image");
+    }
+
+    @Test
+    void mirrorIsAskedForTheRewrittenName() {
+        server.kubectl("run", "rewritten", "--image=other.example.com/till:1", "--", "sleep", "3600");
+        server.kubectl("wait", "--for=condition=Ready", "pod/rewritten", "--timeout=60s");
+        assertThat(server.kubectl("describe", "pod", "rewritten")).contains("Successfully pulled image");
     }
 
     @Test

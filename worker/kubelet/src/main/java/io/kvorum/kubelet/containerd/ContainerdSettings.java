@@ -14,6 +14,9 @@ public record ContainerdSettings(
         int streamPort,
         RegistryHosts registries) {
 
+    private static final String LOCAL_PULL =
+            "\n[plugins.\"io.containerd.cri.v1.images\"]\n  use_local_image_pull = true\n";
+
     /** The file, as containerd 1.6 and later read it. */
     public String toToml() {
         return """
@@ -72,6 +75,7 @@ public record ContainerdSettings(
                                 cni.plugins(),
                                 cni.configurations(),
                                 paths.registryHosts())
+                + (programs.version().hasTransferService() ? LOCAL_PULL : "")
                 + registries.credentialsToml();
     }
 }

@@ -31,6 +31,11 @@ public record ContainerdVersion(int major, int minor) {
                 : Optional.empty();
     }
 
+    /** Since 2.0, imports and pulls go through it unless told otherwise, and it unpacks only for the default snapshotter. */
+    boolean hasTransferService() {
+        return major >= 2;
+    }
+
     /** Version 1 of the CRI came with containerd 1.6. */
     boolean isSupported() {
         return major > 1 || (major == 1 && minor >= 6);

@@ -48,8 +48,7 @@ public final class ImageArchives {
         this.socket = settings.paths().containerdSocket();
         List<String> words = new ArrayList<>(
                 ctr("import", "--snapshotter", settings.defaults().snapshotter()));
-        if (settings.programs().version().major() >= 2) {
-            // The transfer service, ctr's default since 2.0, unpacks only for the default snapshotter.
+        if (settings.programs().version().hasTransferService()) {
             words.add("--local");
         }
         this.importCommand = List.copyOf(words);

@@ -18,6 +18,9 @@ import java.util.function.Supplier;
 
 /** Looks whether this node can run pods: runtime, network, memory, disk, processes. Any thread; blocks shortly. */
 public final class HealthCheck {
+    /** Since 1.7, containerd also has a condition that is false while its configuration uses deprecated settings. */
+    private static final List<String> REQUIRED_CONDITIONS = List.of("RuntimeReady", "NetworkReady");
+
     private final CriClient cri;
     private final BooleanSupplier runtimeIsUp;
     private final Supplier<Pressure> pressure;
@@ -66,7 +69,7 @@ public final class HealthCheck {
         }
         try {
             return cri.status().getConditionsList().stream()
-                    .filter(condition -> !condition.getStatus())
+                    .filter(condition -> REQUIRED_CONDITIONS.contains(condition.getType()) && !condition.getStatus())
                     .map(HealthCheck::describe)
                     .findFirst();
         } catch (CriException failure) {
