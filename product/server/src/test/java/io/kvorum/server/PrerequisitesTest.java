@@ -64,7 +64,7 @@ class PrerequisitesTest {
         assertThat(problems()).hasSize(4);
 
         for (String controller : List.of("cpu", "memory", "pids")) {
-            write("sys/fs/cgroup/" + controller + "/tasks", "");
+            write("sys/fs/cgroup/" + controller + "/cgroup.procs", "");
         }
         assertThat(problems()).isEmpty();
     }

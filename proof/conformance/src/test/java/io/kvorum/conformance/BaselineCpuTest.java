@@ -59,6 +59,6 @@ final class BaselineCpuTest {
 
         assertThat(emulate("$home/programs/bin/containerd --version")).startsWith("containerd");
         assertThat(emulate(linker + "bin/runc --version")).startsWith("runc version");
-        assertThat(emulate(linker + "libexec/nft --version")).startsWith("nftables");
+        assertThat(emulate(linker + "libexec/ip -V")).startsWith("ip utility");
     }
 }

@@ -127,6 +127,8 @@ final class HostLifecycleTest {
         assertThat(root("kubectl exec database -- cat /data/stopped")).isEqualTo("till\ndatabase");
         assertThat(root("kubectl get pod batch -o 'jsonpath={.status.phase} {.status.reason}'"))
                 .isEqualTo("Failed Terminated");
+        assertThat(root("kubectl get events --field-selector involvedObject.kind=Node"))
+                .contains("NodeNotReady");
         assertThat(root("journalctl --no-pager"))
                 .contains("all pods are stopped")
                 .doesNotContain("timed out. Killing");

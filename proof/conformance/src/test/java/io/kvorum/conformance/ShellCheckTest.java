@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 /** Runs ShellCheck on every shell script except those that are older than this check. */
 final class ShellCheckTest {
     private static final String OLDER_SCRIPTS =
-            "check|dev|quickstart|\\.ci/run|examples/.*|proof/(bench|conformance|lab|torture)/.*"
+            "check|dev|quickstart|\\.ci/run|examples/.*|proof/(bench|conformance|lab|member|torture)/.*"
                     + "|dist/(assemble|release|train|tools/nginx|(images|install|launcher)/.*)";
 
     @Test

@@ -126,7 +126,7 @@ public final class NodeAgent implements AutoCloseable {
     private volatile Supplier<List<Node>> knownNodes = List::of;
     private volatile Supplier<SortedMap<ObjectKey, Path>> claimFolders = Collections::emptySortedMap;
     private volatile Supplier<SortedMap<String, Boolean>> answeringNodes = Collections::emptySortedMap;
-    private volatile Optional<HealthCheck> health = Optional.empty();
+    private volatile Runnable reportShutdown = () -> {};
     private volatile Optional<PodWorkers> workers = Optional.empty();
     private final Parts parts = new Parts();
 
@@ -198,12 +198,15 @@ public final class NodeAgent implements AutoCloseable {
                 new PressureGauge(config.limits().eviction(), config.paths(), new MachineFacts(), clock);
         HealthCheck health =
                 new HealthCheck(runtime.cri(), runtime::isUp, pressure::look, this::volumesInUse, devices::counts);
-        this.health = Optional.of(health);
         Housekeeping housekeeping = started(new Housekeeping(config, runtime, pressure, statistics, clock));
         EventRecorder events =
                 started(new EventRecorder(api, "kubelet", config.identity().name(), clock));
         NodePresence presence =
                 started(new NodePresence(config, api, events, hostName, health::now, health::runtimeVersion, clock));
+        reportShutdown = () -> {
+            health.shutDown();
+            presence.reportSoon();
+        };
         try {
             Informers informers = started(new Informers(client));
             Informers proxyInformers = started(new Informers(proxyClient));
@@ -508,7 +511,7 @@ public final class NodeAgent implements AutoCloseable {
 
     /** Reports the node as not Ready and stops its pods, because the host shuts down. Call it before {@link #close}. */
     public void shutDown() throws InterruptedException {
-        health.ifPresent(HealthCheck::shutDown);
+        reportShutdown.run();
         if (workers.isPresent()) {
             workers.get().shutDown(shutdownSettings());
         }

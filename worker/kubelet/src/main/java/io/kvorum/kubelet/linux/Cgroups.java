@@ -40,9 +40,7 @@ public final class Cgroups {
     }
 
     public boolean hasController(String name) {
-        return unified
-                ? words(root.resolve("cgroup.controllers")).contains(name)
-                : Files.isDirectory(root.resolve(name));
+        return unified ? words(root.resolve("cgroup.controllers")).contains(name) : isMounted(root.resolve(name));
     }
 
     public boolean exists(String path) {
@@ -221,7 +219,12 @@ public final class Cgroups {
         }
         return HIERARCHIES.stream()
                 .map(root::resolve)
-                .filter(Files::isDirectory)
+                .filter(Cgroups::isMounted)
                 .toList();
+    }
+
+    /** systemd leaves an empty directory where it could not mount a hierarchy. */
+    private static boolean isMounted(Path hierarchy) {
+        return Files.exists(hierarchy.resolve("cgroup.procs"));
     }
 }

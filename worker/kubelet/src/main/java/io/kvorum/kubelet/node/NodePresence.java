@@ -22,7 +22,9 @@ import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -54,6 +56,7 @@ public final class NodePresence implements AutoCloseable {
     private final Supplier<String> runtimeVersion;
     private final InstantSource clock;
     private final CountDownLatch closing = new CountDownLatch(1);
+    private final Semaphore statusWanted = new Semaphore(0);
     private final Silence silence;
     private final AnnotationChanges annotationChanges = new AnnotationChanges();
     private NodeStatus reported = new NodeStatus();
@@ -90,8 +93,8 @@ public final class NodePresence implements AutoCloseable {
                 renewLease();
                 Thread.ofVirtual()
                         .name("node-lease")
-                        .start(() -> repeat(() -> config.limits().leaseRenewal(), this::renewLease));
-                Thread.ofVirtual().name("node-status").start(() -> repeat(this::look, this::refresh));
+                        .start(() -> repeat(() -> pause(config.limits().leaseRenewal()), this::renewLease));
+                Thread.ofVirtual().name("node-status").start(() -> repeat(this::awaitNextLook, this::refresh));
                 return true;
             } catch (RuntimeException notYet) {
                 LOG.atWarn().addKeyValue("why", Reason.of(notYet)).log("node cannot be registered yet");
@@ -241,12 +244,25 @@ public final class NodePresence implements AutoCloseable {
                 .format(time);
     }
 
-    private Duration look() {
-        return isTroubled ? TROUBLED_LOOK : LOOK;
+    /** Has the status checked and reported now instead of at the next interval. Any thread. */
+    public void reportSoon() {
+        statusWanted.release();
     }
 
-    private void repeat(Supplier<Duration> period, Runnable act) {
-        while (!pause(period.get())) {
+    /** True when closed. */
+    private boolean awaitNextLook() {
+        try {
+            var _ = statusWanted.tryAcquire((isTroubled ? TROUBLED_LOOK : LOOK).toMillis(), TimeUnit.MILLISECONDS);
+            return closing.getCount() == 0;
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+            return true;
+        }
+    }
+
+    /** @param wait returns true to end the repetition */
+    private void repeat(BooleanSupplier wait, Runnable act) {
+        while (!wait.getAsBoolean()) {
             try {
                 act.run();
             } catch (RuntimeException failure) {

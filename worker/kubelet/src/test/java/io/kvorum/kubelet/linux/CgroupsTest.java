@@ -36,8 +36,19 @@ class CgroupsTest {
     }
 
     @Test
+    void emptyMountPointIsNoHierarchy() throws IOException {
+        Path hugetlb = Files.createDirectory(root.resolve("hugetlb"));
+
+        new Cgroups(root).create("/kubepods", WITHOUT_LIMIT);
+
+        assertThat(hugetlb).isEmptyDirectory();
+        assertThat(new Cgroups(root).hasController("hugetlb")).isFalse();
+    }
+
+    @Test
     void theOlderKernelInterfaceIsToldToo() throws IOException {
         Path pod = Files.createDirectories(root.resolve("memory/kubepods/pod1"));
+        Files.createFile(root.resolve("memory/cgroup.procs"));
         Path swappiness = Files.writeString(pod.resolve("memory.swappiness"), "60");
 
         new Cgroups(root).create("/kubepods/pod1", WITHOUT_LIMIT);
