@@ -17,9 +17,6 @@ import org.slf4j.LoggerFactory;
 /** The cgroup file system: every hierarchy of cgroup v1, or the single one of v2. Thread-safe. */
 public final class Cgroups {
     private static final Logger LOG = LoggerFactory.getLogger(Cgroups.class);
-    private static final List<String> HIERARCHIES =
-            List.of("cpu", "cpuacct", "cpuset", "memory", "devices", "freezer", "blkio", "pids", "hugetlb", "systemd");
-
     private static final List<String> CONTROLLERS = List.of("cpu", "memory", "pids", "hugetlb");
 
     private final Path root;
@@ -217,8 +214,10 @@ public final class Cgroups {
         if (unified) {
             return List.of(root);
         }
-        return HIERARCHIES.stream()
+        // All of them, because runc creates a pod's cgroup in each. Links such as cpu name a hierarchy a second time.
+        return children(root)
                 .map(root::resolve)
+                .filter(hierarchy -> !Files.isSymbolicLink(hierarchy))
                 .filter(Cgroups::isMounted)
                 .toList();
     }
