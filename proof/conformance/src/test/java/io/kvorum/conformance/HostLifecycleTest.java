@@ -13,7 +13,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * Installs the release on a host with systemd and no container runtime, and checks resource isolation, a crash and a shutdown. The
+ * Installs the release on a host with systemd and no container runtime, and checks resource isolation, a crash, a shutdown and the uninstaller. The
  * steps build on each other. ./dev vm covers the same on cgroup v2.
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
@@ -132,5 +132,17 @@ final class HostLifecycleTest {
         assertThat(root("journalctl --no-pager"))
                 .contains("all pods are stopped")
                 .doesNotContain("timed out. Killing");
+    }
+
+    @Test
+    @Order(5)
+    void uninstallLeavesNoLogsStateCgroupsOrRules() {
+        root("k3s-uninstall.sh");
+
+        assertThat(root("""
+                        find /var/log /run -maxdepth 1 -name pods -o -name 'container*' -o -name nri -o -name 'k3s*'
+                        find /sys/fs/cgroup -name '*kubepods*'
+                        %s/programs/bin/nft list ruleset
+                        """.formatted(Distribution.FOLDER))).isEmpty();
     }
 }
