@@ -118,6 +118,8 @@ final class HostLifecycleTest {
         root(
                 "kubectl wait --for=condition=Ready pod/batch pod/till pod/database --timeout=100s; mkdir -p /var/log/journal; journalctl --flush");
 
+        // systemd's last SIGSTOP would also stop this process's parent outside the host, which then never reaps it.
+        machines.lab().kill(HOST, "releases", "KILL");
         machines.tryRoot(HOST, "systemctl poweroff");
         Await.until("the host is off", COMMAND, () -> !machines.lab().isOn(HOST));
         machines.lab().powerOff(HOST);
