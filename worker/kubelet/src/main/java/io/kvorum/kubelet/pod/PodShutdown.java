@@ -7,7 +7,6 @@ import io.kvorum.cri.CriClient;
 import io.kvorum.cri.CriException;
 import io.kvorum.cri.runtime.PodSandboxState;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
@@ -18,8 +17,8 @@ import org.slf4j.LoggerFactory;
 /** Stops all pods in priority order when the host shuts down. Used once, by one thread. */
 final class PodShutdown {
     private static final Logger LOG = LoggerFactory.getLogger(PodShutdown.class);
-    /** For the runtime to kill what did not exit in time, and to stop the sandboxes. */
-    private static final Duration KILL_TIME = Duration.ofSeconds(5);
+    /** The extra time of each period, for a slow runtime to deliver signals, kill containers and stop sandboxes. */
+    private static final Duration KILL_TIME = Duration.ofSeconds(15);
 
     private final ShutdownOrder order;
     private final Map<String, PodLife> livesByUid;
@@ -34,17 +33,17 @@ final class PodShutdown {
     void run() throws InterruptedException {
         for (ShutdownOrder.Period period :
                 order.of(livesByUid.values().stream().map(PodLife::pod).toList())) {
-            long end = System.nanoTime() + period.time().toNanos();
-            List<CountDownLatch> stopping = new ArrayList<>();
+            long timeLeft = period.time().toNanos();
+            long deadline = System.nanoTime() + timeLeft + KILL_TIME.toNanos();
             int phasesLeft = period.phases().size();
             for (List<Pod> phase : period.phases()) {
-                // Time that a phase does not use goes to the later ones.
-                Duration grace = Duration.ofNanos(Math.max(0, end - System.nanoTime()) / phasesLeft--);
-                List<CountDownLatch> stopped = stop(phase, grace);
-                await(stopped, grace);
-                stopping.addAll(stopped);
+                // Time that a phase does not use goes to the later ones, and an overrun takes none of theirs.
+                long grace = timeLeft / phasesLeft--;
+                long start = System.nanoTime();
+                timeLeft -= grace;
+                await(stop(phase, Duration.ofNanos(grace)), deadline - timeLeft);
+                timeLeft += Math.max(0, grace - (System.nanoTime() - start));
             }
-            await(stopping, KILL_TIME);
         }
         killRemaining();
     }
@@ -60,8 +59,7 @@ final class PodShutdown {
                 .toList();
     }
 
-    private static void await(List<CountDownLatch> latches, Duration limit) throws InterruptedException {
-        long deadline = System.nanoTime() + limit.toNanos();
+    private static void await(List<CountDownLatch> latches, long deadline) throws InterruptedException {
         for (CountDownLatch latch : latches) {
             var _ = latch.await(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
         }
