@@ -28,6 +28,7 @@ import io.kvorum.kubelet.mirror.ImageMirror;
 import io.kvorum.kubelet.registry.RegistryHosts;
 import io.kvorum.network.Command;
 import io.kvorum.network.CommandFailed;
+import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -148,6 +149,7 @@ public final class NodeRuntime implements AutoCloseable {
             if (!containerd.hasData()) {
                 imageSync.begin();
             }
+            prepareSystemd();
             containerd.start();
         } catch (ContainerdUnavailable e) {
             failure = Optional.of(e);
@@ -167,6 +169,16 @@ public final class NodeRuntime implements AutoCloseable {
         }
         if (failure.isEmpty()) {
             keepImagesOnDisk();
+        }
+    }
+
+    private void prepareSystemd() {
+        try {
+            if (cgroupDriver == CgroupDriver.SYSTEMD) {
+                SystemdSlices.exemptContainersFromShutdown(Path.of("/run/systemd/system"));
+            }
+        } catch (IOException e) {
+            LOG.atWarn().setCause(e).log("failed to configure systemd; at shutdown, pods will stop in any order");
         }
     }
 

@@ -2,6 +2,7 @@ package io.kvorum.kubelet.linux;
 
 import io.kvorum.network.Command;
 import io.kvorum.network.CommandFailed;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -34,6 +35,16 @@ public final class SystemdSlices {
     public static boolean isAvailable() {
         return Files.isDirectory(Path.of("/run/systemd/system"))
                 && Files.exists(Path.of("/run/dbus/system_bus_socket"));
+    }
+
+    /**
+     * Keeps systemd from stopping all containers at once at shutdown, as it does with the scopes that runc creates.
+     *
+     * @param units systemd's directory of runtime units
+     */
+    public static void exemptContainersFromShutdown(Path units) throws IOException {
+        Path directory = Files.createDirectories(units.resolve("cri-containerd-.scope.d"));
+        Files.writeString(directory.resolve("kvorum.conf"), "[Unit]\nDefaultDependencies=no\n");
     }
 
     /**
