@@ -177,7 +177,7 @@ public final class NodeRuntime implements AutoCloseable {
             if (cgroupDriver == CgroupDriver.SYSTEMD) {
                 SystemdSlices.exemptContainersFromShutdown(Path.of("/run/systemd/system"));
             }
-        } catch (IOException e) {
+        } catch (IOException | CommandFailed e) {
             LOG.atWarn().setCause(e).log("failed to configure systemd; at shutdown, pods will stop in any order");
         }
     }

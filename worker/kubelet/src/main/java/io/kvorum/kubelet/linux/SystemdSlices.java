@@ -45,6 +45,9 @@ public final class SystemdSlices {
     public static void exemptContainersFromShutdown(Path units) throws IOException {
         Path directory = Files.createDirectories(units.resolve("cri-containerd-.scope.d"));
         Files.writeString(directory.resolve("kvorum.conf"), "[Unit]\nDefaultDependencies=no\n");
+        // Without a reload, systemd does not apply a new drop-in to transient units.
+        Command.of(DEADLINE, "env", "-u", "NOTIFY_SOCKET", "systemctl", "daemon-reload")
+                .runOrThrow();
     }
 
     /**
