@@ -98,6 +98,34 @@ public record IpNetwork(BigInteger address, int prefix, int bits) {
         return prefix < other.prefix && contains(other);
     }
 
+    public boolean isLoopback() {
+        return Reserved.LOOPBACK.stream().anyMatch(range -> range.contains(this));
+    }
+
+    public boolean isUnspecified() {
+        return address.signum() == 0;
+    }
+
+    public boolean isLinkLocal() {
+        return Reserved.LINK_LOCAL.stream().anyMatch(range -> range.contains(this));
+    }
+
+    public boolean isLinkLocalMulticast() {
+        return Reserved.LINK_LOCAL_MULTICAST.stream().anyMatch(range -> range.contains(this));
+    }
+
+    /** Whether the address is none of unspecified, loopback, link-local and link-local multicast. */
+    public boolean isUnicastBeyondHost() {
+        return !isUnspecified() && !isLoopback() && !isLinkLocal() && !isLinkLocalMulticast();
+    }
+
+    /** Parsed on first use, after the patterns of the enclosing class. */
+    private static final class Reserved {
+        static final List<IpNetwork> LOOPBACK = List.of(parse("127.0.0.0/8"), parse("::1/128"));
+        static final List<IpNetwork> LINK_LOCAL = List.of(parse("169.254.0.0/16"), parse("fe80::/10"));
+        static final List<IpNetwork> LINK_LOCAL_MULTICAST = List.of(parse("224.0.0.0/24"), parse("ff02::/16"));
+    }
+
     public boolean isIpv4() {
         return bits == 32;
     }

@@ -37,7 +37,7 @@ record ApiSettings(
                                 .text("admission-control-config-file")
                                 .map(Path::of)
                                 .map(PodSecuritySettings::read)
-                                .orElse(PodSecuritySettings.NONE)),
+                                .orElse(PodSecuritySettings.NONE), settings.api().getAddress().isLoopbackAddress()),
                 new AuthenticationArguments(arguments),
                 new AuditArguments(arguments));
     }

@@ -1,5 +1,7 @@
 package io.kvorum.apiserver;
 
+import io.kvorum.apiserver.routing.RoutingTable;
+
 import io.kvorum.apimachinery.type.GroupVersion;
 import io.kvorum.apimachinery.type.GroupVersionResource;
 import io.kvorum.apiserver.admission.AdmissionChain;
@@ -92,7 +94,7 @@ public final class ApiServer implements Endpoint, AutoCloseable {
     }
 
     private RequestPipeline.Stages stages(ClusterObjects objects) {
-        Connections connections = new Connections(objects, services, parts.kubeletTls(), parts.tunnels());
+        Connections connections = new Connections(objects, services, parts.kubeletTls(), parts.tunnels(), config.admission().allowsLoopbackEndpoints());
         Delegates delegates = new Delegates(
                 tokenIssuer(objects),
                 connections::connect,
@@ -113,8 +115,8 @@ public final class ApiServer implements Endpoint, AutoCloseable {
                 authenticator,
                 fairness,
                 timeLimit,
+                new RoutingTable(parts.registry().kinds(), aggregatedApis::at),
                 authorizer,
-                aggregatedApis,
                 pages(),
                 connections,
                 resources);

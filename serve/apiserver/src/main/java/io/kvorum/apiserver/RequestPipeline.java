@@ -1,5 +1,8 @@
 package io.kvorum.apiserver;
 
+import io.kvorum.apiserver.routing.Route;
+import io.kvorum.apiserver.routing.RoutingTable;
+
 import io.kvorum.apimachinery.status.ApiException;
 import io.kvorum.apimachinery.status.ApiStatus;
 import io.kvorum.apiserver.aggregation.AggregatedApi;
@@ -44,8 +47,8 @@ final class RequestPipeline implements Endpoint {
             Authenticator authenticator,
             PriorityAndFairness fairness,
             TimeLimit timeLimit,
+            RoutingTable routes,
             Authorizer authorizer,
-            AggregatedApis aggregatedApis,
             ServerPages pages,
             Connections connections,
             ResourceHandler resources) {}
@@ -126,27 +129,32 @@ final class RequestPipeline implements Endpoint {
         recorded.as(authenticated);
         try (var place = stages.fairness().enter(request, authenticated.caller(), exchange)) {
             exchange.whenUpgraded(place::close);
+            Route route = stages.routes().route(exchange.method(), request);
+            // Also without a route, as upstream: only a caller with access to a path learns that it does not exist.
             Authorized authorized = stages.authorizer().authorize(authenticated, exchange.query());
             if (LongRunning.is(request)) {
-                longRequests.during(() -> dispatch(authorized, exchange, recorded));
+                longRequests.during(() -> dispatch(route, authorized, exchange, recorded));
             } else {
-                dispatch(authorized, exchange, recorded);
+                dispatch(route, authorized, exchange, recorded);
             }
         }
     }
 
-    private void dispatch(Authorized authorized, Exchange exchange, RecordedRequest recorded) throws IOException {
-        RequestInfo request = authorized.request();
-        Optional<AggregatedApi> elsewhere = stages.aggregatedApis().at(request.path());
-        if (elsewhere.isPresent()) {
-            longRequests.during(() -> elsewhere.get().answer(authorized, exchange));
-        } else if (!request.isResourceRequest()) {
-            stages.pages().handle(exchange);
-        } else if (request.subresource().equals("proxy")) {
-            stages.connections().proxy(authorized, exchange);
-        } else {
-            recorded.withObjects();
-            stages.resources().handle(authorized, exchange);
+    private void dispatch(Route route, Authorized authorized, Exchange exchange, RecordedRequest recorded)
+            throws IOException {
+        switch (route) {
+            case Route.Rejected rejected -> throw new ApiException(rejected.status());
+            case Route.Aggregated aggregated ->
+                longRequests.during(() -> aggregated.api().answer(authorized, exchange));
+            case Route.NonResource _ -> stages.pages().handle(exchange);
+            case Route.Resource resource when authorized.request().subresource().equals("proxy") -> {
+                stages.resources().admitConnection(resource, authorized, exchange);
+                stages.connections().proxy(authorized, exchange);
+            }
+            case Route.Resource resource -> {
+                recorded.withObjects();
+                stages.resources().handle(resource, authorized, exchange);
+            }
         }
     }
 

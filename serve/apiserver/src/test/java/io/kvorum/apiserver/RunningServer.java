@@ -1,5 +1,8 @@
 package io.kvorum.apiserver;
 
+import io.kvorum.apiserver.admission.LostNodes;
+import io.kvorum.apiserver.admission.PodSecuritySettings;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.apiserver.admission.AdmissionSettings;
@@ -118,7 +121,7 @@ final class RunningServer implements AutoCloseable {
                         new VersionInfo("v1.36.0+kvorum1", "", "2026-01-01T00:00:00Z"),
                         "192.0.2.1:6443",
                         limits,
-                        AdmissionSettings.STANDARD),
+                        new AdmissionSettings(LostNodes.STANDARD, PodSecuritySettings.NONE, true)),
                 new ApiServerParts(
                         registry,
                         new ServiceAccountTokens(

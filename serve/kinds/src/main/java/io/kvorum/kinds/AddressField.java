@@ -5,17 +5,22 @@ package io.kvorum.kinds;
  *
  * @param path dotted, with {@code []} behind each list
  * @param isJudgedByRules whether the kind's rules refuse what is no address at all
+ * @param isDestination whether traffic is sent there, which rules out unspecified and link-local addresses
  */
-public record AddressField(String path, boolean isNetwork, boolean isJudgedByRules) {
+public record AddressField(String path, boolean isNetwork, boolean isJudgedByRules, boolean isDestination) {
     public static AddressField address(String path) {
-        return new AddressField(path, false, false);
+        return new AddressField(path, false, false, false);
     }
 
     public static AddressField network(String path) {
-        return new AddressField(path, true, false);
+        return new AddressField(path, true, false, false);
     }
 
     public AddressField judgedByRules() {
-        return new AddressField(path, isNetwork, true);
+        return new AddressField(path, isNetwork, true, isDestination);
+    }
+
+    public AddressField asDestination() {
+        return new AddressField(path, isNetwork, isJudgedByRules, true);
     }
 }

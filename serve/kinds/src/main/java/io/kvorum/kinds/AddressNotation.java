@@ -1,5 +1,7 @@
 package io.kvorum.kinds;
 
+import java.util.function.BiFunction;
+
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.validation.Place;
 import io.kvorum.apimachinery.validation.Problems;
@@ -23,14 +25,36 @@ public final class AddressNotation {
 
     /** @param before null for a new object */
     static void check(Kind kind, ObjectNode object, @Nullable ObjectNode before, Problems problems) {
-        for (AddressField field : kind.addressFields()) {
+        check(kind.addressFields(), object, before, problems, AddressNotation::complaint);
+    }
+
+    /** Rejects loopback addresses that the object did not have before. */
+    public static void checkLoopback(
+            List<AddressField> fields, ObjectNode object, @Nullable ObjectNode before, Problems problems) {
+        check(
+                fields,
+                object,
+                before,
+                problems,
+                (_, text) -> IpNetwork.address(text)
+                        .filter(IpNetwork::isLoopback)
+                        .map(_ -> "may not be in the loopback range (127.0.0.0/8, ::1/128)"));
+    }
+
+    private static void check(
+            List<AddressField> fields,
+            ObjectNode object,
+            @Nullable ObjectNode before,
+            Problems problems,
+            BiFunction<AddressField, String, Optional<String>> complaint) {
+        for (AddressField field : fields) {
             Set<String> kept = new HashSet<>();
             if (before != null) {
                 each(before, field, (place, text) -> kept.add(text));
             }
             each(object, field, (place, text) -> {
                 if (!kept.contains(text)) {
-                    complaint(field, text).ifPresent(why -> problems.invalid(place, text, why));
+                    complaint.apply(field, text).ifPresent(why -> problems.invalid(place, text, why));
                 }
             });
         }
@@ -64,8 +88,21 @@ public final class AddressNotation {
         if (read.get().isIpv4() && text.contains(":")) {
             return Optional.of("must not %s an IPv4-mapped IPv6 address".formatted(field.isNetwork() ? "have" : "be"));
         }
-        return read.get().hasHostBits()
-                ? Optional.of("must not have bits set beyond the prefix length")
+        if (read.get().hasHostBits()) {
+            return Optional.of("must not have bits set beyond the prefix length");
+        }
+        return field.isDestination() ? reserved(read.get()) : Optional.empty();
+    }
+
+    private static Optional<String> reserved(IpNetwork address) {
+        if (address.isUnspecified()) {
+            return Optional.of("may not be unspecified (%s)".formatted(address.addressText()));
+        }
+        if (address.isLinkLocal()) {
+            return Optional.of("may not be in the link-local range (169.254.0.0/16, fe80::/10)");
+        }
+        return address.isLinkLocalMulticast()
+                ? Optional.of("may not be in the link-local multicast range (224.0.0.0/24, ff02::/10)")
                 : Optional.empty();
     }
 

@@ -51,6 +51,7 @@ public final class Validation {
         Problems problems = new Problems();
         addNew(object, before, (each, found) -> MetadataRules.check(type, each, kind::checkName, found), problems);
         MetadataRules.checkChange(object, before, problems);
+        kind.rules().checkMetadataChange(object, before, problems);
         return problems;
     }
 
@@ -100,6 +101,7 @@ public final class Validation {
         if (!Tree.at(object, "status").equals(Tree.at(before, "status"))) {
             kind.rules().checkStatusChange(object, before, problems);
             addNew(object, before, kind.rules()::checkStatus, problems);
+            AddressNotation.check(kind, object, before, problems);
             kind.rules().checkExpressions(object, before, problems);
         }
         return problems.causes();

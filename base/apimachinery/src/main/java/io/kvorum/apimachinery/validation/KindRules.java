@@ -16,6 +16,9 @@ public interface KindRules {
     /** What may not change. */
     default void checkChange(ObjectNode object, ObjectNode before, Problems problems) {}
 
+    /** Restricts changes of the metadata, which every update and every subresource can make. */
+    default void checkMetadataChange(ObjectNode object, ObjectNode before, Problems problems) {}
+
     /** What holds for a status that is written through its own URL. */
     default void checkStatus(ObjectNode object, Problems problems) {}
 

@@ -32,7 +32,7 @@ public final class AdmissionChain implements Admission {
                 new CertificateSubjects(),
                 new LimitRanger(objects),
                 new ServiceAccountPlugin(objects, chance),
-                new NodeRestriction(objects),
+                new NodeRestriction(objects, authorizer),
                 new TaintNodesByCondition(),
                 new PodTopologyLabels(objects),
                 new PodSecurity(objects, settings.podSecurity()),
@@ -43,6 +43,8 @@ public final class AdmissionChain implements Admission {
                 new StorageProtection(),
                 new ClaimResize(objects),
                 DefaultClass.ingress(objects),
+                new DeviceAdminAccess(objects),
+                new LoopbackEndpoints(settings.allowsLoopbackEndpoints()),
                 new CommonMistakes(kinds)));
     }
 

@@ -1,8 +1,13 @@
 package io.kvorum.apiserver.admission;
 
-/** What operators set of admission. */
-public record AdmissionSettings(LostNodes lostNodes, PodSecuritySettings podSecurity) {
+/**
+ * Settings of the built-in admission plugins.
+ *
+ * @param allowsLoopbackEndpoints whether endpoints and proxied pods may have loopback addresses: only for a control plane that
+ *     itself listens on the loopback interface
+ */
+public record AdmissionSettings(LostNodes lostNodes, PodSecuritySettings podSecurity, boolean allowsLoopbackEndpoints) {
     /** Upstream's defaults. */
     public static final AdmissionSettings STANDARD =
-            new AdmissionSettings(LostNodes.STANDARD, PodSecuritySettings.NONE);
+            new AdmissionSettings(LostNodes.STANDARD, PodSecuritySettings.NONE, false);
 }

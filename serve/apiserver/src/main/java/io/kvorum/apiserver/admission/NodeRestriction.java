@@ -1,5 +1,12 @@
 package io.kvorum.apiserver.admission;
 
+import io.kvorum.apiserver.authz.Authorizer;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import io.kvorum.apiserver.authz.PodReferences;
+import io.kvorum.apimachinery.tree.Tree;
+
 import io.kvorum.apimachinery.type.GroupVersionResource;
 import io.kvorum.apiserver.admission.AdmissionRequest.Operation;
 import io.kvorum.apiserver.authn.Caller;
@@ -23,9 +30,9 @@ final class NodeRestriction implements Plugin {
     private final ClusterObjects objects;
     private final NodeTokenRule tokens;
 
-    NodeRestriction(ClusterObjects objects) {
+    NodeRestriction(ClusterObjects objects, Authorizer authorizer) {
         this.objects = objects;
-        this.tokens = new NodeTokenRule(objects);
+        this.tokens = new NodeTokenRule(objects, authorizer);
     }
 
     @Override
@@ -100,23 +107,40 @@ final class NodeRestriction implements Plugin {
                             .formatted(MIRROR, node));
         }
         requireOnNode(request, pod, node, "create");
-        JsonNode spec = pod.path("spec");
-        if (!spec.path("serviceAccountName").asString("").isEmpty()) {
+        requireOwnedByNode(request, pod, node);
+        referencedKind(pod).ifPresent(kind -> {
+            throw Subject.forbidden(request, "node \"%s\" can not create pods that reference %s".formatted(node, kind));
+        });
+    }
+
+    private static void requireOwnedByNode(AdmissionRequest request, ObjectNode pod, String node) {
+        List<ObjectNode> owners = Tree.objects(pod, "metadata", "ownerReferences");
+        boolean isOwnedByNode = owners.size() == 1
+                && Tree.text(owners.getFirst(), "apiVersion").equals("v1")
+                && Tree.text(owners.getFirst(), "kind").equals("Node")
+                && Tree.text(owners.getFirst(), "name").equals(node)
+                && !Tree.flag(owners.getFirst(), "blockOwnerDeletion");
+        if (!isOwnedByNode) {
             throw Subject.forbidden(
-                    request, "node \"%s\" can not create pods that reference a service account".formatted(node));
+                    request, "node \"%s\" can only create pods with an owner reference set to itself".formatted(node));
         }
-        if (!spec.path("resourceClaims").isEmpty()) {
-            throw Subject.forbidden(
-                    request, "node \"%s\" can not create pods that reference resourceclaims".formatted(node));
-        }
-        for (JsonNode volume : spec.path("volumes")) {
-            for (String reference : new String[] {"secret", "configMap", "persistentVolumeClaim", "projected"}) {
-                if (volume.has(reference)) {
-                    throw Subject.forbidden(
-                            request, "node \"%s\" can not create pods that reference %ss".formatted(node, reference));
-                }
-            }
-        }
+    }
+
+    /** The node authorizer grants access to everything that {@link PodReferences} finds, so a mirror pod may have none of it. */
+    private static Optional<String> referencedKind(ObjectNode pod) {
+        PodReferences references = PodReferences.of(pod);
+        List<ObjectNode> volumes = Tree.objects(pod, "spec", "volumes");
+        Map<String, Boolean> found = new LinkedHashMap<>();
+        found.put(
+                "a service account",
+                !Tree.text(pod, "spec", "serviceAccountName").isEmpty()
+                        || NodeTokenRule.tokenProjections(pod).findAny().isPresent());
+        found.put("secrets", !references.secrets().isEmpty());
+        found.put("configmaps", !references.configMaps().isEmpty());
+        found.put("persistentvolumeclaims", !references.claims().isEmpty());
+        found.put("resourceclaims", !Tree.list(pod, "spec", "resourceClaims").isEmpty() || !references.resourceClaims().isEmpty());
+        found.put("csidrivers (via CSI volumes)", volumes.stream().anyMatch(volume -> volume.has("csi")));
+        return found.keySet().stream().filter(found::get).findFirst();
     }
 
     private static void requireOnNode(AdmissionRequest request, JsonNode pod, String node, String doing) {
@@ -139,6 +163,10 @@ final class NodeRestriction implements Plugin {
                 && !object.path("spec").path("taints").equals(old.path("spec").path("taints"));
         if (changesTaints) {
             throw Subject.forbidden(request, "node \"%s\" is not allowed to modify taints".formatted(node));
+        }
+        // The garbage collector would delete the Node, which the node itself may not.
+        if (!Tree.list(object, "metadata", "ownerReferences").equals(Tree.list(old, "metadata", "ownerReferences"))) {
+            throw Subject.forbidden(request, "node \"%s\" is not allowed to modify ownerReferences".formatted(node));
         }
     }
 

@@ -1,5 +1,6 @@
 package io.kvorum.apiserver.admission;
 
+import io.kvorum.kinds.scheduling.PriorityClass;
 import io.kvorum.apiserver.admission.AdmissionRequest.Operation;
 import io.kvorum.apiserver.cluster.ClusterObjects;
 import io.kvorum.apiserver.cluster.Fields;
@@ -11,8 +12,6 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** Turns the name of a pod's priority class into the number the scheduler goes by; any thread. */
 final class Priority implements Plugin {
-    private static final int HIGHEST_OF_USERS = 1_000_000_000;
-    private static final String SYSTEM_PREFIX = "system-";
 
     private final ClusterObjects objects;
 
@@ -37,18 +36,10 @@ final class Priority implements Plugin {
         if (isWrite && Subject.is(request, KnownResources.PRIORITY_CLASSES)) {
             checkOnlyDefault(request);
         }
-        boolean isClass = Subject.isNew(request, KnownResources.PRIORITY_CLASSES);
-        if (!isClass || request.caller().isIn("system:masters")) {
-            return;
-        }
-        ObjectNode priorityClass = Subject.object(request);
-        if (Fields.name(priorityClass).startsWith(SYSTEM_PREFIX)) {
-            throw Subject.forbidden(
-                    request,
-                    "priority class names with '" + SYSTEM_PREFIX + "' prefix are reserved for system use only");
-        }
-        if (priorityClass.path("value").asInt(0) > HIGHEST_OF_USERS) {
-            throw Subject.forbidden(request, "maximum allowed value of a user defined priority is " + HIGHEST_OF_USERS);
+        boolean isDeletion =
+                request.operation() == Operation.DELETE && Subject.is(request, KnownResources.PRIORITY_CLASSES);
+        if (isDeletion && PriorityClass.SYSTEM_VALUES.containsKey(request.name())) {
+            throw Subject.forbidden(request, "this is a system priority class and cannot be deleted");
         }
     }
 

@@ -79,7 +79,15 @@ final class RbacEscalation implements Plugin {
 
     private void requireHeld(AdmissionRequest request, List<PolicyRule> wanted) {
         Caller caller = request.caller();
-        List<PolicyRule> missing = Escalation.notCovered(authorizer.rulesFor(caller, request.namespace()), wanted);
+        List<PolicyRule> own = authorizer.rulesFor(caller, request.namespace());
+        if (!Escalation.isCheckable(own, wanted)) {
+            throw Subject.forbidden(
+                    request,
+                    ("the role is too large to check for privilege escalation (at most %d combinations of verb, API group,"
+                                    + " resource and name); split it, or use an account with the escalate and bind verbs")
+                            .formatted(Escalation.MAX_PERMISSIONS));
+        }
+        List<PolicyRule> missing = Escalation.firstNotCovered(own, wanted);
         if (!missing.isEmpty()) {
             throw Subject.forbidden(request, Escalation.text(caller, missing));
         }

@@ -1,5 +1,7 @@
 package io.kvorum.apiserver.admission;
 
+import io.kvorum.apiserver.authz.PodReferences;
+
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apiserver.cluster.ClusterObjects;
 import io.kvorum.apiserver.cluster.KnownResources;
@@ -52,6 +54,23 @@ final class ServiceAccountPlugin implements Plugin {
         JsonNode pullSecrets = account.path("imagePullSecrets");
         if (spec.path("imagePullSecrets").isEmpty() && !pullSecrets.isEmpty()) {
             spec.set("imagePullSecrets", pullSecrets.deepCopy());
+        }
+    }
+
+    @Override
+    public void check(AdmissionRequest request) {
+        if (!Subject.isNew(request, KnownResources.PODS) || !isMirror(Subject.object(request))) {
+            return;
+        }
+        ObjectNode pod = Subject.object(request);
+        if (!Tree.text(pod, "spec", "serviceAccountName").isEmpty()) {
+            throw Subject.forbidden(request, "a mirror pod may not reference service accounts");
+        }
+        if (!PodReferences.of(pod).secrets().isEmpty()) {
+            throw Subject.forbidden(request, "a mirror pod may not reference secrets");
+        }
+        if (NodeTokenRule.tokenProjections(pod).findAny().isPresent()) {
+            throw Subject.forbidden(request, "a mirror pod may not use ServiceAccountToken volume projections");
         }
     }
 

@@ -1,5 +1,7 @@
 package io.kvorum.apiserver.admission;
 
+import io.kvorum.apimachinery.validation.Problems;
+
 import io.kvorum.apimachinery.status.ApiException;
 import io.kvorum.apimachinery.type.GroupVersionResource;
 import io.kvorum.apiserver.admission.AdmissionRequest.Operation;
@@ -34,5 +36,12 @@ final class Subject {
 
     static ApiException forbidden(AdmissionRequest request, String why) {
         return ApiException.forbidden(request.type().id(), request.name(), why);
+    }
+
+    /** For validation that depends on other objects or on the server's settings. */
+    static void requireValid(AdmissionRequest request, Problems problems) {
+        if (problems.count() > 0) {
+            throw ApiException.invalid(request.type().kind(), request.type().id().group(), request.name(), problems.causes());
+        }
     }
 }

@@ -1,5 +1,9 @@
 package io.kvorum.apiserver.authz;
 
+import io.kvorum.apimachinery.selector.FieldSelector;
+import io.kvorum.apimachinery.selector.MalformedSelector;
+import java.util.Set;
+
 import io.kvorum.apimachinery.status.ApiException;
 import io.kvorum.apimachinery.status.ApiStatus;
 import io.kvorum.apimachinery.type.GroupVersionResource;
@@ -28,6 +32,7 @@ public final class Authorizer implements AutoCloseable {
             new PolicyRule(List.of("*"), List.of("*"), List.of("*"), List.of(), List.of()),
             new PolicyRule(List.of("*"), List.of(), List.of(), List.of(), List.of("*")));
     private static final String ADMINISTRATORS = "system:masters";
+    private static final Set<String> SESSIONS = Set.of("pods/exec", "pods/attach", "pods/portforward");
 
     private final RbacFeed rbac = new RbacFeed();
     private final NodeFeed nodes = new NodeFeed();
@@ -54,6 +59,10 @@ public final class Authorizer implements AutoCloseable {
     public Authorized authorize(Authenticated authenticated, QueryParameters query) {
         Access access = access(authenticated.request(), query);
         Decision decision = decide(authenticated.caller(), access);
+        if (decision.isAllowed() && access instanceof ToResource to && opensSessionByGet(to)) {
+            access = new ToResource("create", to.group(), to.resource(), to.subresource(), to.namespace(), to.name());
+            decision = decide(authenticated.caller(), access);
+        }
         note(decision, authenticated.notes());
         return switch (decision) {
             case Allowed allowed ->
@@ -66,6 +75,11 @@ public final class Authorizer implements AutoCloseable {
                         access,
                         refused);
         };
+    }
+
+    /** A WebSocket begins with GET, but the right to read must not be enough to run a command. */
+    private static boolean opensSessionByGet(ToResource to) {
+        return to.verb().equals("get") && to.group().isEmpty() && SESSIONS.contains(to.qualified());
     }
 
     private static void note(Decision decision, RequestNotes notes) {
@@ -122,30 +136,29 @@ public final class Authorizer implements AutoCloseable {
         if (resource == null) {
             return new ToPath(request.verb(), request.path());
         }
+        // A create takes its name from the body, so a selector restricts only these verbs.
+        boolean isSelecting = request.verb().equals("list") || request.verb().equals("watch");
+        String selector = isSelecting ? query.first("fieldSelector").orElse("") : "";
         return new ToResource(
                 request.verb(),
                 resource.group(),
                 resource.resource(),
                 request.subresource(),
                 request.namespace(),
-                request.name().isEmpty() ? selected("metadata.name", query) : request.name(),
-                selected("spec.nodeName", query));
+                request.name().isEmpty() ? selected("metadata.name", selector) : request.name(),
+                selected("spec.nodeName", selector));
     }
 
-    /** What the field must be; a list or watch of one object by its name is judged as if it named the object. */
-    private static String selected(String field, QueryParameters query) {
-        return selected(field, query.first("fieldSelector").orElse(""));
-    }
-
-    /** What the selector says that the field must be; empty when it says nothing of it. */
+    /** The value that a field selector requires of a field; empty when it requires none or is malformed. */
     public static String selected(String field, String selector) {
-        return Stream.of(selector.split(","))
-                .filter(term -> term.startsWith(field + "="))
-                .map(term -> term.substring(field.length() + 1))
-                .map(name -> name.startsWith("=") ? name.substring(1) : name)
-                .filter(name -> !name.contains("/") && !name.contains("%") && !name.equals(".") && !name.equals(".."))
-                .findFirst()
-                .orElse("");
+        try {
+            return FieldSelector.parse(selector)
+                    .exact(field)
+                    .filter(name -> !name.contains("/") && !name.contains("%") && !name.equals(".") && !name.equals(".."))
+                    .orElse("");
+        } catch (MalformedSelector e) {
+            return "";
+        }
     }
 
     private static ApiException forbidden(

@@ -1,24 +1,37 @@
 package io.kvorum.apiserver.authz;
 
+import java.util.stream.Stream;
+
 import io.kvorum.apiserver.authn.Caller;
 import java.util.ArrayList;
 import java.util.List;
 
 /** Finds what a caller would give away without having it; any thread. */
 public final class Escalation {
+    /** The largest default role, admin, has about 500. */
+    public static final int MAX_PERMISSIONS = 100_000;
+    /** String comparisons for one check, at worst about a second of CPU time. */
+    private static final double MAX_COMPARISONS = 500e6;
+
+    private static final int MAX_REPORTED = 50;
+
     private Escalation() {}
 
-    /** Those of the wanted rules, cut into single verbs on single things, that none of the own ones covers. */
-    public static List<PolicyRule> notCovered(List<PolicyRule> own, List<PolicyRule> wanted) {
-        List<PolicyRule> missing = new ArrayList<>();
-        for (PolicyRule rule : wanted) {
-            for (PolicyRule atom : rule.atoms()) {
-                if (own.stream().noneMatch(each -> each.covers(atom))) {
-                    missing.add(atom);
-                }
-            }
-        }
-        return missing;
+    /** Whether {@link #notCovered} can compare these rules within its budget. */
+    public static boolean isCheckable(List<PolicyRule> own, List<PolicyRule> wanted) {
+        double permissions = wanted.stream().mapToDouble(PolicyRule::atomCount).sum();
+        double held = own.stream().mapToDouble(PolicyRule::size).sum();
+        return permissions <= MAX_PERMISSIONS && permissions * held <= MAX_COMPARISONS;
+    }
+
+    /** The wanted permissions, as rules of one verb on one target each, that no own rule covers. They are found on demand. */
+    public static Stream<PolicyRule> notCovered(List<PolicyRule> own, List<PolicyRule> wanted) {
+        return wanted.stream().flatMap(PolicyRule::atoms).filter(atom -> own.stream().noneMatch(each -> each.covers(atom)));
+    }
+
+    /** The first few of {@link #notCovered}: as many as a message shows. */
+    public static List<PolicyRule> firstNotCovered(List<PolicyRule> own, List<PolicyRule> wanted) {
+        return notCovered(own, wanted).limit(MAX_REPORTED).toList();
     }
 
     /** As upstream tells the refused. */
@@ -26,9 +39,7 @@ public final class Escalation {
         StringBuilder text =
                 new StringBuilder("user \"%s\" (groups=%s) is attempting to grant RBAC permissions not currently held:"
                         .formatted(caller.user(), quoted(caller.groups())));
-        missing.stream()
-                .limit(50)
-                .forEach(rule -> text.append("\n{").append(compact(rule)).append('}'));
+        missing.forEach(rule -> text.append("\n{").append(compact(rule)).append('}'));
         return text.toString();
     }
 

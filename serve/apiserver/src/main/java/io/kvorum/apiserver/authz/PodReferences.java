@@ -11,7 +11,7 @@ import tools.jackson.databind.JsonNode;
  *
  * @param node empty while the pod is not bound
  */
-record PodReferences(
+public record PodReferences(
         String node,
         String namespace,
         String name,
@@ -20,7 +20,7 @@ record PodReferences(
         Set<String> configMaps,
         Set<String> claims,
         Set<String> resourceClaims) {
-    static PodReferences of(JsonNode pod) {
+    public static PodReferences of(JsonNode pod) {
         JsonNode spec = pod.path("spec");
         PodReferences references = new PodReferences(
                 spec.path("nodeName").asString(""),

@@ -1,5 +1,7 @@
 package io.kvorum.apiserver.authz;
 
+import java.util.stream.Stream;
+
 import static io.kvorum.apiserver.cluster.Fields.strings;
 
 import io.kvorum.apiserver.authz.Access.ToPath;
@@ -88,29 +90,34 @@ public record PolicyRule(
         return values.contains(ALL) || values.contains(wanted);
     }
 
-    /** The rule cut into ones that each name a single verb on a single thing, as escalation is judged by. */
-    List<PolicyRule> atoms() {
-        List<PolicyRule> atoms = new ArrayList<>();
-        for (String verb : verbs) {
-            for (String url : nonResourceUrls) {
-                atoms.add(new PolicyRule(List.of(verb), List.of(), List.of(), List.of(), List.of(url)));
-            }
-            for (String group : apiGroups) {
-                for (String resource : resources) {
-                    addResourceAtoms(atoms, verb, group, resource);
-                }
-            }
-        }
-        return atoms;
+    /** The number of {@link #atoms}, which is a product and may be huge. */
+    double atomCount() {
+        double targets = (double) apiGroups.size() * resources.size() * Math.max(1, resourceNames.size());
+        return verbs.size() * (targets + nonResourceUrls.size());
     }
 
-    private void addResourceAtoms(List<PolicyRule> atoms, String verb, String group, String resource) {
-        if (resourceNames.isEmpty()) {
-            atoms.add(new PolicyRule(List.of(verb), List.of(group), List.of(resource), List.of(), List.of()));
+    /** The rule split into rules of one verb on one target each. They are made on demand. */
+    Stream<PolicyRule> atoms() {
+        if (atomCount() == 0) {
+            return Stream.empty();
         }
-        for (String name : resourceNames) {
-            atoms.add(new PolicyRule(List.of(verb), List.of(group), List.of(resource), List.of(name), List.of()));
-        }
+        return verbs.stream()
+                .flatMap(verb -> Stream.concat(
+                        nonResourceUrls.stream()
+                                .map(url -> new PolicyRule(List.of(verb), List.of(), List.of(), List.of(), List.of(url))),
+                        apiGroups.stream()
+                                .flatMap(group -> resources.stream().flatMap(resource -> atoms(verb, group, resource)))));
+    }
+
+    private Stream<PolicyRule> atoms(String verb, String group, String resource) {
+        Stream<List<String>> names =
+                resourceNames.isEmpty() ? Stream.of(List.of()) : resourceNames.stream().map(List::of);
+        return names.map(name -> new PolicyRule(List.of(verb), List.of(group), List.of(resource), name, List.of()));
+    }
+
+    /** The number of strings in the rule, which bounds the work of one {@link #covers}. */
+    int size() {
+        return verbs.size() + apiGroups.size() + resources.size() + resourceNames.size() + nonResourceUrls.size();
     }
 
     /** Whether this rule alone allows all that an atom does. */

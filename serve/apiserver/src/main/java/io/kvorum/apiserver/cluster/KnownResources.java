@@ -26,6 +26,9 @@ public final class KnownResources {
             new GroupVersionResource("networking.k8s.io", "v1", "servicecidrs");
     public static final GroupVersionResource STORAGE_CLASSES =
             new GroupVersionResource("storage.k8s.io", "v1", "storageclasses");
+    public static final GroupVersionResource CSI_DRIVERS = new GroupVersionResource("storage.k8s.io", "v1", "csidrivers");
+    public static final GroupVersionResource RESOURCE_CLAIMS = new GroupVersionResource("resource.k8s.io", "v1", "resourceclaims");
+    public static final GroupVersionResource RESOURCE_CLAIM_TEMPLATES = new GroupVersionResource("resource.k8s.io", "v1", "resourceclaimtemplates");
     public static final GroupVersionResource VOLUME_ATTACHMENTS =
             new GroupVersionResource("storage.k8s.io", "v1", "volumeattachments");
     public static final GroupVersionResource PRIORITY_CLASSES =

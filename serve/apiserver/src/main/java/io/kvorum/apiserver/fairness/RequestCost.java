@@ -24,6 +24,7 @@ final class RequestCost {
         }
         int objects = registry.kinds()
                 .resource(request.resource())
+                .filter(type -> !type.storagePrefix().isEmpty())
                 .map(registry::sizeInMemory)
                 .orElse(0);
         long most = Math.clamp((long) Math.ceil(nominal * MOST_OF_A_LEVEL), 1, MOST);

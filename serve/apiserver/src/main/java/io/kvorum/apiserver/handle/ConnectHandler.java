@@ -5,9 +5,9 @@ import io.kvorum.http.Exchange;
 import java.io.IOException;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Passes a request on to a node, pod or service: log, exec, attach, port-forward and proxy; any thread. */
+/** Passes a request on to the kubelet of a pod: log, exec, attach and port-forward. Thread-safe. */
 @FunctionalInterface
 public interface ConnectHandler {
-    /** @param target the Pod, Node or Service as stored */
+    /** @param target the stored Pod */
     void connect(Authorized request, Exchange exchange, ObjectNode target) throws IOException;
 }

@@ -20,6 +20,9 @@ final class ConnectOptions {
         QueryParameters query = call.exchange().query();
         ObjectNode options = Tree.object();
         options.put("kind", kind.kind()).put("apiVersion", kind.groupVersion().apiVersion());
+        if (call.info().subresource().equals("proxy")) {
+            return call.info().rest().isEmpty() ? options : options.put("path", "/" + call.info().rest());
+        }
         for (String flag : List.of("stdin", "stdout", "stderr", "tty")) {
             if (query.flag(flag)) {
                 options.put(flag, true);

@@ -1,5 +1,7 @@
 package io.kvorum.apiserver.handle;
 
+import io.kvorum.apiserver.routing.Route;
+
 import io.kvorum.apimachinery.status.ApiException;
 import io.kvorum.apimachinery.status.ApiStatus;
 import io.kvorum.apimachinery.table.Tables;
@@ -19,7 +21,6 @@ import java.util.random.RandomGenerator;
 
 /** The verbs on every resource of the catalogue and its subresources; any thread, a virtual one per request. */
 public final class ResourceHandler {
-    private final ServedKinds kinds;
     private final Admission admission;
     private final Delegates delegates;
     private final Reading reading;
@@ -32,10 +33,9 @@ public final class ResourceHandler {
     /** @param chance for the length of watches that name none */
     public ResourceHandler(
             Registry registry, Admission admission, Delegates delegates, InstantSource clock, RandomGenerator chance) {
-        this.kinds = registry.kinds();
         this.admission = admission;
         this.delegates = delegates;
-        this.bodies = new Bodies(kinds);
+        this.bodies = new Bodies(registry.kinds());
         Tables tables = new Tables(clock);
         this.answers = new Answers(registry, tables, clock);
         WatchResponder watches = new WatchResponder(registry, chance);
@@ -50,10 +50,8 @@ public final class ResourceHandler {
      *
      * @throws ApiException while nothing has been sent yet; the caller answers with its Status
      */
-    public void handle(Authorized request, Exchange exchange) throws IOException {
-        Kinds now = kinds.now();
-        ResourceType type = type(now, request.request());
-        Call call = new Call(request, exchange, type, now.of(type), admission);
+    public void handle(Route.Resource route, Authorized request, Exchange exchange) throws IOException {
+        Call call = new Call(request, exchange, route.type(), route.kind(), admission);
         VirtualResource virtual = delegates.virtual().get(call.type().id().qualified());
         if (!call.info().subresource().isEmpty()) {
             subresources.handle(call);
@@ -66,12 +64,13 @@ public final class ResourceHandler {
         }
     }
 
-    private static ResourceType type(Kinds now, RequestInfo info) {
-        GroupVersionResource resource = info.resource();
-        if (resource == null) {
-            throw noSuchResource();
-        }
-        return now.resource(resource).orElseThrow(ResourceHandler::noSuchResource);
+    /**
+     * Runs admission for a proxy request.
+     *
+     * @throws ApiException when a plugin, policy or webhook rejects it
+     */
+    public void admitConnection(Route.Resource route, Authorized request, Exchange exchange) {
+        Subresources.admitConnection(new Call(request, exchange, route.type(), route.kind(), admission));
     }
 
     static ApiException noSuchResource() {
@@ -80,37 +79,14 @@ public final class ResourceHandler {
     }
 
     private void ask(Call call, VirtualResource virtual) throws IOException {
-        if (!call.info().verb().equals("create")) {
-            throw ApiException.methodNotAllowed(call.info().verb(), call.type().id());
-        }
         answers.tree(call, 201, virtual.create(call.request(), bodies.object(call)));
-    }
-
-    /** Whether the verb belongs on this URL: a single object's, or the collection's. */
-    private static boolean isPlaced(String verb, String name) {
-        return switch (verb) {
-            case "update", "patch" -> !name.isEmpty();
-            case "create" -> name.isEmpty();
-            default -> !verb.isEmpty();
-        };
-    }
-
-    private static ApiException notAllowedHere() {
-        return new ApiException(new ApiStatus(
-                405, "MethodNotAllowed", "the server does not allow this method on the requested resource", null));
     }
 
     private void byVerb(Call call) throws IOException {
         String verb = call.info().verb();
-        if (!isPlaced(verb, call.info().name())) {
-            throw notAllowedHere();
-        }
         if (call.type().id().qualified().equals("componentstatuses")) {
             components.handle(call);
             return;
-        }
-        if (!call.type().verbs().contains(verb) || call.type().storagePrefix().isEmpty()) {
-            throw ApiException.methodNotAllowed(verb, call.type().id());
         }
         switch (verb) {
             case "get" -> reading.get(call);

@@ -55,16 +55,13 @@ final class Subresources {
             case "binding" -> bindings.bind(call, call.info().name());
             case "eviction" -> evictions.evict(call);
             case "token" -> token(call);
-            case "log", "exec", "attach", "portforward", "proxy" -> connect(call);
+            case "log", "exec", "attach", "portforward" -> connect(call);
             default -> throw ResourceHandler.noSuchResource();
         }
     }
 
     /** A Binding posted to its own resource names its pod in its metadata. */
     void bind(Call call) throws IOException {
-        if (!call.info().verb().equals("create")) {
-            throw ApiException.methodNotAllowed(call.info().verb(), call.type().id());
-        }
         bindings.bind(call, "");
     }
 
@@ -79,9 +76,6 @@ final class Subresources {
     }
 
     private void token(Call call) throws IOException {
-        if (!call.info().verb().equals("create")) {
-            throw ApiException.methodNotAllowed(call.info().verb(), call.type().id());
-        }
         ObjectNode tokenRequest = bodies.loose(call);
         ObjectNode account =
                 registry.tree(call.type(), registry.get(call.path()).object());
@@ -97,8 +91,12 @@ final class Subresources {
     private void connect(Call call) throws IOException {
         ObjectNode target = registry.tree(call.type(), registry.get(call.path()).object());
         if (!call.info().subresource().equals("log")) {
-            new AdmissionGate(call, Operation.CONNECT, false).admit(ConnectOptions.of(call));
+            admitConnection(call);
         }
         delegates.connections().connect(call.request(), call.exchange(), target);
+    }
+
+    static void admitConnection(Call call) {
+        new AdmissionGate(call, Operation.CONNECT, false).admit(ConnectOptions.of(call));
     }
 }

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param rest the path behind the subresource without a leading slash, for proxies; else empty
  * @param namespace empty for a cluster-wide request; of the namespaces resource itself its own name, as upstream has it
  * @param name empty for a collection
+ * @param hasNamespacePrefix whether {@code namespaces/NAME/} precedes the resource in the path
  */
 public record RequestInfo(
         String verb,
@@ -22,7 +23,8 @@ public record RequestInfo(
         String subresource,
         String rest,
         String namespace,
-        String name) {
+        String name,
+        boolean hasNamespacePrefix) {
     /** Of an answer: names the request, in logs and to webhooks. */
     public static final String ID_HEADER = "Audit-ID";
 

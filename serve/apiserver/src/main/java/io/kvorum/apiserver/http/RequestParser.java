@@ -35,7 +35,7 @@ public final class RequestParser {
     }
 
     private static RequestInfo nonResource(String method, String path) {
-        return new RequestInfo(method.toLowerCase(Locale.ROOT), path, null, null, "", "", "", "");
+        return new RequestInfo(method.toLowerCase(Locale.ROOT), path, null, null, "", "", "", "", false);
     }
 
     private static RequestInfo resource(
@@ -50,9 +50,11 @@ public final class RequestParser {
             parts = parts.subList(1, parts.size());
         }
         String namespace = "";
+        boolean hasNamespacePrefix = false;
         if (parts.getFirst().equals("namespaces") && parts.size() > 1) {
             namespace = parts.get(1);
-            if (parts.size() > 2 && !NAMESPACE_SUBRESOURCES.contains(parts.get(2))) {
+            hasNamespacePrefix = parts.size() > 2 && !NAMESPACE_SUBRESOURCES.contains(parts.get(2));
+            if (hasNamespacePrefix) {
                 parts = parts.subList(2, parts.size());
             }
         }
@@ -67,7 +69,8 @@ public final class RequestParser {
                 subresource,
                 rest,
                 namespace,
-                name);
+                name,
+                hasNamespacePrefix);
     }
 
     private static String verb(String method) {

@@ -1,5 +1,8 @@
 package io.kvorum.apiserver.proxy;
 
+import io.kvorum.model.IpNetwork;
+import java.util.regex.Pattern;
+
 import io.kvorum.apimachinery.status.ApiException;
 import io.kvorum.apimachinery.type.GroupVersionResource;
 import io.kvorum.apiserver.authz.Authorized;
@@ -24,6 +27,14 @@ public final class Connections {
     private static final List<String> LOG_PARAMETERS = List.of(
             "follow", "previous", "sinceSeconds", "sinceTime", "timestamps", "tailLines", "limitBytes", "stream");
 
+    /** As in {@code api/v1/nodes/NAME/proxy}. */
+    private static final int CLUSTER_PROXY_SEGMENTS = 5;
+
+    private static final int NAMESPACED_PROXY_SEGMENTS = CLUSTER_PROXY_SEGMENTS + 2;
+    /** Routing works on the decoded path, where an encoded slash separates segments too. */
+    private static final Pattern SEPARATOR = Pattern.compile("/|%2[fF]");
+
+    private final boolean allowsLoopbackPods;
     private final KubeletAddress kubelets;
     private final ServiceBackends services;
     private final ClusterObjects objects;
@@ -31,7 +42,8 @@ public final class Connections {
 
     /** @param kubeletTls trusts kubelets and shows our certificate to them; asked anew for each connection */
     public Connections(
-            ClusterObjects objects, ServiceBackends services, Supplier<SSLContext> kubeletTls, KubeletTunnels tunnels) {
+            ClusterObjects objects, ServiceBackends services, Supplier<SSLContext> kubeletTls, KubeletTunnels tunnels, boolean allowsLoopbackPods) {
+        this.allowsLoopbackPods = allowsLoopbackPods;
         this.objects = objects;
         this.kubelets = new KubeletAddress(objects, tunnels);
         this.services = services;
@@ -90,7 +102,7 @@ public final class Connections {
     public void proxy(Authorized request, Exchange exchange) throws IOException {
         RequestInfo info = request.request();
         GroupVersionResource resource = Objects.requireNonNull(info.resource(), "a proxy names a resource");
-        String path = "/" + rawRest(exchange.rawPath()) + query(exchange.rawQuery());
+        String path = "/" + rawRest(exchange.rawPath(), info.hasNamespacePrefix()) + query(exchange.rawQuery());
         ProxyName name = ProxyName.parse(info.name());
         Backend backend = switch (resource.resource()) {
             case "nodes" -> kubelets.at(name.name(), path);
@@ -111,6 +123,12 @@ public final class Connections {
         String address = pod.path("status").path("podIP").asString("");
         if (address.isEmpty()) {
             throw ApiException.badRequest("pod %s has no address yet".formatted(name.name()));
+        }
+        boolean isAllowed = IpNetwork.address(address)
+                .filter(parsed -> parsed.isUnicastBeyondHost() || (allowsLoopbackPods && parsed.isLoopback()))
+                .isPresent();
+        if (!isAllowed) {
+            throw ApiException.badRequest("address not allowed");
         }
         return new Backend(name.kind(), address, podPort(pod, name), path);
     }
@@ -175,10 +193,10 @@ public final class Connections {
         return rawQuery.isEmpty() ? "" : "?" + rawQuery;
     }
 
-    /** What stands behind {@code /proxy/} in the encoded path, which must reach the backend as it came. */
-    private static String rawRest(String rawPath) {
-        int proxy = rawPath.indexOf("/proxy");
-        String rest = rawPath.substring(proxy + "/proxy".length());
-        return rest.startsWith("/") ? rest.substring(1) : rest;
+    /** The encoded path after {@code /proxy/}, which must reach the backend unchanged. Names may begin with "proxy" too. */
+    private static String rawRest(String rawPath, boolean isNamespaced) {
+        int segments = isNamespaced ? NAMESPACED_PROXY_SEGMENTS : CLUSTER_PROXY_SEGMENTS;
+        String[] parts = SEPARATOR.split(rawPath.replaceFirst("^/+", ""), segments + 1);
+        return parts.length > segments ? parts[segments] : "";
     }
 }

@@ -24,6 +24,7 @@ final class UpgradedConnection implements AutoCloseable {
 
     private static final int BUFFER_BYTES = 32 * 1024;
     private static final int ERROR_BYTES = 64 * 1024;
+    private static final int MAX_CHUNK_HEADER_BYTES = 4096;
 
     private final Backend backend;
     private final Socket socket;
@@ -132,6 +133,9 @@ final class UpgradedConnection implements AutoCloseable {
         while (body.size() < ERROR_BYTES) {
             StringBuilder size = new StringBuilder();
             for (int next = in.read(); next >= 0 && next != '\n'; next = in.read()) {
+                if (size.length() == MAX_CHUNK_HEADER_BYTES) {
+                    throw new IOException("a chunk header is longer than " + MAX_CHUNK_HEADER_BYTES + " bytes");
+                }
                 size.append((char) next);
             }
             int length = chunkLength(size.toString().strip());
@@ -148,7 +152,7 @@ final class UpgradedConnection implements AutoCloseable {
         int semicolon = line.indexOf(';');
         String digits = semicolon < 0 ? line : line.substring(0, semicolon);
         try {
-            return digits.isEmpty() ? 0 : Integer.parseInt(digits, 16);
+            return digits.isEmpty() ? 0 : Math.max(0, Integer.parseInt(digits, 16));
         } catch (NumberFormatException e) {
             throw new IOException("not a chunk's length: " + line, e);
         }

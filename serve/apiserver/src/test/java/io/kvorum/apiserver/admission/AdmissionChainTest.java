@@ -73,6 +73,15 @@ class AdmissionChainTest {
     }
 
     @Test
+    void newLoopbackEndpointIsInvalid() {
+        ObjectNode slice = HeldObjects.json("{'metadata':{'name':'s','namespace':'web'},'endpoints':[{'addresses':['127.0.0.1']}]}");
+
+        chain.admit(request(Operation.UPDATE, KnownResources.ENDPOINT_SLICES, "", slice, slice, ADMIN));
+        assertThatThrownBy(() -> chain.admit(request(Operation.CREATE, KnownResources.ENDPOINT_SLICES, "", slice, null, ADMIN)))
+                .hasMessageContaining("may not be in the loopback range");
+    }
+
+    @Test
     void anUnknownAccountIsRefused() {
         assertThatThrownBy(() -> admitPod("", ",'serviceAccountName':'ghost'"))
                 .hasMessage("pods \"p\" is forbidden: error looking up service account web/ghost: "
@@ -259,7 +268,7 @@ class AdmissionChainTest {
                       runtimeClasses: []
                       namespaces: [kube-system, spared]
                 """);
-        chain = chain(new AdmissionSettings(LostNodes.STANDARD, PodSecuritySettings.read(file)));
+        chain = chain(new AdmissionSettings(LostNodes.STANDARD, PodSecuritySettings.read(file), false));
         assertThatThrownBy(() -> admitPod("", "")).hasMessageContaining("violates PodSecurity \"restricted:latest\"");
         objects.put(
                 KnownResources.NAMESPACES,
@@ -267,7 +276,7 @@ class AdmissionChainTest {
         admitPod("", "");
         assertThatThrownBy(() -> admitPod("", ",'hostNetwork':true")).hasMessageContaining("baseline:latest");
         Files.writeString(file, Files.readString(file).replace("spared", "web"));
-        chain = chain(new AdmissionSettings(LostNodes.STANDARD, PodSecuritySettings.read(file)));
+        chain = chain(new AdmissionSettings(LostNodes.STANDARD, PodSecuritySettings.read(file), false));
         admitPod("", ",'hostNetwork':true");
         Files.writeString(file, Files.readString(file).replace("enforce: \"restricted", "enforce: \"strict"));
         assertThatThrownBy(() -> PodSecuritySettings.read(file))

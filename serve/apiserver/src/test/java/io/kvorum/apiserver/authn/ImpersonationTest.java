@@ -62,7 +62,7 @@ class ImpersonationTest {
             headers.add("Impersonate-Group", group);
         }
         return impersonation.apply(
-                AGENT, headers, new RequestInfo(verb, "", CORE, CORE.resource("pods"), "", "", namespace, ""));
+                AGENT, headers, new RequestInfo(verb, "", CORE, CORE.resource("pods"), "", "", namespace, "", !namespace.isEmpty()));
     }
 
     @ParameterizedTest

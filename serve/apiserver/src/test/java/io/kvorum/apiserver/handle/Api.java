@@ -1,5 +1,10 @@
 package io.kvorum.apiserver.handle;
 
+import java.util.Optional;
+import io.kvorum.apiserver.http.RequestParser;
+import io.kvorum.apiserver.routing.Route;
+import io.kvorum.apiserver.routing.RoutingTable;
+
 import io.kvorum.apimachinery.status.ApiException;
 import io.kvorum.apimachinery.type.GroupVersion;
 import io.kvorum.apiserver.admission.Admission;
@@ -121,48 +126,18 @@ final class Api implements AutoCloseable {
     private void handle(Exchange exchange) throws IOException {
         Caller caller = new Caller("alice", "", List.of("system:masters"), Map.of());
         try {
-            handler.handle(AllowedForTests.request(info(exchange), caller), exchange);
+            RequestInfo info = RequestParser.parse(exchange);
+            Route route = new RoutingTable(registry.kinds(), _ -> Optional.empty()).route(exchange.method(), info);
+            if (route instanceof Route.Rejected rejected) {
+                throw new ApiException(rejected.status());
+            }
+            handler.handle((Route.Resource) route, AllowedForTests.request(info, caller), exchange);
         } catch (ApiException e) {
             exchange.respond(
                     e.status().code(),
                     "application/json",
                     e.status().toJson().toString().getBytes(StandardCharsets.UTF_8));
         }
-    }
-
-    /** /api/v1/... and /apis/group/version/..., as far as these tests go. */
-    private static RequestInfo info(Exchange exchange) {
-        List<String> parts =
-                new ArrayList<>(Arrays.asList(exchange.path().substring(1).split("/")));
-        boolean isCore = parts.removeFirst().equals("api");
-        GroupVersion version = new GroupVersion(isCore ? "" : parts.removeFirst(), parts.removeFirst());
-        String namespace = "";
-        if (parts.getFirst().equals("namespaces")
-                && parts.size() > 2
-                && !parts.get(2).equals("finalize")) {
-            parts.removeFirst();
-            namespace = parts.removeFirst();
-        }
-        String resource = parts.removeFirst();
-        String name = parts.isEmpty() ? "" : parts.removeFirst();
-        String subresource = parts.isEmpty() ? "" : parts.removeFirst();
-        boolean isWatch = exchange.query().flag("watch");
-        String verb = switch (exchange.method()) {
-            case "POST" -> "create";
-            case "PUT" -> "update";
-            case "PATCH" -> "patch";
-            case "DELETE" -> name.isEmpty() ? "deletecollection" : "delete";
-            default -> isWatch ? "watch" : name.isEmpty() ? "list" : "get";
-        };
-        return new RequestInfo(
-                verb,
-                exchange.path(),
-                version,
-                version.resource(resource),
-                subresource,
-                String.join("/", parts),
-                namespace,
-                name);
     }
 
     @Override

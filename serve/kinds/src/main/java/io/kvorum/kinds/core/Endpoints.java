@@ -25,14 +25,9 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** Endpoints: the older form of EndpointSlices. */
 public final class Endpoints implements Kind {
-    private static final List<Reserved> RESERVED = List.of(
-            new Reserved(List.of("0.0.0.0/32", "::/128"), "may not be unspecified (0.0.0.0 or ::)"),
-            new Reserved(
-                    List.of("169.254.0.0/16", "fe80::/10"),
-                    "may not be in the link-local range (169.254.0.0/16, fe80::/10)"),
-            new Reserved(
-                    List.of("224.0.0.0/24", "ff02::/16"),
-                    "may not be in the link-local multicast range (224.0.0.0/24, ff02::/10)"));
+    public static final List<AddressField> ADDRESSES = List.of(
+            AddressField.address("subsets[].addresses[].ip").judgedByRules().asDestination(),
+            AddressField.address("subsets[].notReadyAddresses[].ip").judgedByRules().asDestination());
 
     @Override
     public void setDefaults(ObjectNode endpoints) {
@@ -48,9 +43,7 @@ public final class Endpoints implements Kind {
 
     @Override
     public List<AddressField> addressFields() {
-        return List.of(
-                AddressField.address("subsets[].addresses[].ip").judgedByRules(),
-                AddressField.address("subsets[].notReadyAddresses[].ip").judgedByRules());
+        return ADDRESSES;
     }
 
     @Override
@@ -83,9 +76,6 @@ public final class Endpoints implements Kind {
         return list;
     }
 
-    /** What no traffic may be sent to. Loopback addresses may: a control plane in a test's own process has no other. */
-    private record Reserved(List<String> networks, String complaint) {}
-
     private static void check(ObjectNode object, Problems problems) {
         List<ObjectNode> subsets = Tree.objects(object, "subsets");
         for (int i = 0; i < subsets.size(); i++) {
@@ -109,18 +99,8 @@ public final class Endpoints implements Kind {
     }
 
     private static void endpoint(String ip, Place at, Problems problems) {
-        Optional<IpNetwork> address = IpNetwork.address(ip);
-        if (address.isEmpty()) {
+        if (IpNetwork.address(ip).isEmpty()) {
             problems.invalid(at, ip, IpNetwork.NO_ADDRESS);
-            return;
-        }
-        for (Reserved reserved : RESERVED) {
-            boolean isReserved = reserved.networks.stream()
-                    .flatMap(each -> IpNetwork.cidr(each).stream())
-                    .anyMatch(each -> each.equals(address.get()) || each.holdsPart(address.get()));
-            if (isReserved) {
-                problems.invalid(at, ip, reserved.complaint);
-            }
         }
     }
 

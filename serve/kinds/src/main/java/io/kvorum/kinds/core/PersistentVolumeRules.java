@@ -1,5 +1,7 @@
 package io.kvorum.kinds.core;
 
+import io.kvorum.kinds.pod.VolumeRules;
+
 import io.kvorum.apimachinery.naming.Names;
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.validation.KindRules;
@@ -62,6 +64,12 @@ final class PersistentVolumeRules implements KindRules {
         sources.stream()
                 .skip(1)
                 .forEach(each -> problems.forbidden(SPEC.field(each), "may not specify more than 1 volume type"));
+        for (String source : List.of("hostPath", "local")) {
+            String path = Tree.text(spec, source, "path");
+            if (VolumeRules.hasBacksteps(path)) {
+                problems.invalid(SPEC.fields(source, "path"), path, "must not contain '..'");
+            }
+        }
         placement(spec, problems);
         String storageClass = Tree.text(spec, "storageClassName");
         if (!storageClass.isEmpty()) {

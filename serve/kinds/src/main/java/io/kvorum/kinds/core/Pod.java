@@ -41,7 +41,9 @@ public final class Pod implements Kind {
     @Override
     public List<AddressField> addressFields() {
         return List.of(
-                AddressField.address("spec.dnsConfig.nameservers[]"), AddressField.address("spec.hostAliases[].ip"));
+                AddressField.address("spec.dnsConfig.nameservers[]"), AddressField.address("spec.hostAliases[].ip"),
+ AddressField.address("status.podIP"), AddressField.address("status.podIPs[].ip"),
+ AddressField.address("status.hostIP"), AddressField.address("status.hostIPs[].ip"));
     }
 
     @Override

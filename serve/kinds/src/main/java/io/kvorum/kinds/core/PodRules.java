@@ -1,5 +1,10 @@
 package io.kvorum.kinds.core;
 
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+
 import static io.kvorum.apimachinery.tree.Tree.ensureObject;
 
 import io.kvorum.apimachinery.tree.Tree;
@@ -17,6 +22,9 @@ import tools.jackson.databind.node.ObjectNode;
 final class PodRules implements KindRules {
     private static final Place SPEC = Place.of("spec");
     private static final String EPHEMERAL = "ephemeralContainers";
+    private static final Place ANNOTATIONS = Place.of("metadata", "annotations");
+    private static final String MIRROR = "kubernetes.io/config.mirror";
+    private static final String APPARMOR_PREFIX = "container.apparmor.security.beta.kubernetes.io/";
     private static final String MAY_CHANGE = "pod updates may not change fields other than"
             + " `spec.containers[*].image`,`spec.initContainers[*].image`,`spec.activeDeadlineSeconds`,`spec.tolerations`"
             + " (only additions to existing tolerations),`spec.terminationGracePeriodSeconds` (allow it to be set to 1 if"
@@ -31,6 +39,32 @@ final class PodRules implements KindRules {
     public void checkNew(ObjectNode object, Problems problems) {
         if (!Tree.list(object, "spec", EPHEMERAL).isEmpty()) {
             problems.forbidden(SPEC.field(EPHEMERAL), "cannot be set on create");
+        }
+        if (Tree.has(object, "metadata", "annotations", MIRROR) && Tree.text(object, "spec", "nodeName").isEmpty()) {
+            problems.invalid(
+                    ANNOTATIONS.key(MIRROR),
+                    Tree.text(object, "metadata", "annotations", MIRROR),
+                    "must set spec.nodeName if mirror pod annotation is set");
+        }
+    }
+
+    /** Admission checks these annotations when the pod is created, and the kubelet reads them at each container start. */
+    @Override
+    public void checkMetadataChange(ObjectNode object, ObjectNode before, Problems problems) {
+        Map<String, String> now = Tree.textMap(object, "metadata", "annotations");
+        Map<String, String> old = Tree.textMap(before, "metadata", "annotations");
+        Set<String> keys = new TreeSet<>(now.keySet());
+        keys.addAll(old.keySet());
+        for (String key : keys) {
+            boolean isImmutable = key.equals(MIRROR) || key.startsWith(APPARMOR_PREFIX);
+            if (isImmutable && !Objects.equals(now.get(key), old.get(key))) {
+                problems.forbidden(
+                        ANNOTATIONS.key(key),
+                        "may not %s %s"
+                                .formatted(
+                                        old.containsKey(key) ? "remove or update" : "add",
+                                        key.equals(MIRROR) ? "mirror pod annotation" : "AppArmor annotations"));
+            }
         }
     }
 

@@ -83,7 +83,8 @@ public final class Service implements Kind {
     public List<AddressField> addressFields() {
         return List.of(
                 AddressField.address("spec.clusterIPs[]").judgedByRules(),
-                AddressField.address("spec.externalIPs[]"),
+                ServiceRules.EXTERNAL_IPS,
+ AddressField.address("status.loadBalancer.ingress[].ip"),
                 AddressField.network("spec.loadBalancerSourceRanges[]"));
     }
 

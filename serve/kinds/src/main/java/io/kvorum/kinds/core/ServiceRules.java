@@ -1,5 +1,8 @@
 package io.kvorum.kinds.core;
 
+import io.kvorum.kinds.AddressField;
+import io.kvorum.kinds.AddressNotation;
+
 import io.kvorum.apimachinery.naming.Names;
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.validation.KindRules;
@@ -15,6 +18,8 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** Services. */
 final class ServiceRules implements KindRules {
+    static final AddressField EXTERNAL_IPS = AddressField.address("spec.externalIPs[]").asDestination();
+
     private static final Place SPEC = Place.of("spec");
     private static final String EXTERNAL_NAME = "ExternalName";
     private static final String NOT_EXTERNAL = "may not be set for ExternalName services";
@@ -24,6 +29,7 @@ final class ServiceRules implements KindRules {
     public void check(ObjectNode object, Problems problems) {
         JsonNode spec = Tree.at(object, "spec");
         String type = Tree.text(spec, "type");
+        AddressNotation.checkLoopback(List.of(EXTERNAL_IPS), object, null, problems);
         boolean isHeadless = Tree.text(spec, "clusterIP").equals("None");
         List<ObjectNode> ports = Tree.objects(spec, "ports");
         if (ports.isEmpty() && !isHeadless && !type.equals(EXTERNAL_NAME)) {
@@ -112,6 +118,18 @@ final class ServiceRules implements KindRules {
                 problems.forbidden(at.field("nodePort"), "may not be used when `type` is 'ClusterIP'");
             } else {
                 problems.port(at.field("nodePort"), Tree.number(port, "nodePort"));
+            }
+        }
+    }
+
+    @Override
+    public void checkStatus(ObjectNode object, Problems problems) {
+        List<ObjectNode> balancers = Tree.objects(object, "status", "loadBalancer", "ingress");
+        for (int i = 0; i < balancers.size(); i++) {
+            String hostname = Tree.text(balancers.get(i), "hostname");
+            if (!hostname.isEmpty()) {
+                Place at = Place.of("status", "loadBalancer", "ingress").index(i).field("hostname");
+                problems.invalid(at, hostname, Names.dns1123Subdomain(hostname));
             }
         }
     }

@@ -20,6 +20,9 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** EndpointSlices. */
 public final class EndpointSlice implements Kind {
+    public static final List<AddressField> ADDRESSES =
+            List.of(AddressField.address("endpoints[].addresses[]").judgedByRules().asDestination());
+
     @Override
     public void setDefaults(ObjectNode slice) {
         for (ObjectNode port : objects(slice, "ports")) {
@@ -37,7 +40,7 @@ public final class EndpointSlice implements Kind {
 
     @Override
     public List<AddressField> addressFields() {
-        return List.of(AddressField.address("endpoints[].addresses[]").judgedByRules());
+        return ADDRESSES;
     }
 
     @Override

@@ -81,6 +81,10 @@ final class EndpointSliceRules implements KindRules {
             return;
         }
         for (int i = 0; i < ports.size(); i++) {
+            long number = Tree.number(ports.get(i), "port");
+            if (number != 0) {
+                problems.port(Place.of("ports").index(i).field("port"), number);
+            }
             String name = Tree.text(ports.get(i), "name");
             if (!name.isEmpty()) {
                 problems.invalid(Place.of("ports").index(i).field("name"), name, Names.dns1123Label(name));

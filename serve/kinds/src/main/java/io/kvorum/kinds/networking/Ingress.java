@@ -1,5 +1,7 @@
 package io.kvorum.kinds.networking;
 
+import io.kvorum.kinds.AddressField;
+
 import static io.kvorum.apimachinery.table.Row.NONE;
 import static io.kvorum.apimachinery.table.Row.orElse;
 
@@ -20,6 +22,11 @@ public final class Ingress implements Kind {
     @Override
     public KindRules rules() {
         return new IngressRules();
+    }
+
+    @Override
+    public List<AddressField> addressFields() {
+        return List.of(AddressField.address("status.loadBalancer.ingress[].ip"));
     }
 
     @Override

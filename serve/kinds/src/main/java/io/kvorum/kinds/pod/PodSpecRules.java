@@ -130,12 +130,29 @@ public final class PodSpecRules {
                     problems.forbidden(at.field(field), "when `hostUsers` is false");
                 }
             }
+        } else {
+            procMounts(spec, at, problems);
         }
         List<ObjectNode> aliases = Tree.objects(spec, "hostAliases");
         for (int i = 0; i < aliases.size(); i++) {
             for (String name : Tree.texts(aliases.get(i), "hostnames")) {
                 problems.invalid(
                         at.field("hostAliases").index(i).field("hostnames"), name, Names.dns1123Subdomain(name));
+            }
+        }
+    }
+
+    /** An unmasked /proc exposes the host's kernel unless the pod has a user namespace. */
+    private static void procMounts(JsonNode spec, Place at, Problems problems) {
+        for (String list : List.of("initContainers", "containers", "ephemeralContainers")) {
+            List<ObjectNode> containers = Tree.objects(spec, list);
+            for (int i = 0; i < containers.size(); i++) {
+                if (Tree.text(containers.get(i), "securityContext", "procMount").equals("Unmasked")) {
+                    problems.invalid(
+                            at.field(list).index(i).fields("securityContext", "procMount"),
+                            "Unmasked",
+                            "`hostUsers` must be false to use `Unmasked`");
+                }
             }
         }
     }

@@ -73,6 +73,10 @@ public final class SecurityContextRules {
 
     private static void profiles(JsonNode context, Place at, Problems problems) {
         profile("seccomp", Tree.at(context, "seccompProfile"), at.field("seccompProfile"), problems);
+        VolumeRules.descendingPath(
+                Tree.text(context, "seccompProfile", "localhostProfile"),
+                at.fields("seccompProfile", "localhostProfile"),
+                problems);
         profile("AppArmor", Tree.at(context, "appArmorProfile"), at.field("appArmorProfile"), problems);
     }
 

@@ -79,6 +79,7 @@ public final class VolumeRules {
                 files(parts.get(i).path(part), part.equals("downwardAPI"), here, problems);
                 if (part.equals("serviceAccountToken")) {
                     token(parts.get(i).path(part), here, problems);
+                    filePath(Tree.text(parts.get(i), part, "path"), at.field("path"), problems);
                 }
             }
         }
@@ -117,10 +118,24 @@ public final class VolumeRules {
         }
         if (path.isEmpty()) {
             problems.required(at.field("path"));
-        } else if (path.startsWith("/")) {
-            problems.invalid(at.field("path"), path, "must be a relative path");
+        } else {
+            filePath(path, at.field("path"), problems);
+        }
+    }
+
+    /** The kubelet keeps its own entries in a volume under names that begin with two dots. */
+    private static void filePath(String path, Place at, Problems problems) {
+        descendingPath(path, at, problems);
+        if (path.startsWith("..") && !hasBacksteps(path)) {
+            problems.invalid(at, path, "must not start with '..'");
+        }
+    }
+
+    static void descendingPath(String path, Place at, Problems problems) {
+        if (path.startsWith("/")) {
+            problems.invalid(at, path, "must be a relative path");
         } else if (hasBacksteps(path)) {
-            problems.invalid(at.field("path"), path, "must not contain '..'");
+            problems.invalid(at, path, "must not contain '..'");
         }
     }
 

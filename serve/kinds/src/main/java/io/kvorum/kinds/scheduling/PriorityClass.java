@@ -1,5 +1,7 @@
 package io.kvorum.kinds.scheduling;
 
+import java.util.Map;
+
 import static io.kvorum.apimachinery.tree.Tree.fill;
 
 import io.kvorum.apimachinery.table.Column;
@@ -13,6 +15,10 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** PriorityClasses: pods keep the number they were made with. */
 public final class PriorityClass implements Kind {
+    /** The values of the classes that every cluster has, by name. */
+    public static final Map<String, Integer> SYSTEM_VALUES =
+            Map.of("system-node-critical", 2_000_001_000, "system-cluster-critical", 2_000_000_000);
+
     @Override
     public void setDefaults(ObjectNode priorityClass) {
         fill(priorityClass, "preemptionPolicy", "PreemptLowerPriority");

@@ -1,0 +1,66 @@
+package io.kvorum.apiserver.admission;
+
+import java.util.ArrayList;
+import io.kvorum.apiserver.cluster.ClusterObjects;
+import tools.jackson.databind.JsonNode;
+import io.kvorum.apiserver.cluster.KnownResources;
+import java.util.List;
+import tools.jackson.databind.node.ObjectNode;
+import io.kvorum.apimachinery.validation.Place;
+import io.kvorum.apimachinery.validation.Problems;
+import io.kvorum.apimachinery.tree.Tree;
+
+/** Allows administrative access to devices only in namespaces that are labelled for it. Thread-safe. */
+final class DeviceAdminAccess implements Plugin {
+    private static final String LABEL = "resource.kubernetes.io/admin-access";
+
+    private final ClusterObjects objects;
+
+    DeviceAdminAccess(ClusterObjects objects) {
+        this.objects = objects;
+    }
+
+    @Override
+    public void check(AdmissionRequest request) {
+        boolean isClaim = Subject.isPartOf(request, KnownResources.RESOURCE_CLAIMS);
+        if (request.object() == null || !(isClaim || Subject.isPartOf(request, KnownResources.RESOURCE_CLAIM_TEMPLATES))) {
+            return;
+        }
+        List<Place> added = adminAccess(request.object(), isClaim);
+        if (request.old() != null) {
+            added.removeAll(adminAccess(request.old(), isClaim));
+        }
+        if (added.isEmpty() || isLabelled(request.namespace())) {
+            return;
+        }
+        Problems problems = new Problems();
+        problems.forbidden(
+                added.getFirst(),
+                "admin access to devices requires the `" + LABEL + ": true` label on the containing namespace");
+        Subject.requireValid(request, problems);
+    }
+
+    private static List<Place> adminAccess(ObjectNode object, boolean isClaim) {
+        List<Place> found = new ArrayList<>();
+        JsonNode spec = isClaim ? object.path("spec") : object.path("spec").path("spec");
+        List<ObjectNode> requests = Tree.objects(spec, "devices", "requests");
+        for (int i = 0; i < requests.size(); i++) {
+            if (Tree.flag(requests.get(i), "exactly", "adminAccess")) {
+                found.add(Place.of("spec", "devices", "requests").index(i).field("adminAccess"));
+            }
+        }
+        List<ObjectNode> results = Tree.objects(object, "status", "allocation", "devices", "results");
+        for (int i = 0; i < results.size(); i++) {
+            if (Tree.flag(results.get(i), "adminAccess")) {
+                found.add(Place.of("status", "allocation", "devices", "results").index(i).field("adminAccess"));
+            }
+        }
+        return found;
+    }
+
+    private boolean isLabelled(String namespace) {
+        return objects.find(KnownResources.NAMESPACES, "", namespace)
+                .filter(found -> Tree.text(found, "metadata", "labels", LABEL).equals("true"))
+                .isPresent();
+    }
+}
