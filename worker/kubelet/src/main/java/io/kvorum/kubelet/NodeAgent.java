@@ -1,5 +1,7 @@
 package io.kvorum.kubelet;
 
+import io.kvorum.kubelet.volume.LocalFolders;
+
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Service;
@@ -180,6 +182,12 @@ public final class NodeAgent implements AutoCloseable {
         } catch (IOException failure) {
             throw new java.io.UncheckedIOException("the node's folders cannot be made", failure);
         }
+        try {
+            LocalFolders.restrictIfPresent(config.paths().localVolumes());
+        } catch (IOException failure) {
+            // A read-only or failing data disk must not keep the pods without volumes from running.
+            LOG.atError().setCause(failure).log("failed to set mode 0700 on the directory of local-path volumes");
+        }
     }
 
     private List<String> volumesInUse() {
@@ -210,7 +218,7 @@ public final class NodeAgent implements AutoCloseable {
         try {
             Informers informers = started(new Informers(client));
             Informers proxyInformers = started(new Informers(proxyClient));
-            Optional<NetworkPolicies> policies = networkPolicies(proxyInformers);
+            Optional<NetworkPolicies> policies = networkPolicies(proxyInformers, events);
             LocalPods local = localPods(api, events, informers.of(Service.class), policies, hostName);
             started(new PodForwarding(
                             config.network().clusterCidr(),
@@ -235,13 +243,13 @@ public final class NodeAgent implements AutoCloseable {
         }
     }
 
-    private Optional<NetworkPolicies> networkPolicies(Informers proxyInformers) {
+    private Optional<NetworkPolicies> networkPolicies(Informers proxyInformers, EventRecorder events) {
         if (!config.network().enforcesPolicies()) {
             NetworkPolicies.removeRules();
             return Optional.empty();
         }
         return Optional.of(started(new NetworkPolicies(
-                proxyInformers, proxyClient, config.identity().name())));
+                proxyInformers, proxyClient, config.identity().name(), events)));
     }
 
     private PluginRegistry plugins(ObjectApi api, NodePresence presence) {
@@ -273,8 +281,7 @@ public final class NodeAgent implements AutoCloseable {
         ImagePulls pulls = new ImagePulls(
                 runtime.cri(),
                 runtime.spareImages(),
-                objects,
-                runtime.registries()::credentialsFor,
+                new ImagePulls.Access(objects, runtime.registries()::credentialsFor, config.paths().imagePullRecords()),
                 config.images().pullDeadline(),
                 clock);
         var sources = new PodVolumes.Sources(ofDrivers, new ImageMounts(runtime.cri(), pulls, mounts, VOLUME_PATIENCE));
@@ -359,7 +366,7 @@ public final class NodeAgent implements AutoCloseable {
             ObjectApi api, Informers informers, Informers proxyInformers, LocalPods local, Housekeeping housekeeping)
             throws InterruptedException {
         PodWorkers workers = local.workers();
-        ServiceProxy proxy = started(new ServiceProxy(proxyInformers, proxyConfig()));
+        ServiceProxy proxy = started(new ServiceProxy(proxyInformers, proxyConfig(), local.events()));
         ClusterDns dns = started(new ClusterDns(proxyInformers, proxyClient, dnsConfig(), clock, new SecureRandom()));
         Optional<NodeOverlay> overlay = overlayConfig().map(each -> new NodeOverlay(proxyInformers, api, each));
         overlay.ifPresent(this::started);

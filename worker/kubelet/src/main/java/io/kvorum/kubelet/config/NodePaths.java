@@ -80,6 +80,16 @@ public record NodePaths(Path agent, Path kubelet, Path run, Path podLogs, Path c
         return kubelet.resolve("device-plugins");
     }
 
+    /** The default root of local-path volumes. */
+    public Path localVolumes() {
+        return agent.resolveSibling("storage");
+    }
+
+    /** Records which namespaces may use the images that were pulled with credentials. */
+    public Path imagePullRecords() {
+        return agent.resolve("image-pulls");
+    }
+
     public Path pods() {
         return kubelet.resolve("pods");
     }

@@ -1,5 +1,6 @@
 package io.kvorum.kubelet.desired;
 
+import java.util.List;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.ConfigMapKeySelector;
 import io.fabric8.kubernetes.api.model.Container;
@@ -40,18 +41,26 @@ public final class ContainerEnvironment {
         boolean links = !Boolean.FALSE.equals(fields.pod().getSpec().getEnableServiceLinks());
         SortedMap<String, String> services = ServiceVariables.of(objects.services(namespace), namespace, links);
         Map<String, String> environment = new LinkedHashMap<>();
-        if (container.getEnvFrom() != null) {
-            container.getEnvFrom().forEach(source -> environment.putAll(whole(source, namespace)));
+        long chars = 0;
+        for (EnvFromSource source : Optional.ofNullable(container.getEnvFrom()).orElse(List.of())) {
+            String prefix = Optional.ofNullable(source.getPrefix()).orElse("");
+            for (Map.Entry<String, String> each : whole(source, namespace).entrySet()) {
+                chars += prefix.length() + each.getKey().length() + each.getValue().length();
+                VariableExpansion.requireTotal("environment", chars);
+                environment.put(prefix + each.getKey(), each.getValue());
+            }
         }
         Map<String, String> known = new LinkedHashMap<>(services);
         known.putAll(environment);
-        for (EnvVar variable : Optional.ofNullable(container.getEnv()).orElse(java.util.List.of())) {
+        for (EnvVar variable : Optional.ofNullable(container.getEnv()).orElse(List.of())) {
             Optional<String> value = variable.getValueFrom() == null
                     ? Optional.of(VariableExpansion.expand(
                             Optional.ofNullable(variable.getValue()).orElse(""), known))
                     : variable.getValueFrom().getFileKeyRef() == null
                             ? single(variable.getValueFrom(), container, fields)
                             : files.apply(variable.getValueFrom().getFileKeyRef());
+            chars += value.map(String::length).orElse(0);
+            VariableExpansion.requireTotal("environment", chars);
             value.ifPresent(text -> {
                 environment.put(variable.getName(), text);
                 known.put(variable.getName(), text);
@@ -63,20 +72,19 @@ public final class ContainerEnvironment {
 
     private SortedMap<String, String> whole(EnvFromSource source, String namespace) {
         SortedMap<String, String> values = new TreeMap<>();
-        String prefix = Optional.ofNullable(source.getPrefix()).orElse("");
         if (source.getConfigMapRef() != null) {
             String name = source.getConfigMapRef().getName();
             objects.configMap(namespace, name)
                     .or(() -> missing(source.getConfigMapRef().getOptional(), "configmap \"" + name + "\" not found"))
                     .map(ConfigMap::getData)
-                    .ifPresent(data -> data.forEach((key, value) -> values.put(prefix + key, value)));
+                    .ifPresent(values::putAll);
         }
         if (source.getSecretRef() != null) {
             String name = source.getSecretRef().getName();
             objects.secret(namespace, name)
                     .or(() -> missing(source.getSecretRef().getOptional(), "secret \"" + name + "\" not found"))
                     .map(Secret::getData)
-                    .ifPresent(data -> data.forEach((key, value) -> values.put(prefix + key, decoded(value))));
+                    .ifPresent(data -> data.forEach((key, value) -> values.put(key, decoded(value))));
         }
         return values;
     }

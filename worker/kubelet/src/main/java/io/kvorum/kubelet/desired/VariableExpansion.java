@@ -1,13 +1,47 @@
 package io.kvorum.kubelet.desired;
 
+import java.util.ArrayList;
+import java.util.List;
+
 import java.util.Map;
 
 /** Kubernetes' {@code $(NAME)} in commands, arguments and environment: unknown names stay as written, {@code $$} is a dollar. */
 public final class VariableExpansion {
+    /** Linux starts no program with a longer argument or variable. */
+    private static final int MAX_STRING_CHARS = 128 << 10;
+    /** For the environment, and for the command and the arguments each. Linux allows 2 MiB for all together by default. */
+    private static final int MAX_TOTAL_CHARS = 4 << 20;
+
     private VariableExpansion() {}
 
+    /** @throws SetupFailed when a word or all of them together get too long */
+    public static List<String> expand(List<String> words, Map<String, String> variables) {
+        List<String> expanded = new ArrayList<>();
+        long chars = 0;
+        for (String word : words) {
+            expanded.add(expand(word, variables));
+            chars += expanded.getLast().length();
+            requireTotal("command line", chars);
+        }
+        return expanded;
+    }
+
+    static void requireTotal(String what, long chars) {
+        if (chars > MAX_TOTAL_CHARS) {
+            throw tooLong("the container's " + what, MAX_TOTAL_CHARS);
+        }
+    }
+
+    private static SetupFailed tooLong(String what, int limit) {
+        return new SetupFailed(
+                "CreateContainerConfigError",
+                "%s is longer than %d KiB after expansion; pass large values in a volume".formatted(what, limit >> 10));
+    }
+
+    /** @throws SetupFailed when the result is too long for a process */
     public static String expand(String text, Map<String, String> variables) {
         StringBuilder out = new StringBuilder(text.length());
+        int lastClosing = text.lastIndexOf(')');
         int at = 0;
         while (at < text.length()) {
             char c = text.charAt(at);
@@ -17,7 +51,7 @@ public final class VariableExpansion {
             } else if (text.charAt(at + 1) == '$') {
                 out.append('$');
                 at += 2;
-            } else if (text.charAt(at + 1) == '(' && text.indexOf(')', at) > 0) {
+            } else if (text.charAt(at + 1) == '(' && at < lastClosing) {
                 int end = text.indexOf(')', at);
                 String value = variables.get(text.substring(at + 2, end));
                 out.append(value == null ? text.substring(at, end + 1) : value);
@@ -25,6 +59,9 @@ public final class VariableExpansion {
             } else {
                 out.append(c);
                 at++;
+            }
+            if (out.length() > MAX_STRING_CHARS) {
+                throw tooLong("an environment variable or argument", MAX_STRING_CHARS);
             }
         }
         return out.toString();

@@ -1,5 +1,7 @@
 package io.kvorum.kubelet.image;
 
+import java.nio.file.Path;
+
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.kvorum.cri.CriClient;
@@ -42,6 +44,7 @@ public final class ImagePulls {
     private final SpareImages spare;
     private final PullCredentials credentials;
     private final NodeCredentials ownCredentials;
+    private final PullRecords records;
     private final Duration deadline;
     private final InstantSource clock;
     private final Semaphore turns = new Semaphore(2);
@@ -70,17 +73,19 @@ public final class ImagePulls {
         }
     }
 
-    public ImagePulls(
-            CriClient cri,
-            SpareImages spare,
-            ClusterObjects objects,
-            NodeCredentials ownCredentials,
-            Duration deadline,
-            InstantSource clock) {
+    /**
+     * The sources of registry credentials.
+     *
+     * @param records the directory that records who may use images that were pulled with a pod's credentials
+     */
+    public record Access(ClusterObjects secrets, NodeCredentials ofNode, Path records) {}
+
+    public ImagePulls(CriClient cri, SpareImages spare, Access access, Duration deadline, InstantSource clock) {
         this.cri = cri;
         this.spare = spare;
-        this.credentials = new PullCredentials(objects::secret);
-        this.ownCredentials = ownCredentials;
+        this.credentials = new PullCredentials(access.secrets()::secret);
+        this.ownCredentials = access.ofNode();
+        this.records = new PullRecords(access.records(), image -> cri.imageStatus(image).map(Image::getId));
         this.deadline = deadline;
         this.clock = clock;
     }
@@ -133,7 +138,7 @@ public final class ImagePulls {
         }
         Optional<Image> present = cri.imageStatus(request.image());
         String policy = policyOf(container);
-        if (present.isPresent() && !policy.equals("Always")) {
+        if (present.isPresent() && !policy.equals("Always") && mayUse(pod, request.image(), present.get())) {
             return new ImageAnswer.Ready(
                     "Container image \"%s\" already present on machine".formatted(request.image()));
         }
@@ -152,6 +157,10 @@ public final class ImagePulls {
         return new ImageAnswer.Underway();
     }
 
+    private boolean mayUse(Pod pod, String name, Image image) {
+        return records.allows(image.getId(), pod.getMetadata().getNamespace(), () -> credentials.of(pod, name));
+    }
+
     private Pull pull(Pod pod, String image, Optional<Image> present, int failures) {
         Instant start = clock.instant();
         boolean imported =
@@ -164,7 +173,7 @@ public final class ImagePulls {
             if (spare.bring(image)) {
                 return new Pull.Done("Image \"%s\" came with the program on this machine".formatted(image));
             }
-            bring(image, attempts(pod, image), imported ? PATIENCE_WITH_SPARE : deadline);
+            pullAndRecord(pod, image, present, imported ? PATIENCE_WITH_SPARE : deadline);
             long millis = Duration.between(start, clock.instant()).toMillis();
             return new Pull.Done("Successfully pulled image \"%s\" in %dms".formatted(image, millis));
         } catch (CriException failure) {
@@ -192,24 +201,41 @@ public final class ImagePulls {
         }
     }
 
-    /** Without a pod's own credentials first with none, for then the runtime takes those of its configuration, if it has any. */
-    private List<Optional<AuthConfig>> attempts(Pod pod, String image) {
+    private void pullAndRecord(Pod pod, String image, Optional<Image> present, Duration time) {
         List<AuthConfig> ofPod = credentials.of(pod, image);
-        return ofPod.isEmpty()
-                ? Stream.concat(
-                                Stream.of(Optional.<AuthConfig>empty()),
-                                ownCredentials.of(CredentialScope.ofImage(image).registry()).stream()
-                                        .map(Optional::of))
-                        .toList()
-                : ofPod.stream().map(Optional::of).toList();
+        if (ofPod.isEmpty()) {
+            bring(image, nodeAttempts(image), time);
+            cri.imageStatus(image).ifPresent(pulled -> records.pulledByNode(pulled.getId()));
+            return;
+        }
+        String namespace = pod.getMetadata().getNamespace();
+        if (present.isEmpty()) {
+            records.begin(image, namespace);
+        }
+        try {
+            AuthConfig used = bring(image, ofPod.stream().map(Optional::of).toList(), time).orElseThrow();
+            cri.imageStatus(image)
+                    .map(Image::getId)
+                    .ifPresent(id -> records.pulledWith(used, id, namespace, present.map(Image::getId).equals(Optional.of(id))));
+        } finally {
+            records.end(image, namespace);
+        }
+    }
+
+    /** The first attempt has no credentials, so that the runtime uses those of its own configuration. */
+    private List<Optional<AuthConfig>> nodeAttempts(String image) {
+        return Stream.concat(
+                        Stream.of(Optional.<AuthConfig>empty()),
+                        ownCredentials.of(CredentialScope.ofImage(image).registry()).stream().map(Optional::of))
+                .toList();
     }
 
     /** One attempt after the other, as long as a registry refuses rather than being out of reach. */
-    private void bring(String image, List<Optional<AuthConfig>> attempts, Duration time) {
+    private Optional<AuthConfig> bring(String image, List<Optional<AuthConfig>> attempts, Duration time) {
         for (Optional<AuthConfig> attempt : attempts.subList(0, attempts.size() - 1)) {
             try {
                 cri.pullImage(image, attempt, time);
-                return;
+                return attempt;
             } catch (CriException refused) {
                 if (refused.kind() != CriException.Kind.FAILED && refused.kind() != CriException.Kind.NOT_FOUND) {
                     throw refused;
@@ -217,6 +243,7 @@ public final class ImagePulls {
             }
         }
         cri.pullImage(image, attempts.getLast(), time);
+        return attempts.getLast();
     }
 
     private Pull failed(String image, String why, int failures) {

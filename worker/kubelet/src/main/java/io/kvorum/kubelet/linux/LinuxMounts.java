@@ -123,7 +123,7 @@ public final class LinuxMounts implements Mounts {
         if (!options.isEmpty()) {
             words.addAll(List.of("-o", String.join(",", options)));
         }
-        words.addAll(List.of(source, target.toString()));
+        words.addAll(List.of("--", source, target.toString()));
         try {
             new Command(words, "", LONGEST_MOUNT).runOrThrow();
         } catch (CommandFailed failure) {

@@ -114,9 +114,7 @@ final class ContainerSpec {
     private static List<String> expanded(List<String> words, Map<String, String> environment) {
         return words == null
                 ? List.of()
-                : words.stream()
-                        .map(word -> VariableExpansion.expand(word, environment))
-                        .toList();
+                : VariableExpansion.expand(words, environment);
     }
 
     LinuxContainerResources resources(long machineMemoryBytes) {

@@ -1,5 +1,7 @@
 package io.kvorum.kubelet.pod;
 
+import io.kvorum.kubelet.desired.SetupFailed;
+
 import io.fabric8.kubernetes.api.model.SeccompProfile;
 import io.kvorum.cri.runtime.SecurityProfile;
 import io.kvorum.cri.runtime.SecurityProfile.ProfileType;
@@ -27,10 +29,21 @@ record SeccompProfiles(Path folder, boolean byDefault) {
                 SecurityProfile.newBuilder()
                         .setProfileType(ProfileType.Localhost)
                         .setLocalhostRef(
-                                folder.resolve(wanted.getLocalhostProfile()).toString())
+                                file(wanted.getLocalhostProfile()).toString())
                         .build();
             default -> profile(ProfileType.Unconfined);
         };
+    }
+
+    /** The API rejects such paths too, but static pods and pods from earlier releases did not pass that check. */
+    private Path file(String name) {
+        Path file = folder.resolve(name).normalize();
+        if (name.startsWith("/") || !file.startsWith(folder.normalize())) {
+            throw new SetupFailed(
+                    "CreateContainerConfigError",
+                    "seccomp localhostProfile \"%s\" must be a relative path below %s".formatted(name, folder));
+        }
+        return file;
     }
 
     private static SecurityProfile profile(ProfileType type) {

@@ -65,13 +65,13 @@ final class ClaimedVolumes {
         }
         if (volume.getSpec().getIscsi() != null) {
             boolean readOnly = Boolean.TRUE.equals(volume.getSpec().getIscsi().getReadOnly());
-            return handOver(pod, new DriverVolumes.Place(disk(pod, volume), !readOnly));
+            return handOver(pod, new DriverVolumes.Place(disk(pod, volume), !readOnly && !use.readOnly()));
         }
         if (volume.getSpec().getFc() != null) {
             FibreChannelDisk disk = fibreChannelDisk(volume);
             Path place = mount(pod, volume, disk);
             return handOver(
-                    pod, new DriverVolumes.Place(place, !disk.fileSystem().readOnly()));
+                    pod, new DriverVolumes.Place(place, !disk.fileSystem().readOnly() && !use.readOnly()));
         }
         Path place = placeOf(volume);
         if (isMadeBefore(volume)) {
@@ -84,7 +84,7 @@ final class ClaimedVolumes {
         // What the machine had at a host path before is not the pod's to own.
         Optional<Long> group =
                 groupOf(pod).filter(_ -> !found || volume.getSpec().getLocal() != null);
-        if (group.isPresent()) {
+        if (group.isPresent() && !use.readOnly()) {
             handOver(pod, place, group.get());
         }
         return place;

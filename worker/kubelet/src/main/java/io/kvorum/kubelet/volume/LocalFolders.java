@@ -1,5 +1,8 @@
 package io.kvorum.kubelet.volume;
 
+import java.nio.file.attribute.PosixFilePermission;
+import java.util.Set;
+
 import io.kvorum.files.Folders;
 import io.kvorum.kubelet.linux.ProjectQuota;
 import java.io.IOException;
@@ -24,8 +27,17 @@ public final class LocalFolders {
      */
     public static boolean make(LocalFolder folder, long bytes) throws IOException {
         Files.createDirectories(folder.root());
+        restrictIfPresent(folder.root());
         make(folder);
         return bytes > 0 && ProjectQuota.limit(folder.path(), bytes);
+    }
+
+    /** Closes a root to other users of the host, as K3s does. The volumes below it are writable for any user of a container. */
+    public static void restrictIfPresent(Path root) throws IOException {
+        Set<PosixFilePermission> ownerOnly = PosixFilePermissions.fromString("rwx------");
+        if (Files.isDirectory(root) && !Files.getPosixFilePermissions(root).equals(ownerOnly)) {
+            Files.setPosixFilePermissions(root, ownerOnly);
+        }
     }
 
     /**

@@ -1,5 +1,7 @@
 package io.kvorum.kubelet.volume;
 
+import java.util.concurrent.Semaphore;
+
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Volume;
 import io.fabric8.kubernetes.client.KubernetesClientException;
@@ -50,6 +52,7 @@ public final class PodVolumes {
 
     private final NodePaths paths;
     private final ProjectedFiles projected;
+    private final Semaphore largeVolumes = new Semaphore(1, true);
     private final DriverVolumes ofDrivers;
     private final ImageFolders ofImages;
     private final NetworkShares shares;
@@ -114,9 +117,10 @@ public final class PodVolumes {
         String uid = fields.pod().getMetadata().getUid();
         SortedMap<String, PreparedVolume> before = known.getOrDefault(uid, Collections.emptySortedMap());
         SortedMap<String, PreparedVolume> places = new TreeMap<>();
+        ProjectionBudget budget = new ProjectionBudget(largeVolumes);
         for (Volume volume : fields.pod().getSpec().getVolumes()) {
             try {
-                places.put(volume.getName(), prepareOne(volume, fields, stage));
+                places.put(volume.getName(), prepareOne(volume, fields, stage, budget));
             } catch (SetupFailed failure) {
                 throw failed(volume, failure.reason(), failure.message());
             } catch (IOException | UncheckedIOException | MountFailed failure) {
@@ -126,6 +130,8 @@ public final class PodVolumes {
                 PreparedVolume place = Optional.ofNullable(before.get(volume.getName()))
                         .orElseThrow(() -> failed(volume, REASON, String.valueOf(unreachable.getMessage())));
                 places.put(volume.getName(), place);
+            } finally {
+                budget.endVolume();
             }
         }
         known.put(uid, places);
@@ -138,10 +144,10 @@ public final class PodVolumes {
                 reason, "MountVolume.SetUp failed for volume \"%s\" : %s".formatted(volume.getName(), why));
     }
 
-    private PreparedVolume prepareOne(Volume volume, PodFields fields, Stage stage) throws IOException {
+    private PreparedVolume prepareOne(Volume volume, PodFields fields, Stage stage, ProjectionBudget budget) throws IOException {
         Pod pod = fields.pod();
         if (ProjectedFiles.isProjected(volume)) {
-            return new PreparedVolume(fromApi(volume, fields, stage), true);
+            return new PreparedVolume(fromApi(volume, fields, stage, budget), true);
         }
         if (volume.getEmptyDir() != null) {
             Path place = place(paths, pod, volume);
@@ -211,8 +217,8 @@ public final class PodVolumes {
         return stage == Stage.BEGINS ? claims.setUp(pod, use) : claims.find(pod, use);
     }
 
-    private Path fromApi(Volume volume, PodFields fields, Stage stage) throws IOException {
-        SortedMap<String, FileContent> files = projected.of(volume, fields);
+    private Path fromApi(Volume volume, PodFields fields, Stage stage, ProjectionBudget budget) throws IOException {
+        SortedMap<String, FileContent> files = projected.of(volume, fields, budget);
         Path place = place(paths, fields.pod(), volume);
         boolean inMemory = volume.getConfigMap() == null && holdInMemory(place, stage);
         new AtomicFolder(place, inMemory ? place : staging(fields.pod()), ClaimedVolumes.groupOf(fields.pod()))

@@ -39,6 +39,13 @@ final class ProjectedFiles {
     private static final long USUAL_TOKEN_SECONDS = 3600;
     private static final Duration OLDEST_TOKEN = Duration.ofDays(1);
 
+    private record VolumeFiles(SortedMap<String, FileContent> byPath, ProjectionBudget budget) {
+        void put(String path, FileContent content) {
+            budget.charge(path, content.bytes());
+            byPath.put(path, content);
+        }
+    }
+
     private record TokenKey(String podUid, String volume, String path) {}
 
     private final ClusterObjects objects;
@@ -58,9 +65,9 @@ final class ProjectedFiles {
                 || volume.getProjected() != null;
     }
 
-    SortedMap<String, FileContent> of(Volume volume, PodFields fields) {
+    SortedMap<String, FileContent> of(Volume volume, PodFields fields, ProjectionBudget budget) {
         String namespace = fields.pod().getMetadata().getNamespace();
-        SortedMap<String, FileContent> files = new TreeMap<>();
+        VolumeFiles files = new VolumeFiles(new TreeMap<>(), budget);
         if (volume.getConfigMap() != null) {
             var source = volume.getConfigMap();
             int mode = requireNonNullElse(source.getDefaultMode(), USUAL_MODE);
@@ -78,11 +85,11 @@ final class ProjectedFiles {
                 addProjection(part, volume.getName(), mode, fields, files);
             }
         }
-        return files;
+        return files.byPath();
     }
 
     private void addProjection(
-            VolumeProjection part, String volume, int mode, PodFields fields, SortedMap<String, FileContent> files) {
+            VolumeProjection part, String volume, int mode, PodFields fields, VolumeFiles files) {
         String namespace = fields.pod().getMetadata().getNamespace();
         if (part.getConfigMap() != null) {
             var source = part.getConfigMap();
@@ -164,7 +171,7 @@ final class ProjectedFiles {
             @Nullable Boolean optional,
             @Nullable List<KeyToPath> items,
             int mode,
-            SortedMap<String, FileContent> files) {
+            VolumeFiles files) {
         Optional<ConfigMap> found = objects.configMap(namespace, name);
         if (found.isEmpty() && !Boolean.TRUE.equals(optional)) {
             throw new SetupFailed(REASON, "configmap \"" + name + "\" not found");
@@ -182,7 +189,7 @@ final class ProjectedFiles {
             @Nullable Boolean optional,
             @Nullable List<KeyToPath> items,
             int mode,
-            SortedMap<String, FileContent> files) {
+            VolumeFiles files) {
         Optional<Secret> found = objects.secret(namespace, name);
         if (found.isEmpty() && !Boolean.TRUE.equals(optional)) {
             throw new SetupFailed(REASON, "secret \"" + name + "\" not found");
@@ -198,7 +205,7 @@ final class ProjectedFiles {
             @Nullable List<KeyToPath> items,
             int mode,
             boolean optional,
-            SortedMap<String, FileContent> files) {
+            VolumeFiles files) {
         if (items == null || items.isEmpty()) {
             data.forEach((key, bytes) -> files.put(key, new FileContent(bytes, mode)));
             return;
@@ -214,7 +221,7 @@ final class ProjectedFiles {
     }
 
     private static void addFields(
-            List<DownwardAPIVolumeFile> items, int mode, PodFields fields, SortedMap<String, FileContent> files) {
+            List<DownwardAPIVolumeFile> items, int mode, PodFields fields, VolumeFiles files) {
         for (DownwardAPIVolumeFile item : items) {
             String text = item.getFieldRef() != null
                     ? fields.field(item.getFieldRef().getFieldPath()).orElse("")

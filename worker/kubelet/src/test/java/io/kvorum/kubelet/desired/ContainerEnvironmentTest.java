@@ -1,5 +1,12 @@
 package io.kvorum.kubelet.desired;
 
+import java.util.ArrayList;
+import java.util.Collections;
+import org.junit.jupiter.params.provider.CsvSource;
+import io.fabric8.kubernetes.api.model.EnvVar;
+import org.junit.jupiter.params.ParameterizedTest;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fabric8.kubernetes.api.model.Container;
@@ -41,5 +48,20 @@ class ContainerEnvironmentTest {
                                 selector -> Optional.of(selector.getPath())))
                 .containsEntry("A", "env")
                 .containsEntry("B", "of env");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"$(V)$(V), 28, 128 KiB", "$(V), 100000, 4096 KiB"})
+    void expansionOverTheBudgetFailsTheContainer(String value, int repeats, String limit) {
+        List<EnvVar> variables = new ArrayList<>(List.of(new EnvVar("V", "x".repeat(100), null)));
+        variables.addAll(Collections.nCopies(repeats, new EnvVar("V", value, null)));
+        Container container = new Container();
+        container.setEnv(variables);
+        Pod pod = new PodBuilder().withNewMetadata().withNamespace("shop").endMetadata().withNewSpec().endSpec().build();
+
+        assertThatThrownBy(() -> new ContainerEnvironment(new HeldObjects())
+                        .of(container, new PodFields(pod, "192.0.2.1", List.of(), 1000, 1000), _ -> Optional.empty()))
+                .isInstanceOf(SetupFailed.class)
+                .hasMessageContaining("longer than " + limit);
     }
 }

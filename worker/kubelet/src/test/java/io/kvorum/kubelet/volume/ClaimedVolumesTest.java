@@ -294,6 +294,18 @@ class ClaimedVolumesTest {
         assertThat((int) Files.getAttribute(restored, "unix:mode") & 0777).isEqualTo(0660);
     }
 
+    @Test
+    void readOnlyClaimKeepsOwnerAndMode() throws IOException {
+        Path key = Files.writeString(Files.createDirectory(data).resolve("key"), "1");
+        Files.setAttribute(key, "unix:mode", 0600);
+        Pod viewer = grouped("Always");
+        viewer.getSpec().getVolumes().getFirst().getPersistentVolumeClaim().setReadOnly(true);
+
+        node.begin(viewer);
+
+        assertThat((int) Files.getAttribute(key, "unix:mode") & 0777).isEqualTo(0600);
+    }
+
     private Pod grouped(String policy) throws IOException {
         int group = (int) Files.getAttribute(folder, "unix:gid");
         return pod(CLAIMED)

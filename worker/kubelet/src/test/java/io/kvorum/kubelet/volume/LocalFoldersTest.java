@@ -113,4 +113,13 @@ class LocalFoldersTest {
         assertThatThrownBy(() -> LocalFolders.remove(place)).hasMessageContaining("is a link");
         assertThat(kept).isDirectory();
     }
+
+    @Test
+    void rootIsClosedToOtherUsers() throws IOException {
+        Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwxr-xr-x"));
+
+        LocalFolders.make(LocalFolder.of(folder.toString(), NAME), 0);
+
+        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(folder))).isEqualTo("rwx------");
+    }
 }

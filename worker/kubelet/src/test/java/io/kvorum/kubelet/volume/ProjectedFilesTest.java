@@ -1,5 +1,11 @@
 package io.kvorum.kubelet.volume;
 
+import io.fabric8.kubernetes.api.model.ConfigMap;
+import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
+import java.util.concurrent.Semaphore;
+import org.junit.jupiter.api.Test;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fabric8.kubernetes.api.model.Volume;
@@ -44,10 +50,32 @@ class ProjectedFilesTest {
         assertThat(token(volume)).isNotEqualTo(first);
     }
 
+    @Test
+    void configMapProjectedManyTimesFailsTheVolume() {
+        ConfigMap large = new ConfigMapBuilder().addToData("key", "x".repeat(1 << 20)).build();
+        var projected = new ProjectedFiles(
+                new HeldObjects() {
+                    @Override
+                    public Optional<ConfigMap> configMap(String namespace, String name) {
+                        return Optional.of(large);
+                    }
+                },
+                () -> now);
+        var sources = new VolumeBuilder().withName("v").withNewProjected();
+        for (int i = 0; i < 300; i++) {
+            sources.addNewSource().withNewConfigMap().withName("large").addNewItem().withKey("key").withPath("copy-" + i).endItem().endConfigMap().endSource();
+        }
+        Volume volume = sources.endProjected().build();
+
+        assertThatThrownBy(() -> projected.of(
+                        volume, VolumeFixture.fields(VolumeFixture.pod(volume).build()), new ProjectionBudget(new Semaphore(1))))
+                .hasMessageContaining("hold more than 32 MiB");
+    }
+
     private FileContent token(Volume volume) {
         return Optional.ofNullable(files.of(
                                 volume,
-                                VolumeFixture.fields(VolumeFixture.pod(volume).build()))
+                                VolumeFixture.fields(VolumeFixture.pod(volume).build()), new ProjectionBudget(new Semaphore(1)))
                         .get("token"))
                 .orElseThrow();
     }

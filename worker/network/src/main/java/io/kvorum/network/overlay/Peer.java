@@ -1,5 +1,8 @@
 package io.kvorum.network.overlay;
 
+import io.kvorum.model.IpNetwork;
+import io.kvorum.network.RuleValues;
+
 import io.fabric8.kubernetes.api.model.Node;
 import java.util.Map;
 import java.util.Optional;
@@ -14,8 +17,7 @@ import java.util.regex.Pattern;
 record Peer(String node, String podCidr, String address, String hardwareAddress) {
     private static final Pattern HARDWARE_ADDRESS =
             Pattern.compile("\"VtepMAC\"\\s*:\\s*\"([0-9a-fA-F]{2}(?::[0-9a-fA-F]{2}){5})\"");
-    private static final Pattern ADDRESS = Pattern.compile("\\d{1,3}(\\.\\d{1,3}){3}");
-    private static final Pattern RANGE = Pattern.compile(ADDRESS.pattern() + "/\\d{1,2}");
+
 
     /** The first address of its pods' range: what stands for the node on the VXLAN device. */
     String gateway() {
@@ -26,14 +28,16 @@ record Peer(String node, String podCidr, String address, String hardwareAddress)
     static Optional<Peer> of(Node node, OverlayConfig.Backend backend) {
         Map<String, String> annotations =
                 Optional.ofNullable(node.getMetadata().getAnnotations()).orElse(Map.of());
-        String podCidr = node.getSpec() == null ? null : node.getSpec().getPodCIDR();
-        String address = annotations.get(Announcement.PUBLIC_ADDRESS);
+        String podCidr = RuleValues.network(node.getSpec() == null ? null : node.getSpec().getPodCIDR()).orElse(null);
+        String address = Optional.ofNullable(annotations.get(Announcement.PUBLIC_ADDRESS))
+                .flatMap(IpNetwork::address)
+                .filter(IpNetwork::isIpv4)
+                .map(IpNetwork::addressText)
+                .orElse(null);
         boolean speaksOurWay = backend.flannelName().equals(annotations.get(Announcement.BACKEND_TYPE));
         if (podCidr == null
                 || address == null
-                || !speaksOurWay
-                || !RANGE.matcher(podCidr).matches()
-                || !ADDRESS.matcher(address).matches()) {
+                || !speaksOurWay) {
             return Optional.empty();
         }
         String name = node.getMetadata().getName();

@@ -43,12 +43,15 @@ record AddressRanges(List<Range> ranges) {
     }
 
     private static List<Range> of(Peer.Block block) {
-        List<Range> left = ranges(block.cidr());
-        for (String exception : block.except()) {
-            for (Range hole : ranges(exception)) {
-                left = left.stream()
-                        .flatMap(range -> without(range, hole).stream())
-                        .toList();
+        List<Range> holes = block.except().stream()
+                .flatMap(exception -> ranges(exception).stream())
+                .sorted(Comparator.comparingLong(Range::first))
+                .toList();
+        List<Range> left = new ArrayList<>(ranges(block.cidr()));
+        // In ascending order, a hole can only cut the last range.
+        for (Range hole : holes) {
+            if (!left.isEmpty()) {
+                left.addAll(without(left.removeLast(), hole));
             }
         }
         return left;

@@ -1,5 +1,9 @@
 package io.kvorum.network.policy;
 
+import io.kvorum.network.BudgetWarnings;
+import io.kvorum.client.EventRecorder;
+import io.kvorum.client.ObjectKey;
+
 import io.fabric8.kubernetes.api.model.Namespace;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
@@ -63,6 +67,7 @@ public final class NetworkPolicies implements AutoCloseable {
     private final Informer<NetworkPolicy> policies;
     private final KubernetesClient client;
     private final String nodeName;
+    private final BudgetWarnings warnings;
     private final StartingPods starting = new StartingPods();
     /** One waiting change stands for all. */
     private final BlockingQueue<Boolean> changed = new ArrayBlockingQueue<>(1);
@@ -76,7 +81,12 @@ public final class NetworkPolicies implements AutoCloseable {
     private volatile boolean closed;
     private Thread worker = Thread.currentThread();
 
-    public NetworkPolicies(Informers informers, KubernetesClient client, String nodeName) {
+    public NetworkPolicies(Informers informers, KubernetesClient client, String nodeName, EventRecorder events) {
+        this.warnings = new BudgetWarnings(
+                events,
+                ("pods that this policy selects are isolated: their policies need more than %d pairs of port and peer for"
+                                + " one pod, or more than %d rule entries for the namespace")
+                        .formatted(RuleBudget.PER_POD, RuleBudget.PER_NAMESPACE));
         this.policies = informers.of(NetworkPolicy.class).onChange((before, after) -> {
             if (before == null || after == null || !before.getSpec().equals(after.getSpec())) {
                 changed.offer(true);
@@ -228,7 +238,14 @@ public final class NetworkPolicies implements AutoCloseable {
         pods.add(CLUSTER_DNS);
         Map<String, Map<String, String>> namespaces = known.namespaces().all().stream()
                 .collect(Collectors.toMap(each -> each.getMetadata().getName(), NetworkPolicies::labels));
-        return Optional.of(PolicyTable.of(new PolicyTable.View(all, namespaces, pods), nodeName, refusal()));
+        Map<ObjectKey, NetworkPolicy> overBudget = new TreeMap<>();
+        NftRuleset rules = PolicyTable.of(
+                new PolicyTable.View(all, namespaces, pods),
+                nodeName,
+                refusal(),
+                policy -> overBudget.put(ObjectKey.of(policy), policy));
+        warnings.report(overBudget.values());
+        return Optional.of(rules);
     }
 
     private List<String> refusal() {

@@ -1,5 +1,7 @@
 package io.kvorum.network.policy;
 
+import io.kvorum.network.RuleValues;
+
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.ContainerPort;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -58,9 +60,7 @@ record PolicyPod(
         List<String> all = new ArrayList<>();
         Optional.ofNullable(pod.getStatus().getPodIP()).ifPresent(all::add);
         pod.getStatus().getPodIPs().forEach(each -> all.add(each.getIp()));
-        return all.stream()
-                .filter(address -> !address.isEmpty() && !address.contains(":"))
-                .findFirst();
+        return RuleValues.addresses(all).stream().findFirst();
     }
 
     private static SortedMap<PortName, Integer> ports(Pod pod) {
@@ -71,7 +71,7 @@ record PolicyPod(
                 .forEach(containers::add);
         for (Container container : containers) {
             for (ContainerPort port : container.getPorts()) {
-                if (port.getName() != null) {
+                if (port.getName() != null && RuleValues.isPort(port.getContainerPort())) {
                     ports.putIfAbsent(
                             new PortName(protocol(port.getProtocol()), port.getName()), port.getContainerPort());
                 }

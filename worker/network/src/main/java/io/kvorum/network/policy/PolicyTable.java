@@ -1,5 +1,8 @@
 package io.kvorum.network.policy;
 
+import java.util.function.Consumer;
+import java.util.HashMap;
+
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
 import io.kvorum.client.LabelSelectors;
 import io.kvorum.model.Sha256;
@@ -47,6 +50,8 @@ final class PolicyTable {
     }
 
     private final View view;
+    private final Consumer<NetworkPolicy> overBudget;
+    private final Map<String, RuleBudget> budgets = new HashMap<>();
     private final SortedMap<String, ElementSet> sets = new TreeMap<>();
     private final SortedMap<String, List<String>> chains = new TreeMap<>();
 
@@ -55,7 +60,8 @@ final class PolicyTable {
         return "table ip %s-trial {\n chain some {\n %s\n }\n}\n".formatted(TABLE, LOG);
     }
 
-    private PolicyTable(View view) {
+    private PolicyTable(View view, Consumer<NetworkPolicy> overBudget) {
+        this.overBudget = overBudget;
         this.view = view;
     }
 
@@ -63,9 +69,10 @@ final class PolicyTable {
      * Nothing at all when no policy selects a pod of this node.
      *
      * @param refusal what happens to packets that no policy allows
+     * @param overBudget receives the policies of each pod that is isolated because they need too many rules
      */
-    static NftRuleset of(View view, String node, List<String> refusal) {
-        var table = new PolicyTable(view);
+    static NftRuleset of(View view, String node, List<String> refusal, Consumer<NetworkPolicy> overBudget) {
+        var table = new PolicyTable(view, overBudget);
         table.chains.put(REFUSE, refusal);
         return table.build(node);
     }
@@ -122,29 +129,39 @@ final class PolicyTable {
         List<NetworkPolicy> concerned = selecting.stream()
                 .filter(policy -> direction.concerns(policy.getSpec()))
                 .toList();
-        if (!concerned.isEmpty()) {
+        if (concerned.isEmpty()) {
+            return;
+        }
+        RuleBudget ofPod = new RuleBudget(RuleBudget.PER_POD);
+        RuleBudget ofNamespace = budgets.computeIfAbsent(pod.namespace(), _ -> new RuleBudget(RuleBudget.PER_NAMESPACE));
+        try {
             List<Allowance> allowances = concerned.stream()
-                    .flatMap(policy -> Allowance.of(policy, direction, pod, view.pods()).stream())
+                    .flatMap(policy -> Allowance.of(policy, direction, pod, view.pods(), ofPod).stream())
                     .distinct()
                     .toList();
-            verdicts.put(pod.address(), "jump " + portChain(direction, allowances));
+            verdicts.put(pod.address(), "jump " + portChain(direction, allowances, ofNamespace));
+        } catch (RuleBudget.Exceeded e) {
+            verdicts.put(pod.address(), "jump " + REFUSE);
+            concerned.forEach(overBudget);
         }
     }
 
     /** Chooses by port; comes back where the connection is allowed. */
-    private String portChain(Direction direction, List<Allowance> allowances) {
+    private String portChain(Direction direction, List<Allowance> allowances, RuleBudget budget) {
         String name = direction.portChain + id(allowances);
         if (!chains.containsKey(name)) {
             List<String> lines = new ArrayList<>();
             for (String protocol : PROTOCOLS) {
-                List<PortSections.Section> sections = PortSections.of(protocol, allowances);
+                List<PortSections.Section> sections = PortSections.of(protocol, allowances, budget);
                 if (!sections.isEmpty()) {
                     lines.add(sections.stream()
-                            .map(section -> range(section.ports()) + " : " + verdict(direction, section.peers()))
+                            .map(section -> range(section.ports()) + " : " + verdict(direction, section.peers(), budget))
                             .collect(Collectors.joining(", ", protocol + " dport vmap { ", " }")));
                 }
             }
-            lines.add(verdict(direction, PortSections.everywhere(allowances)));
+            List<Peer> everywhere = PortSections.everywhere(allowances);
+            budget.charge(RuleBudget.entries(everywhere));
+            lines.add(verdict(direction, everywhere, budget));
             chains.put(name, lines);
         }
         return name;
@@ -154,7 +171,7 @@ final class PolicyTable {
         return ports.first() == ports.last() ? "" + ports.first() : ports.first() + "-" + ports.last();
     }
 
-    private String verdict(Direction direction, List<Peer> peers) {
+    private String verdict(Direction direction, List<Peer> peers, RuleBudget budget) {
         AddressRanges blocks = AddressRanges.of(peers.stream()
                 .filter(Peer.Block.class::isInstance)
                 .map(Peer.Block.class::cast)
@@ -168,16 +185,18 @@ final class PolicyTable {
         }
         return blocks.isEmpty() && selectors.isEmpty()
                 ? "goto " + REFUSE
-                : "goto " + peerChain(direction, blocks, selectors);
+                : "goto " + peerChain(direction, blocks, selectors, budget);
     }
 
     /** Chooses by the other side's address. */
-    private String peerChain(Direction direction, AddressRanges blocks, List<Peer.Pods> selectors) {
+    private String peerChain(Direction direction, AddressRanges blocks, List<Peer.Pods> selectors, RuleBudget budget) {
         String name = direction.peerChain + id(List.of(blocks, selectors));
         if (!chains.containsKey(name)) {
             List<String> lines = new ArrayList<>();
             if (!selectors.isEmpty()) {
-                sets.put(name, new ElementSet(ADDRESS, addresses(selectors)));
+                SortedMap<String, String> addresses = addresses(selectors);
+                budget.charge(addresses.size());
+                sets.put(name, new ElementSet(ADDRESS, addresses));
                 lines.add("ip " + direction.peerField + " @" + name + " return");
             }
             if (!blocks.isEmpty()) {

@@ -20,7 +20,7 @@ final class PortSections {
     private PortSections() {}
 
     /** Only those sections where somebody may connect who may not do so at all ports. */
-    static List<Section> of(String protocol, List<Allowance> allowances) {
+    static List<Section> of(String protocol, List<Allowance> allowances, RuleBudget budget) {
         List<Rule> rules = allowances.stream()
                 .flatMap(each -> each.ports().stream().map(ports -> new Rule(ports, each.peers())))
                 .filter(rule -> rule.ports().protocol().equals(protocol))
@@ -42,6 +42,7 @@ final class PortSections {
             for (; next < rules.size() && rules.get(next).ports().first() == first; next++) {
                 open.add(rules.get(next));
             }
+            budget.charge(RuleBudget.entries(everywhere) + open.stream().mapToLong(rule -> RuleBudget.entries(rule.peers())).sum());
             add(sections, new Ports(protocol, first, cuts[i + 1] - 1), open, everywhere);
         }
         return sections;

@@ -1,5 +1,10 @@
 package io.kvorum.network.proxy;
 
+import java.io.BufferedInputStream;
+import java.time.Duration;
+import java.io.InputStream;
+import java.net.SocketTimeoutException;
+
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -19,8 +24,8 @@ final class HealthCheckDoor implements AutoCloseable {
     /** More callers at once are hung up on. */
     private static final int MOST_CALLERS = 32;
 
-    private static final int REQUEST_MILLIS = 2000;
-    private static final int MOST_LINES = 100;
+    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(2);
+    private static final int MAX_HEAD_BYTES = 8192;
 
     private final ServerSocket socket;
     private final Supplier<HealthCheck> check;
@@ -51,12 +56,7 @@ final class HealthCheckDoor implements AutoCloseable {
 
     private void answer(Socket caller) {
         try (caller) {
-            caller.setSoTimeout(REQUEST_MILLIS);
-            var in = new BufferedReader(new InputStreamReader(caller.getInputStream(), StandardCharsets.US_ASCII));
-            String line = in.readLine();
-            for (int i = 0; i < MOST_LINES && line != null && !line.isEmpty(); i++) {
-                line = in.readLine();
-            }
+            skipRequestHead(caller);
             HealthCheck now = check.get();
             byte[] body = now.json().getBytes(StandardCharsets.UTF_8);
             String head =
@@ -69,6 +69,28 @@ final class HealthCheckDoor implements AutoCloseable {
         } finally {
             room.release();
         }
+    }
+
+    /** Reads up to the first empty line, within one deadline and one size limit for the whole request. */
+    private static void skipRequestHead(Socket caller) throws IOException {
+        long deadline = System.nanoTime() + REQUEST_TIMEOUT.toNanos();
+        InputStream in = new BufferedInputStream(caller.getInputStream(), 1024);
+        int lineBytes = 0;
+        for (int count = 0; count < MAX_HEAD_BYTES; count++) {
+            long leftMillis = Duration.ofNanos(deadline - System.nanoTime()).toMillis();
+            if (leftMillis <= 0) {
+                throw new SocketTimeoutException("the request took longer than " + REQUEST_TIMEOUT);
+            }
+            caller.setSoTimeout((int) leftMillis);
+            int next = in.read();
+            if (next < 0 || (next == '\n' && lineBytes == 0)) {
+                return;
+            }
+            if (next != '\r') {
+                lineBytes = next == '\n' ? 0 : lineBytes + 1;
+            }
+        }
+        throw new IOException("the request head is longer than " + MAX_HEAD_BYTES + " bytes");
     }
 
     @Override

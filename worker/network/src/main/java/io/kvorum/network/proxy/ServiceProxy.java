@@ -1,5 +1,9 @@
 package io.kvorum.network.proxy;
 
+import java.util.ArrayList;
+import io.kvorum.network.BudgetWarnings;
+import io.kvorum.client.EventRecorder;
+
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.discovery.v1.Endpoint;
@@ -45,6 +49,7 @@ public final class ServiceProxy implements AutoCloseable {
     private final Informer<Node> nodes;
     private final ProxyConfig config;
     private final HealthChecks healthChecks;
+    private final BudgetWarnings warnings;
     private final KernelSettings loopback = KernelSettings.loopback();
     /** One waiting change stands for all. */
     private final BlockingQueue<Boolean> changed = new ArrayBlockingQueue<>(1);
@@ -57,7 +62,11 @@ public final class ServiceProxy implements AutoCloseable {
     private volatile boolean closed;
     private Thread worker = Thread.currentThread();
 
-    public ServiceProxy(Informers informers, ProxyConfig config) {
+    public ServiceProxy(Informers informers, ProxyConfig config, EventRecorder events) {
+        this.warnings = new BudgetWarnings(
+                events,
+                "the Service is not proxied: the Services of its namespace need more than %d rules (ports times endpoints)"
+                        .formatted(ServiceTable.MAX_RULES_PER_NAMESPACE));
         this.services = informers.of(Service.class).onChange((before, after) -> changed.offer(true));
         this.slices = informers.of(EndpointSlice.class).onChange((before, after) -> changed.offer(true));
         this.nodes = informers.of(Node.class).onChange((before, after) -> {
@@ -122,7 +131,9 @@ public final class ServiceProxy implements AutoCloseable {
             Predicate<Endpoint> answers = endpoint ->
                     endpointNodes.of(endpoint).filter(silent::contains).isEmpty();
             ServiceTable table = new ServiceTable(config, zone(own), answers);
-            List<ServicePortRules> rules = table.rules(allServices, allSlices);
+            List<Service> overBudget = new ArrayList<>();
+            List<ServicePortRules> rules = table.rules(allServices, allSlices, overBudget::add);
+            warnings.report(overBudget);
             load(NftTableBuilder.table(rules, config));
             flows.follow(rules, silent.isEmpty() ? Set.of() : addresses(allSlices, answers.negate()));
             nodeChecks.ask(endpointNodes.others(allSlices));

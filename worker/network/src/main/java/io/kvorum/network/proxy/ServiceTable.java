@@ -1,5 +1,10 @@
 package io.kvorum.network.proxy;
 
+import java.util.function.Consumer;
+import java.util.HashMap;
+import io.kvorum.network.RuleValues;
+
+import static java.util.Objects.requireNonNullElse;
 import io.fabric8.kubernetes.api.model.LoadBalancerIngress;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.ServicePort;
@@ -25,6 +30,13 @@ import org.jspecify.annotations.Nullable;
 final class ServiceTable {
     private static final String SERVICE_NAME = "kubernetes.io/service-name";
     private static final int USUAL_AFFINITY_SECONDS = 10_800;
+    private static final int MAX_AFFINITY_SECONDS = 86_400;
+    static final int MAX_RULES_PER_NAMESPACE = 100_000;
+    private static final int SEARCHED_PORTS_PER_RULE = 100;
+    /** A new Service never displaces one that is in use. */
+    private static final Comparator<Service> OLDEST_FIRST = Comparator.comparing(
+                    (Service service) -> requireNonNullElse(service.getMetadata().getCreationTimestamp(), ""))
+            .thenComparing(ObjectKey::of);
 
     private final ProxyConfig node;
     private final NearEndpoints near;
@@ -47,69 +59,93 @@ final class ServiceTable {
                 .map(name -> new ObjectKey(slice.getMetadata().getNamespace(), name));
     }
 
-    List<ServicePortRules> rules(List<Service> services, List<EndpointSlice> slices) {
+    /** @param overBudget receives each Service that is left out because its namespace needs too many rules */
+    List<ServicePortRules> rules(List<Service> services, List<EndpointSlice> slices, Consumer<Service> overBudget) {
         Map<ObjectKey, List<EndpointSlice>> byService = new TreeMap<>();
         for (EndpointSlice slice : slices) {
             service(slice)
-                    .filter(service -> !"IPv6".equals(slice.getAddressType()))
+                    .filter(service -> "IPv4".equals(slice.getAddressType()))
                     .ifPresent(service -> byService
                             .computeIfAbsent(service, each -> new ArrayList<>())
                             .add(slice));
         }
         List<ServicePortRules> rules = new ArrayList<>();
-        for (Service service : services) {
-            String address = service.getSpec().getClusterIP();
-            if (address != null && !address.isEmpty() && !address.equals("None") && !address.contains(":")) {
-                ObjectKey key = ObjectKey.of(service);
-                List<EndpointSlice> own = byService.getOrDefault(key, List.of());
-                service.getSpec().getPorts().forEach(port -> rules.add(rule(key, service, port, own)));
+        Map<String, Long> used = new HashMap<>();
+        for (Service service : services.stream().sorted(OLDEST_FIRST).toList()) {
+            ObjectKey key = ObjectKey.of(service);
+            List<EndpointSlice> own = byService.getOrDefault(key, List.of());
+            Optional<String> address = RuleValues.address(service.getSpec().getClusterIP());
+            if (address.isEmpty()) {
+                continue;
+            }
+            long total = used.getOrDefault(key.namespace(), 0L) + ruleCount(service, own);
+            if (total > MAX_RULES_PER_NAMESPACE) {
+                overBudget.accept(service);
+                continue;
+            }
+            used.put(key.namespace(), total);
+            for (ServicePort port : service.getSpec().getPorts()) {
+                rule(address.get(), service, port, own).ifPresent(rules::add);
             }
         }
         rules.sort(Comparator.comparing(ServicePortRules::name));
         return rules;
     }
 
-    private ServicePortRules rule(ObjectKey key, Service service, ServicePort port, List<EndpointSlice> slices) {
+    /** Each port repeats all endpoints and external addresses, and is searched among the ports of each slice. */
+    private static long ruleCount(Service service, List<EndpointSlice> slices) {
         ServiceSpec spec = service.getSpec();
-        String protocol = Optional.ofNullable(port.getProtocol()).orElse("TCP").toLowerCase(Locale.ROOT);
-        return new ServicePortRules(
-                key + ":" + port.getPort() + "/" + protocol,
-                protocol,
-                spec.getClusterIP(),
-                port.getPort(),
-                outside(service, port),
-                backends(port, slices),
-                "Local".equals(spec.getInternalTrafficPolicy()),
-                affinity(spec));
+        long perPort = 1L + spec.getExternalIPs().size() + spec.getLoadBalancerSourceRanges().size() + balancers(service).size();
+        for (EndpointSlice slice : slices) {
+            perPort += requireNonNullElse(slice.getEndpoints(), List.of()).size()
+                    + requireNonNullElse(slice.getPorts(), List.of()).size() / SEARCHED_PORTS_PER_RULE;
+        }
+        return perPort * spec.getPorts().size();
+    }
+
+    private Optional<ServicePortRules> rule(String address, Service service, ServicePort port, List<EndpointSlice> slices) {
+        ServiceSpec spec = service.getSpec();
+        return RuleValues.protocol(port.getProtocol())
+                .filter(_ -> RuleValues.isPort(port.getPort()))
+                .map(protocol -> new ServicePortRules(
+                        ObjectKey.of(service) + ":" + port.getPort() + "/" + protocol,
+                        protocol,
+                        address,
+                        port.getPort(),
+                        outside(service, port),
+                        backends(port, slices),
+                        "Local".equals(spec.getInternalTrafficPolicy()),
+                        affinity(spec)));
     }
 
     private ServicePortRules.Outside outside(Service service, ServicePort port) {
         ServiceSpec spec = service.getSpec();
-        List<String> balancers = new ArrayList<>(Optional.ofNullable(service.getStatus())
+        List<String> balancers = new ArrayList<>(RuleValues.addresses(balancers(service)));
+        if (balancers.stream().anyMatch(node.externalAddresses()::contains)
+                && !balancers.contains(node.nodeAddress())) {
+            balancers.add(node.nodeAddress());
+        }
+        List<String> written = spec.getLoadBalancerSourceRanges();
+        List<String> ranges = written.stream().flatMap(text -> RuleValues.network(text).stream()).distinct().toList();
+        // Without its ranges the load balancer would be open to everyone. As in kube-proxy, IPv6 ranges do not apply.
+        boolean isClosed = ranges.isEmpty() && written.stream().anyMatch(text -> text == null || !text.contains(":"));
+        return new ServicePortRules.Outside(
+                Optional.ofNullable(port.getNodePort()).filter(RuleValues::isPort),
+                RuleValues.addresses(spec.getExternalIPs()),
+                isClosed ? List.of() : balancers,
+                ranges,
+                "Local".equals(spec.getExternalTrafficPolicy()));
+    }
+
+    private static List<String> balancers(Service service) {
+        return Optional.ofNullable(service.getStatus())
                 .flatMap(status -> Optional.ofNullable(status.getLoadBalancer()))
                 .flatMap(balancer -> Optional.ofNullable(balancer.getIngress()))
                 .orElse(List.of())
                 .stream()
                 .filter(ingress -> !"Proxy".equals(ingress.getIpMode()))
                 .map(LoadBalancerIngress::getIp)
-                .filter(Objects::nonNull) // one of another provider may have a name alone
-                .toList());
-        if (balancers.stream().anyMatch(node.externalAddresses()::contains)
-                && !balancers.contains(node.nodeAddress())) {
-            balancers.add(node.nodeAddress());
-        }
-        return new ServicePortRules.Outside(
-                Optional.ofNullable(port.getNodePort()).filter(number -> number > 0),
-                ipv4(spec.getExternalIPs()),
-                ipv4(balancers),
-                ipv4(spec.getLoadBalancerSourceRanges()),
-                "Local".equals(spec.getExternalTrafficPolicy()));
-    }
-
-    private static List<String> ipv4(@Nullable List<String> addresses) {
-        return Optional.ofNullable(addresses).orElse(List.of()).stream()
-                .filter(address -> address != null && !address.isEmpty() && !address.contains(":"))
-                .map(String::strip)
+                .filter(Objects::nonNull) // another provider may give only a host name
                 .toList();
     }
 
@@ -118,7 +154,7 @@ final class ServiceTable {
         SortedMap<Integer, HealthCheck> checks = new TreeMap<>();
         for (Service service : services) {
             Integer port = service.getSpec().getHealthCheckNodePort();
-            if (port != null && port > 0) {
+            if (RuleValues.isPort(port)) {
                 String namespace = service.getMetadata().getNamespace();
                 String name = service.getMetadata().getName();
                 String prefix = namespace + "/" + name + ":";
@@ -141,30 +177,29 @@ final class ServiceTable {
         return Optional.ofNullable(spec.getSessionAffinityConfig())
                 .flatMap(config -> Optional.ofNullable(config.getClientIP()))
                 .flatMap(client -> Optional.ofNullable(client.getTimeoutSeconds()))
+                .filter(seconds -> seconds > 0 && seconds <= MAX_AFFINITY_SECONDS)
                 .or(() -> Optional.of(USUAL_AFFINITY_SECONDS));
     }
 
     private List<Backend> backends(ServicePort port, List<EndpointSlice> slices) {
         List<Endpoint> ready = new ArrayList<>();
         List<Endpoint> ending = new ArrayList<>();
-        IdentityHashMap<Endpoint, Integer> targets = new IdentityHashMap<>();
+        IdentityHashMap<Endpoint, Backend> targets = new IdentityHashMap<>();
         for (EndpointSlice slice : slices) {
             Optional<Integer> target = target(port, slice);
             for (Endpoint endpoint : Optional.ofNullable(slice.getEndpoints()).orElse(List.of())) {
                 var conditions = endpoint.getConditions();
                 boolean isReady = conditions == null || !Boolean.FALSE.equals(conditions.getReady());
                 boolean serves = conditions != null && Boolean.TRUE.equals(conditions.getServing());
-                if (target.isPresent() && (isReady || serves)) {
+                Optional<String> address = endpoint.getAddresses().stream().findFirst().flatMap(RuleValues::address);
+                if (target.isPresent() && address.isPresent() && (isReady || serves)) {
                     (isReady ? ready : ending).add(endpoint);
-                    targets.put(endpoint, target.get());
+                    targets.put(endpoint, new Backend(address.get(), target.get(), node.nodeName().equals(endpoint.getNodeName())));
                 }
             }
         }
         return chosen(ready, ending).stream()
-                .map(endpoint -> new Backend(
-                        endpoint.getAddresses().getFirst(),
-                        Objects.requireNonNull(targets.get(endpoint)),
-                        node.nodeName().equals(endpoint.getNodeName())))
+                .map(endpoint -> Objects.requireNonNull(targets.get(endpoint)))
                 .distinct()
                 .sorted(Comparator.comparing(Backend::address).thenComparingInt(Backend::port))
                 .toList();
@@ -192,7 +227,7 @@ final class ServiceTable {
                 .filter(each -> Objects.equals(
                         wanted, Optional.ofNullable(each.getName()).orElse("")))
                 .map(EndpointPort::getPort)
-                .filter(Objects::nonNull)
+                .filter(RuleValues::isPort)
                 .findFirst();
     }
 }

@@ -1,5 +1,7 @@
 package io.kvorum.network.policy;
 
+import java.util.stream.IntStream;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
@@ -59,7 +61,7 @@ class PolicyChangesTest {
             }
         }
         return PolicyTable.of(
-                new PolicyTable.View(policies, Map.of("shop", Map.of()), pods), "node", List.of(PolicyTable.REJECT));
+                new PolicyTable.View(policies, Map.of("shop", Map.of()), pods), "node", List.of(PolicyTable.REJECT), _ -> {});
     }
 
     /** Each chain and set as one text, since their order tells only when each came. */
@@ -88,6 +90,38 @@ class PolicyChangesTest {
                     .as("the last one must have shown something")
                     .isFalse();
         }
+    }
+
+    @Test
+    void policyOverTheBudgetIsolatesOnlyItsOwnPods() {
+        String rules = IntStream.range(0, 5000)
+                .mapToObj(i -> "{from: [{ipBlock: {cidr: 10.%d.%d.1/32}}], ports: [{port: %d, endPort: 65535}]}"
+                        .formatted(i / 250, i % 250, i + 1))
+                .collect(Collectors.joining(", "));
+        List<NetworkPolicy> policies = List.of(ingress("huge", rules), ingress("shop", "{ports: [{port: 80}]}"));
+        List<PolicyPod> pods = List.of(
+                new PolicyPod("huge", Map.of(), "10.42.0.2", new TreeMap<>(), "node"),
+                new PolicyPod("shop", Map.of(), "10.42.0.3", new TreeMap<>(), "node"));
+        List<NetworkPolicy> overBudget = new ArrayList<>();
+
+        String script = PolicyTable.of(
+                        new PolicyTable.View(policies, Map.of(), pods), "node", List.of(PolicyTable.REJECT), overBudget::add)
+                .whole();
+
+        assertThat(overBudget).containsExactly(policies.getFirst());
+        assertThat(script).contains("10.42.0.2 : jump refuse", "10.42.0.3 : jump in-").hasSizeLessThan(10_000);
+        try (var hosts = new NodeWithPod()) {
+            hosts.load("node", script);
+        }
+    }
+
+    private static NetworkPolicy ingress(String namespace, String rules) {
+        return Serialization.unmarshal("""
+                apiVersion: networking.k8s.io/v1
+                kind: NetworkPolicy
+                metadata: {name: some, namespace: %s}
+                spec: {podSelector: {}, ingress: [%s]}
+                """.formatted(namespace, rules), NetworkPolicy.class);
     }
 
     @Test

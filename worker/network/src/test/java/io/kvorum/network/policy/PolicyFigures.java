@@ -142,8 +142,8 @@ class PolicyFigures {
     void print() throws IOException {
         Map<String, NftRuleset> tables = new LinkedHashMap<>();
         tables.put("no policy", PolicyTable.NONE);
-        tables.put("1 policy", PolicyTable.of(view(1), "node", List.of(PolicyTable.REJECT)));
-        tables.put("1,000 policies", PolicyTable.of(view(1000), "node", List.of(PolicyTable.REJECT)));
+        tables.put("1 policy", PolicyTable.of(view(1), "node", List.of(PolicyTable.REJECT), _ -> {}));
+        tables.put("1,000 policies", PolicyTable.of(view(1000), "node", List.of(PolicyTable.REJECT), _ -> {}));
         try (var hosts = new NodeWithPod()) {
             hosts.addPod("caller", CALLER);
             hosts.in("node", "sh", "-c", "echo 1 >/proc/sys/net/netfilter/nf_conntrack_tcp_timeout_close");
@@ -177,13 +177,13 @@ class PolicyFigures {
     private static void printChange(NodeWithPod hosts) {
         PolicyTable.View without = view(1000);
         PolicyTable.View with = view(1000, "10.42.1.9");
-        NftRuleset known = PolicyTable.of(without, "node", List.of(PolicyTable.REJECT));
+        NftRuleset known = PolicyTable.of(without, "node", List.of(PolicyTable.REJECT), _ -> {});
         hosts.load("node", known.whole());
         var threads = ManagementFactory.getThreadMXBean();
         List<Round> rounds = new ArrayList<>();
         for (int i = 0; i < ROUNDS; i++) {
             long begin = threads.getCurrentThreadCpuTime();
-            NftRuleset next = PolicyTable.of(i % 2 == 0 ? with : without, "node", List.of(PolicyTable.REJECT));
+            NftRuleset next = PolicyTable.of(i % 2 == 0 ? with : without, "node", List.of(PolicyTable.REJECT), _ -> {});
             String script = next.changeFrom(known);
             long computed = threads.getCurrentThreadCpuTime();
             long loading = System.nanoTime();

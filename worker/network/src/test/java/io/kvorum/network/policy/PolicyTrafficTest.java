@@ -98,7 +98,7 @@ class PolicyTrafficTest {
                 PolicyTable.of(
                                 new PolicyTable.View(policies, NAMESPACES, PODS),
                                 "node",
-                                List.of(PolicyTable.LOG, PolicyTable.REJECT))
+                                List.of(PolicyTable.LOG, PolicyTable.REJECT), _ -> {})
                         .whole());
     }
 

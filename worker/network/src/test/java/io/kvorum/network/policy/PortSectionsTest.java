@@ -22,7 +22,7 @@ class PortSectionsTest {
 
     @Test
     void portsAreCutWhereThePeersChange() {
-        assertThat(PortSections.of("tcp", List.of(at("tcp", 80, 90, A), at("tcp", 85, 85, B), at("udp", 53, 53, B))))
+        assertThat(sections("tcp", List.of(at("tcp", 80, 90, A), at("tcp", 85, 85, B), at("udp", 53, 53, B))))
                 .containsExactly(
                         new PortSections.Section(new Ports("tcp", 80, 84), List.of(A)),
                         new PortSections.Section(new Ports("tcp", 85, 85), List.of(A, B)),
@@ -31,7 +31,7 @@ class PortSectionsTest {
 
     @Test
     void whoMayConnectEverywhereNeedsNoSection() {
-        assertThat(PortSections.of("tcp", List.of(new Allowance(Optional.empty(), List.of(A)), at("tcp", 80, 80, A))))
+        assertThat(sections("tcp", List.of(new Allowance(Optional.empty(), List.of(A)), at("tcp", 80, 80, A))))
                 .isEmpty();
     }
 
@@ -49,7 +49,7 @@ class PortSectionsTest {
                                 ? new Allowance(Optional.empty(), List.of(peer))
                                 : at("tcp", first, first + random.nextInt(6), peer));
             }
-            List<PortSections.Section> sections = PortSections.of("tcp", allowances);
+            List<PortSections.Section> sections = sections("tcp", allowances);
             List<Peer> everywhere = PortSections.everywhere(allowances);
 
             for (int port : IntStream.range(0, 20).toArray()) {
@@ -67,5 +67,9 @@ class PortSectionsTest {
                 assertThat(found).as("port " + port + " of " + allowances).containsExactlyInAnyOrderElementsOf(wanted);
             }
         }
+    }
+
+    private static List<PortSections.Section> sections(String protocol, List<Allowance> allowances) {
+        return PortSections.of(protocol, allowances, new RuleBudget(RuleBudget.PER_NAMESPACE));
     }
 }

@@ -1,5 +1,9 @@
 package io.kvorum.network.proxy;
 
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+
+import java.net.SocketException;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -34,6 +38,26 @@ class HealthChecksTest {
 
             checks.serve(Collections.emptySortedMap());
             assertThatThrownBy(() -> ask(client, port)).isInstanceOf(ConnectException.class);
+        }
+    }
+
+    @Test
+    void endlessRequestLineClosesOnlyThatConnection() throws Exception {
+        int port = freePort();
+        try (var checks = new HealthChecks("127.0.0.1");
+                var client = HttpClient.newHttpClient()) {
+            checks.serve(one(port, 1));
+            try (var socket = new Socket("127.0.0.1", port)) {
+                byte[] megabyte = "x".repeat(1 << 20).getBytes(StandardCharsets.US_ASCII);
+
+                assertThatThrownBy(() -> {
+                            for (int i = 0; i < 64; i++) {
+                                socket.getOutputStream().write(megabyte);
+                            }
+                        })
+                        .isInstanceOf(SocketException.class);
+            }
+            assertThat(ask(client, port).statusCode()).isEqualTo(200);
         }
     }
 

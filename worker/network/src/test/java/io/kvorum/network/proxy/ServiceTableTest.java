@@ -1,5 +1,11 @@
 package io.kvorum.network.proxy;
 
+import java.util.ArrayList;
+import java.util.stream.IntStream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import io.fabric8.kubernetes.api.model.ServicePortBuilder;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fabric8.kubernetes.api.model.Service;
@@ -41,7 +47,7 @@ class ServiceTableTest {
     private static List<String> doors(List<String> externalAddresses) {
         var node = new ProxyConfig("till", "10.0.0.9", externalAddresses, "10.42.0.0/16", Optional.empty());
         return new ServiceTable(node, Optional.empty(), endpoint -> true)
-                .rules(List.of(WEB), List.of())
+                .rules(List.of(WEB), List.of(), _ -> {})
                 .getFirst()
                 .addresses();
     }
@@ -81,7 +87,7 @@ class ServiceTableTest {
                         node,
                         Optional.of("a"),
                         endpoint -> !endpoint.getNodeName().equals("off"))
-                .rules(List.of(WEB), List.of(slice)).getFirst().backends().stream()
+                .rules(List.of(WEB), List.of(slice), _ -> {}).getFirst().backends().stream()
                         .map(Backend::address)
                         .toList();
     }
@@ -119,5 +125,73 @@ class ServiceTableTest {
                 .build();
 
         assertThat(backends(near, far)).containsExactly("10.42.2.5");
+    }
+
+    private static final ServiceTable TABLE = new ServiceTable(
+            new ProxyConfig("till", "10.0.0.9", List.of(), "10.42.0.0/16", Optional.empty()), Optional.empty(), _ -> true);
+
+    @ParameterizedTest
+    @ValueSource(strings = {"192.0.2.1/33", "192.0.2.1 }\nflush ruleset", "web.example", "127.0.0.1", "0.0.0.0", "169.254.169.254"})
+    void unusableAddressNeverReachesARule(String text) {
+        Service service = new ServiceBuilder(WEB)
+                .editSpec()
+                .withExternalIPs(text)
+                .endSpec()
+                .editStatus()
+                .editLoadBalancer()
+                .addNewIngress()
+                .withIp(text)
+                .endIngress()
+                .endLoadBalancer()
+                .endStatus()
+                .build();
+
+        assertThat(TABLE.rules(List.of(service), List.of(), _ -> {}).getFirst().addresses())
+                .containsExactly("10.43.0.7", "203.0.113.9");
+        assertThat(backends(pod(text, "till", true), pod("10.42.0.5", "till", true))).containsExactly("10.42.0.5");
+    }
+
+    @Test
+    void endpointPortOutOfRangeIsLeftOut() {
+        assertThat(TABLE.rules(List.of(WEB), List.of(slice(70_000, 1)), _ -> {}).getFirst().backends()).isEmpty();
+    }
+
+    @Test
+    void unreadableSourceRangeClosesTheLoadBalancer() {
+        Service service = new ServiceBuilder(WEB).editSpec().withLoadBalancerSourceRanges("10.0.0.0/8 }").endSpec().build();
+
+        assertThat(TABLE.rules(List.of(service), List.of(), _ -> {}).getFirst().addresses()).containsExactly("10.43.0.7");
+    }
+
+    @Test
+    void serviceOverTheBudgetIsLeftOutAlone() {
+        Service huge = new ServiceBuilder(WEB)
+                .editSpec()
+                .withPorts(IntStream.rangeClosed(1, 1000)
+                        .mapToObj(port -> new ServicePortBuilder().withPort(port).build())
+                        .toList())
+                .endSpec()
+                .build();
+        Service other = new ServiceBuilder(WEB).editMetadata().withName("other").endMetadata().build();
+        List<Service> overBudget = new ArrayList<>();
+
+        assertThat(TABLE.rules(List.of(huge, other), List.of(slice(8080, 200)), overBudget::add))
+                .extracting(ServicePortRules::name)
+                .containsExactly("shop/other:80/tcp");
+        assertThat(overBudget).containsExactly(huge);
+    }
+
+    private static EndpointSlice slice(int port, int endpoints) {
+        return new EndpointSliceBuilder()
+                .withNewMetadata()
+                .withNamespace("shop")
+                .addToLabels("kubernetes.io/service-name", "web")
+                .endMetadata()
+                .withAddressType("IPv4")
+                .withEndpoints(IntStream.rangeClosed(1, endpoints).mapToObj(i -> pod("10.42.0." + i, "till", true)).toList())
+                .addNewPort()
+                .withPort(port)
+                .endPort()
+                .build();
     }
 }

@@ -1,0 +1,146 @@
+package io.kvorum.kubelet.image;
+
+import java.util.ArrayList;
+import io.kvorum.files.AtomicFile;
+import io.kvorum.cri.runtime.AuthConfig;
+import java.nio.file.Files;
+import io.kvorum.files.Folders;
+import java.util.function.Function;
+import java.io.IOException;
+import java.util.List;
+import java.nio.file.NoSuchFileException;
+import java.util.Optional;
+import java.nio.file.Path;
+import io.kvorum.model.Sha256;
+import java.util.function.Supplier;
+import java.io.UncheckedIOException;
+
+/**
+ * Records on disk who may use an image that was pulled with a pod's credentials. An image without a record is available to all pods.
+ * Thread-safe.
+ *
+ * <p>A record is a file named after the image ID, with one line per namespace and per hash of credentials that pulled the image. Pods of
+ * those namespaces need neither the API server nor the registry to restart.
+ */
+final class PullRecords {
+    private static final String PENDING = "pending-";
+    private static final int MAX_LINES = 1000;
+
+    private final Path directory;
+    private final Function<String, Optional<String>> imageIds;
+    private boolean isRecovered;
+
+    /** @param imageIds finds the ID of an image on this node by its name or ID */
+    PullRecords(Path directory, Function<String, Optional<String>> imageIds) {
+        this.directory = directory;
+        this.imageIds = imageIds;
+    }
+
+    /** @param credentials of the pod; only read when its namespace has not pulled the image */
+    boolean allows(String imageId, String namespace, Supplier<List<AuthConfig>> credentials) {
+        return grants(imageId)
+                .map(lines -> lines.contains(namespaceLine(namespace))
+                        || credentials.get().stream().map(PullRecords::credentialLine).anyMatch(lines::contains))
+                .orElse(true);
+    }
+
+    private synchronized Optional<List<String>> grants(String imageId) {
+        recover();
+        return read(record(imageId));
+    }
+
+    /** Called before a new image is pulled with credentials, so that a crash does not leave it without a record. */
+    synchronized void begin(String image, String namespace) {
+        recover();
+        write(pending(image, namespace), List.of(image, namespace));
+    }
+
+    synchronized void end(String image, String namespace) {
+        delete(pending(image, namespace));
+    }
+
+    /** @param wasPresent whether this image ID was on the node before the pull; it stays available to all if it was */
+    synchronized void pulledWith(AuthConfig credentials, String imageId, String namespace, boolean wasPresent) {
+        if (!wasPresent || Files.exists(record(imageId))) {
+            grant(imageId, List.of(namespaceLine(namespace), credentialLine(credentials)));
+            names().stream()
+                    .filter(name -> !name.startsWith(PENDING) && name.matches("[0-9a-f]{64}"))
+                    .filter(name -> imageIds.apply("sha256:" + name).isEmpty())
+                    .forEach(name -> delete(directory.resolve(name)));
+        }
+    }
+
+    /** The registry gave the image without a pod's credentials. */
+    synchronized void pulledByNode(String imageId) {
+        delete(record(imageId));
+    }
+
+    private void grant(String imageId, List<String> added) {
+        List<String> lines = new ArrayList<>(read(record(imageId)).orElse(List.of()));
+        lines.removeAll(added);
+        lines.addAll(added);
+        write(record(imageId), lines.subList(Math.max(0, lines.size() - MAX_LINES), lines.size()));
+    }
+
+    private void recover() {
+        if (isRecovered) {
+            return;
+        }
+        for (String name : names()) {
+            if (name.startsWith(PENDING)) {
+                read(directory.resolve(name))
+                        .filter(lines -> lines.size() == 2)
+                        .ifPresent(lines -> imageIds.apply(lines.getFirst())
+                                .ifPresent(id -> grant(id, List.of(namespaceLine(lines.getLast())))));
+                delete(directory.resolve(name));
+            }
+        }
+        isRecovered = true;
+    }
+
+    private static String namespaceLine(String namespace) {
+        return "namespace " + namespace;
+    }
+
+    private static String credentialLine(AuthConfig credentials) {
+        return "credentials " + Sha256.hex(credentials.getUsername() + ":" + credentials.getPassword());
+    }
+
+    private Path record(String imageId) {
+        return directory.resolve(imageId.substring(imageId.indexOf(':') + 1));
+    }
+
+    private Path pending(String image, String namespace) {
+        return directory.resolve(PENDING + Sha256.hex(namespace + "/" + image));
+    }
+
+    private List<String> names() {
+        try {
+            return Files.isDirectory(directory) ? Folders.names(directory) : List.of();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private static Optional<List<String>> read(Path file) {
+        try {
+            return Optional.of(Files.readAllLines(file));
+        } catch (NoSuchFileException e) {
+            return Optional.empty();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private static void write(Path file, List<String> lines) {
+        AtomicFile.write(file, String.join("\n", lines) + "\n", "rw-------");
+    }
+
+    private static void delete(Path file) {
+        try {
+            Files.deleteIfExists(file);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

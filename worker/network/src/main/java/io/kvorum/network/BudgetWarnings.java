@@ -1,0 +1,41 @@
+package io.kvorum.network;
+
+import java.util.Collection;
+import java.util.stream.Collectors;
+import io.kvorum.client.EventRecorder;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import io.kvorum.client.ObjectKey;
+import java.util.Set;
+
+/** Reports each object whose rules exceed a budget once, until it fits again. Used by one thread. */
+public final class BudgetWarnings {
+    private static final Logger LOG = LoggerFactory.getLogger(BudgetWarnings.class);
+    private static final int MAX_REPORTED = 20;
+
+    private final EventRecorder events;
+    private final String message;
+    private Set<ObjectKey> reported = Set.of();
+
+    public BudgetWarnings(EventRecorder events, String message) {
+        this.events = events;
+        this.message = message;
+    }
+
+    /** @param objects all that are over the budget now */
+    public void report(Collection<? extends HasMetadata> objects) {
+        objects.stream()
+                .filter(object -> !reported.contains(ObjectKey.of(object)))
+                .limit(MAX_REPORTED)
+                .forEach(object -> {
+                    events.warning(object, "TooManyRules", message);
+                    LOG.atWarn()
+                            .addKeyValue("kind", object.getKind())
+                            .addKeyValue("object", ObjectKey.of(object))
+                            .addKeyValue("reason", message)
+                            .log("the network rules of an object exceed the limit");
+                });
+        reported = objects.stream().map(ObjectKey::of).collect(Collectors.toSet());
+    }
+}
