@@ -40,6 +40,10 @@ final class Failures {
             case StoreException.Full ignored -> Problem.NO_SPACE.exception();
             case StoreException.DiskFull ignored -> Problem.NO_SPACE.exception();
             case StoreException.TooLarge ignored -> Problem.REQUEST_TOO_LARGE.exception();
+            case StoreException.ResponseTooLarge large ->
+                Status.RESOURCE_EXHAUSTED
+                        .withDescription("etcdserver: " + large.getMessage())
+                        .asRuntimeException();
             case StoreException.Invalid invalid ->
                 Status.INVALID_ARGUMENT
                         .withDescription("etcdserver: " + invalid.getMessage())

@@ -1,7 +1,9 @@
 package io.kvorum.store;
 
+import io.kvorum.model.KeyRange;
 import io.kvorum.model.Revision;
 import io.kvorum.mvcc.Answer;
+import io.kvorum.mvcc.KeyPage;
 import io.kvorum.mvcc.Operation;
 import java.time.Duration;
 import java.time.Instant;
@@ -14,6 +16,32 @@ import org.jspecify.annotations.Nullable;
  */
 public interface Store extends AutoCloseable {
     Answered<Answer.OfRange> range(Operation.Range range, Consistency consistency);
+
+    /**
+     * Reads the first keys of a range at a revision, from this replica if it has reached that revision. {@link KeyScan} reads a whole
+     * range this way. The default suits a store that can only limit the number of keys and rejects a response that is too large.
+     */
+    default KeyPage page(KeyRange range, Revision at, KeyPage.Limit limit) {
+        Consistency consistency = Consistency.SERIALIZABLE;
+        int items = limit.items();
+        while (true) {
+            try {
+                Answer.OfRange answer = range(new Operation.Range(range, at, items), consistency)
+                        .answer();
+                return new KeyPage(answer.items(), answer.more());
+            } catch (StoreException.ResponseTooLarge e) {
+                if (items == 1) {
+                    throw e;
+                }
+                items = Math.ceilDiv(items, 8);
+            } catch (StoreException.FutureRevision e) {
+                if (consistency == Consistency.LINEARIZABLE) {
+                    throw e;
+                }
+                consistency = Consistency.LINEARIZABLE; // the member that answered lags behind
+            }
+        }
+    }
 
     /**
      * Runs a transaction; a single put or delete is one without compares. All it writes is there at the revision of the

@@ -91,6 +91,13 @@ public abstract sealed class StoreException extends RuntimeException {
         }
     }
 
+    /** The request reads more than one response may hold. The message says so if its writes were applied nevertheless. */
+    public static final class ResponseTooLarge extends StoreException {
+        public ResponseTooLarge(String message) {
+            super(message);
+        }
+    }
+
     /** The transaction is malformed, for example writes a key twice. */
     public static final class Invalid extends StoreException {
         public Invalid(String message) {

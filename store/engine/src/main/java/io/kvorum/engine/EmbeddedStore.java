@@ -1,15 +1,18 @@
 package io.kvorum.engine;
 
 import io.kvorum.backend.BackendException;
+import io.kvorum.model.KeyRange;
 import io.kvorum.model.Revision;
 import io.kvorum.mvcc.Answer;
 import io.kvorum.mvcc.Applied;
 import io.kvorum.mvcc.Command;
 import io.kvorum.mvcc.HistoryReader;
+import io.kvorum.mvcc.KeyPage;
 import io.kvorum.mvcc.Lease;
 import io.kvorum.mvcc.LeaseId;
 import io.kvorum.mvcc.Operation;
 import io.kvorum.mvcc.Outcome;
+import io.kvorum.mvcc.ReadBudget;
 import io.kvorum.mvcc.RecordMissing;
 import io.kvorum.mvcc.StoredState;
 import io.kvorum.mvcc.TxnRules;
@@ -225,16 +228,31 @@ public final class EmbeddedStore implements Store {
 
     @Override
     public Answered<Answer.OfRange> range(Operation.Range range, Consistency consistency) {
-        return read(range.at(), consistency, (at, reader, state) -> reader.range(range, at, state));
+        return answer(read(range.at(), consistency, (at, reader, state) -> reader.range(range, at, state)));
+    }
+
+    @Override
+    public KeyPage page(KeyRange range, Revision at, KeyPage.Limit limit) {
+        return read(
+                        at,
+                        Consistency.SERIALIZABLE,
+                        (revision, reader, state) -> reader.page(range, revision, limit, state))
+                .result();
     }
 
     /** Reads at one revision. */
-    private interface Look<A extends Answer> {
+    private interface Look<A> {
         A at(Revision revision, HistoryReader reader, StoredState state);
     }
 
+    private record Read<A>(Revision newest, A result) {}
+
+    private static <A extends Answer> Answered<A> answer(Read<A> read) {
+        return new Answered<>(read.newest(), read.result());
+    }
+
     /** @param asked the revision to look at; {@link Revision#ZERO} means the newest */
-    private <A extends Answer> Answered<A> read(Revision asked, Consistency consistency, Look<A> look) {
+    private <A> Read<A> read(Revision asked, Consistency consistency, Look<A> look) {
         health.refuseReadsIfStopped();
         quota.refuseWhenCorrupt();
         switch (consistency) {
@@ -243,7 +261,7 @@ public final class EmbeddedStore implements Store {
         }
         long deadline = System.nanoTime() + config.requestDeadline().toNanos();
         while (true) {
-            Optional<Answered<A>> answered = tryToRead(asked, look);
+            Optional<Read<A>> answered = tryToRead(asked, look);
             if (answered.isPresent()) {
                 return answered.get();
             }
@@ -254,7 +272,7 @@ public final class EmbeddedStore implements Store {
     }
 
     /** Empty when the state moved on under the reader's feet: look again. */
-    private <A extends Answer> Optional<Answered<A>> tryToRead(Revision asked, Look<A> look) {
+    private <A> Optional<Read<A>> tryToRead(Revision asked, Look<A> look) {
         health.refuseReadsIfStopped();
         Replica replica = currentReplica.get();
         Revision newest = replica.newest();
@@ -267,7 +285,9 @@ public final class EmbeddedStore implements Store {
         try (LayeredState state = replica.state(config.requestDeadline())) {
             A answer = look.at(at, replica.reader(), state);
             refuseCompacted(at, isNewest, replica);
-            return at.isBefore(replica.compacted()) ? Optional.empty() : Optional.of(new Answered<>(newest, answer));
+            return at.isBefore(replica.compacted()) ? Optional.empty() : Optional.of(new Read<>(newest, answer));
+        } catch (ReadBudget.Exceeded e) {
+            throw new StoreException.ResponseTooLarge(String.valueOf(e.getMessage()));
         } catch (RecordMissing e) {
             refuseCompacted(at, isNewest, replica);
             if (at.isBefore(replica.compacted())) {
@@ -303,12 +323,18 @@ public final class EmbeddedStore implements Store {
 
     private Answered<Answer.OfTxn> transact(Operation.Txn txn, @Nullable Fence fence, Allowance allowance) {
         if (fence == null && Writes.areNone(txn)) {
-            return read(Revision.ZERO, Consistency.LINEARIZABLE, (at, reader, state) -> reader.txn(txn, at, state));
+            return answer(
+                    read(Revision.ZERO, Consistency.LINEARIZABLE, (at, reader, state) -> reader.txn(txn, at, state)));
         }
         if (txn.puts()) {
             quota.refuseWhenFull();
         }
-        return answered(proposer.propose(allowance.of(new Command.Transact(txn, rulesFor(txn))), fence));
+        TxnRules rules = rulesFor(txn);
+        return new ValueCopyLimit(this, config.maxRequestBytes())
+                .run(
+                        txn,
+                        bounded ->
+                                answered(proposer.propose(allowance.of(new Command.Transact(bounded, rules)), fence)));
     }
 
     /** etcd's own where they make a difference: members of the first release do not know them. */
@@ -321,6 +347,11 @@ public final class EmbeddedStore implements Store {
     private static Answered<Answer.OfTxn> answered(Applied applied) {
         if (applied.outcome() instanceof Outcome.Transacted transacted) {
             return new Answered<>(applied.revision(), transacted.answer());
+        }
+        if (applied.outcome() instanceof Outcome.ResponseTooLarge) {
+            throw new StoreException.ResponseTooLarge(
+                    "the transaction was applied at revision %s, but its response is larger than %d MiB"
+                            .formatted(applied.revision(), ReadBudget.MAX_BYTES >> 20));
         }
         throw new IllegalStateException("a transaction was answered with " + applied.outcome());
     }

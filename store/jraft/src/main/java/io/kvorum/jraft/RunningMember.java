@@ -194,6 +194,7 @@ final class RunningMember implements Applier.Listener, SnapshotFolder.Source {
         server.registerProcessor(new PeerQuestions<>(
                 Greeting.class, network.workers(), (greeting, reply) -> reply.accept(peerDiscovery.answer(greeting))));
         server.whenAsked(commits::asked);
+        server.limitBacklog(() -> applier.applied().index());
         NodeManager.getInstance().addAddress(name.getEndpoint());
         // Beside each other, since both mostly load classes; until the node runs, peers are answered that it does not.
         var listening = new FutureTask<Void>(this::listen, null);

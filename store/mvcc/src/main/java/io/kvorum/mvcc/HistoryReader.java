@@ -22,7 +22,11 @@ public final class HistoryReader {
 
     /** @param revision where to read; {@link Operation.Range#at()} is not looked at */
     public Answer.OfRange range(Operation.Range range, Revision revision, StoredState state) {
-        return new RangeReader(index, Records.of(state)).read(range, revision.value());
+        return new RangeReader(index, Records.of(state)).read(range, revision.value(), new ReadBudget());
+    }
+
+    public KeyPage page(KeyRange range, Revision revision, KeyPage.Limit limit, StoredState state) {
+        return new RangeReader(index, Records.of(state)).page(range, revision.value(), limit);
     }
 
     /** Runs a transaction that writes nothing whichever branch it takes, and reads nothing but the given revision. */

@@ -11,4 +11,8 @@ import io.kvorum.model.Revision;
  * @param modified revision of the last change
  * @param version number of changes since the creation; 1 for a new key, 0 for a deletion
  */
-public record KeyValue(Key key, Bytes value, Revision created, Revision modified, long version, LeaseId lease) {}
+public record KeyValue(Key key, Bytes value, Revision created, Revision modified, long version, LeaseId lease) {
+    KeyValue withoutValue() {
+        return new KeyValue(key, Bytes.EMPTY, created, modified, version, lease);
+    }
+}

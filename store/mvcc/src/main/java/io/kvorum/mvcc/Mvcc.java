@@ -124,7 +124,8 @@ public final class Mvcc {
         }
         Writer writer = new Writer(index, leases, changes, revision, isAwaited);
         Answer.OfTxn answer = writer.run(path);
-        return advance(writer, new Outcome.Transacted(answer));
+        return advance(
+                writer, writer.isResponseTooLarge() ? new Outcome.ResponseTooLarge() : new Outcome.Transacted(answer));
     }
 
     /** Looks through the whole path before anything is written: a transaction happens entirely or not at all. */

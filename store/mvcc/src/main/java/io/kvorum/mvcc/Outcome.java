@@ -6,6 +6,9 @@ import io.kvorum.model.Revision;
 public sealed interface Outcome {
     record Transacted(Answer.OfTxn answer) implements Outcome {}
 
+    /** The transaction was applied, but what it read exceeds the {@link ReadBudget}. */
+    record ResponseTooLarge() implements Outcome {}
+
     record Compacted() implements Outcome {}
 
     record LeaseGranted(Lease lease) implements Outcome {}

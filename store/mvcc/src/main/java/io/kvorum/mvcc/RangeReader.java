@@ -1,6 +1,7 @@
 package io.kvorum.mvcc;
 
 import io.kvorum.model.Key;
+import io.kvorum.model.KeyRange;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -15,7 +16,9 @@ final class RangeReader {
         this.records = records;
     }
 
-    Answer.OfRange read(Operation.Range range, long revision) {
+    /** @throws ReadBudget.Exceeded when the items do not fit the budget */
+    Answer.OfRange read(Operation.Range range, long revision, ReadBudget budget) {
+        boolean needsValues = Selection.needsValues(range);
         long most = Selection.mostNeeded(range);
         List<KeyValue> items = new ArrayList<>();
         long count = 0;
@@ -24,11 +27,29 @@ final class RangeReader {
             if (place >= 0) {
                 count++;
                 if (items.size() < most) {
-                    items.add(item(entry.getKey(), entry.getValue().revision(place)));
+                    KeyValue item = item(entry.getKey(), entry.getValue().revision(place));
+                    items.add(budget.charge(needsValues ? item : item.withoutValue()));
                 }
             }
         }
         return Selection.of(range, items, count);
+    }
+
+    /** Unlike {@link #read}, does not count the keys after the page. */
+    KeyPage page(KeyRange range, long revision, KeyPage.Limit limit) {
+        List<KeyValue> items = new ArrayList<>();
+        long bytes = 0;
+        for (Map.Entry<Key, KeyHistory> entry : index.in(range).entrySet()) {
+            int place = entry.getValue().aliveAt(revision);
+            if (place >= 0) {
+                if (items.size() >= limit.items() || bytes >= limit.bytes()) {
+                    return new KeyPage(items, true);
+                }
+                items.add(item(entry.getKey(), entry.getValue().revision(place)));
+                bytes += items.getLast().value().length();
+            }
+        }
+        return new KeyPage(items, false);
     }
 
     KeyValue item(Key key, RevisionKey revision) {

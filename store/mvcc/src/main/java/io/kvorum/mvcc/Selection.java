@@ -1,6 +1,5 @@
 package io.kvorum.mvcc;
 
-import io.kvorum.model.Bytes;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -15,6 +14,11 @@ public final class Selection {
             return 0;
         }
         return range.limit() == 0 || !takesFirst(range) ? Long.MAX_VALUE : range.limit();
+    }
+
+    /** Whether the items that {@link #of} is given must have their values. */
+    public static boolean needsValues(Operation.Range range) {
+        return !range.keysOnly() || range.target() == Operation.SortTarget.VALUE;
     }
 
     private static boolean takesFirst(Operation.Range range) {
@@ -48,16 +52,8 @@ public final class Selection {
     }
 
     private static Answer.OfRange answer(Operation.Range range, List<KeyValue> items, long count, boolean more) {
-        return new Answer.OfRange(range.keysOnly() ? withoutValues(items) : items, count, more);
-    }
-
-    private static List<KeyValue> withoutValues(List<KeyValue> items) {
-        List<KeyValue> bare = new ArrayList<>(items.size());
-        for (KeyValue item : items) {
-            bare.add(new KeyValue(
-                    item.key(), Bytes.EMPTY, item.created(), item.modified(), item.version(), item.lease()));
-        }
-        return bare;
+        return new Answer.OfRange(
+                range.keysOnly() ? items.stream().map(KeyValue::withoutValue).toList() : items, count, more);
     }
 
     private static boolean passes(Operation.RevisionFilter filter, KeyValue item) {

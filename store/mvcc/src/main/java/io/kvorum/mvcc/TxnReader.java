@@ -14,6 +14,7 @@ final class TxnReader {
     private final KeyIndex index;
     private final RangeReader reader;
     private final long revision;
+    private final ReadBudget budget = new ReadBudget();
 
     TxnReader(KeyIndex index, Records records, long revision) {
         this.index = index;
@@ -27,7 +28,7 @@ final class TxnReader {
         for (Operation operation : succeeds ? txn.success() : txn.failure()) {
             answers.add(
                     switch (operation) {
-                        case Operation.Range range -> reader.read(range, at(range));
+                        case Operation.Range range -> reader.read(range, at(range), budget);
                         case Operation.Txn nested -> run(nested);
                         case Operation.Put put -> throw new IllegalArgumentException("this writes: " + put);
                         case Operation.DeleteRange delete ->

@@ -7,6 +7,7 @@ import io.kvorum.model.Revision;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Makes the changes of one new revision; used by one thread, once. */
@@ -17,6 +18,7 @@ final class Writer {
     private final RangeReader reader;
     private final long before;
     private final boolean isAwaited;
+    private final ReadBudget budget = new ReadBudget();
     private final List<Event> events = new ArrayList<>();
 
     /** @param isAwaited whether somebody will look at what the operations answer */
@@ -47,18 +49,40 @@ final class Writer {
 
     /** Without a revision of its own, a range sees what the transaction has written so far. */
     private Answer.OfRange read(Operation.Range range) {
-        if (!isAwaited) {
-            return new Answer.OfRange(List.of(), 0, false);
+        long at = range.at().equals(Revision.ZERO) ? Long.MAX_VALUE : range.at().value();
+        Answer.OfRange answer = forResponse(() -> reader.read(range, at, budget));
+        return answer == null ? new Answer.OfRange(List.of(), 0, false) : answer;
+    }
+
+    /**
+     * Reads what only the response needs. Null when nobody waits for it or it has grown too large. The writes never depend on that,
+     * since only one member builds the response.
+     */
+    private <T> @Nullable T forResponse(Supplier<@Nullable T> read) {
+        try {
+            return isAwaited && !budget.isExceeded() ? read.get() : null;
+        } catch (ReadBudget.Exceeded e) {
+            return null;
         }
-        return reader.read(
-                range,
-                range.at().equals(Revision.ZERO) ? Long.MAX_VALUE : range.at().value());
+    }
+
+    private @Nullable KeyValue previousForResponse(Key key) {
+        return forResponse(() -> {
+            KeyValue previous = newest(key, index.history(key));
+            return previous == null ? null : budget.charge(previous);
+        });
+    }
+
+    /** Whether parts of the response were left out. */
+    boolean isResponseTooLarge() {
+        return budget.isExceeded();
     }
 
     private Answer.OfPut put(Operation.Put put) {
         Key key = put.key();
         boolean wantsPrevious = put.wantsPrevious() && isAwaited;
-        KeyValue previous = wantsPrevious || put.keepsValue() ? newest(key, index.history(key)) : null;
+        KeyValue previous =
+                put.keepsValue() ? newest(key, index.history(key)) : wantsPrevious ? previousForResponse(key) : null;
         Bytes value = put.keepsValue() && previous != null ? previous.value() : put.value();
         LeaseId lease = put.keepsLease() ? leases.of(key) : put.lease();
         RevisionKey at = nextPlace();
@@ -104,8 +128,7 @@ final class Writer {
     }
 
     private @Nullable KeyValue delete(Key key, boolean wantsPrevious) {
-        KeyHistory history = index.history(key);
-        KeyValue previous = wantsPrevious ? newest(key, history) : null;
+        KeyValue previous = wantsPrevious ? previousForResponse(key) : null;
         RevisionKey at = nextPlace();
         KeyValue tombstone = tombstone(key, at.main());
         changes.record(at.ofTombstone(), RecordCodec.encode(tombstone(key, 0)));

@@ -16,6 +16,7 @@ import io.grpc.stub.BlockingClientCall;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
 import io.kvorum.model.Revision;
+import io.kvorum.mvcc.ReadBudget;
 import io.kvorum.store.StoreException;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
@@ -73,6 +74,7 @@ final class Calls {
             try {
                 CallOptions options = CallOptions.DEFAULT
                         .withDeadlineAfter(patience, TimeUnit.NANOSECONDS)
+                        .withMaxInboundMessageSize((int) ReadBudget.MAX_BYTES)
                         .withStreamTracerFactory(departure);
                 boolean isLocal = request.kind() == Request.Kind.LOCAL_READ;
                 return ClientCalls.blockingUnaryCall(

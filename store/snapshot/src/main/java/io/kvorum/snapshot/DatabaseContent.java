@@ -13,6 +13,7 @@ import io.kvorum.mvcc.RecordCodec;
 import io.kvorum.mvcc.RevisionKey;
 import io.kvorum.store.Answered;
 import io.kvorum.store.Consistency;
+import io.kvorum.store.KeyScan;
 import io.kvorum.store.Store;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -49,7 +50,7 @@ public final class DatabaseContent implements FrozenContent {
         this.sizeBytes = sizeBytes;
         this.scratch = scratch;
         this.at = store.readBarrier();
-        KeyPages.forEach(store, at, item -> {
+        new KeyScan(store, KeyRange.all(), at).forEach(item -> {
             places.add(new Place(item.modified(), item.key()));
             if (!item.lease().equals(LeaseId.NONE)) {
                 Lease lease = ofSeconds(item.lease());

@@ -4,8 +4,10 @@ import io.kvorum.model.Bytes;
 import io.kvorum.model.Key;
 import io.kvorum.model.KeyRange;
 import io.kvorum.mvcc.Answer;
+import io.kvorum.mvcc.KeyPage;
 import io.kvorum.mvcc.KeyValue;
 import io.kvorum.mvcc.Operation;
+import io.kvorum.mvcc.ReadBudget;
 import io.kvorum.mvcc.Selection;
 import io.kvorum.store.StoreException;
 import java.sql.BatchUpdateException;
@@ -43,6 +45,9 @@ final class KineTable {
 
     private static final String COLUMNS =
             "kv.id, kv.name, kv.created, kv.deleted, kv.create_revision, kv.prev_revision, kv.lease, kv.value";
+    private static final String COLUMNS_WITHOUT_VALUE = COLUMNS.replace("kv.value", "NULL");
+    /** More rows than a {@link ReadBudget} admits, however small they are. */
+    private static final long MAX_SIZED_ROWS = 1_000_000;
     /**
      * Of keys as they stood at one revision: the rows up to it that are no deletions and were not yet replaced. The row that
      * replaces another names it in {@code prev_revision}, so that the unique index serves every look at one key.
@@ -144,13 +149,15 @@ final class KineTable {
         return Selection.of(range, items, items.size());
     }
 
+    /** The caller has {@link #charge}d it. */
     Answer.OfRange range(Operation.Range range, long at) throws SQLException {
         if (range.range().isSingle()) {
             return answer(range, last(new Key(range.range().start()), at));
         }
         long most = Selection.mostNeeded(range);
         List<KeyValue> items = new ArrayList<>();
-        for (Row row : standing(range.range(), at, most)) {
+        for (Row row :
+                standing(range.range(), at, most, Selection.needsValues(range) ? COLUMNS : COLUMNS_WITHOUT_VALUE)) {
             items.add(row.toKeyValue());
         }
         return Selection.of(range, items, items.size() < most ? items.size() : count(range.range(), at, items));
@@ -165,12 +172,71 @@ final class KineTable {
         return count;
     }
 
+    /**
+     * Charges what {@link #range} would read. Drivers buffer a whole result, so the sizes are read first.
+     *
+     * @throws StoreException.ResponseTooLarge when it does not fit the budget
+     */
+    void charge(Operation.Range range, long at, ReadBudget budget) throws SQLException {
+        boolean needsValues = Selection.needsValues(range);
+        try {
+            sizes(range.range(), at, Math.min(Selection.mostNeeded(range), MAX_SIZED_ROWS), (keyBytes, valueBytes) -> {
+                budget.charge(keyBytes + (needsValues ? valueBytes : 0));
+                return true;
+            });
+        } catch (ReadBudget.Exceeded e) {
+            throw new StoreException.ResponseTooLarge(String.valueOf(e.getMessage()));
+        }
+    }
+
+    KeyPage page(KeyRange range, long at, KeyPage.Limit limit) throws SQLException {
+        if (range.isSingle()) {
+            return new KeyPage(range(new Operation.Range(range), at).items(), false);
+        }
+        int[] count = {0};
+        long[] bytes = {0};
+        boolean isAll = sizes(range, at, limit.items() + 1L, (_, valueBytes) -> {
+            boolean fits = count[0] < limit.items() && bytes[0] < limit.bytes();
+            if (fits) {
+                count[0]++;
+                bytes[0] += valueBytes;
+            }
+            return fits;
+        });
+        List<KeyValue> items =
+                standing(range, at, count[0]).stream().map(Row::toKeyValue).toList();
+        return new KeyPage(items, !isAll);
+    }
+
+    private interface SizeVisitor {
+        boolean visit(long keyBytes, long valueBytes);
+    }
+
+    /** @return false when the visitor ended the walk */
+    private boolean sizes(KeyRange range, long at, long most, SizeVisitor visitor) throws SQLException {
+        PreparedStatement statement = prepared("SELECT LENGTH(kv.name), COALESCE(LENGTH(kv.value), 0)"
+                + standingIn(range) + " ORDER BY kv.name LIMIT ?");
+        statement.setLong(bind(statement, range, at), most);
+        try (ResultSet found = statement.executeQuery()) {
+            while (found.next()) {
+                if (!visitor.visit(found.getLong(1), found.getLong(2))) {
+                    return false;
+                }
+            }
+        }
+        return true;
+    }
+
     /** In the order of keys. */
     List<Row> standing(KeyRange range, long at, long most) throws SQLException {
+        return standing(range, at, most, COLUMNS);
+    }
+
+    private List<Row> standing(KeyRange range, long at, long most, String columns) throws SQLException {
         List<Row> rows = new ArrayList<>();
         if (most > 0) {
             PreparedStatement statement =
-                    prepared("SELECT " + COLUMNS + standingIn(range) + " ORDER BY kv.name LIMIT ?");
+                    prepared("SELECT " + columns + standingIn(range) + " ORDER BY kv.name LIMIT ?");
             statement.setLong(bind(statement, range, at), most);
             try (ResultSet found = statement.executeQuery()) {
                 while (found.next()) {

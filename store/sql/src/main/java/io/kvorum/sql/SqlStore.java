@@ -1,9 +1,12 @@
 package io.kvorum.sql;
 
+import io.kvorum.model.KeyRange;
 import io.kvorum.model.OperatorError;
 import io.kvorum.model.Revision;
 import io.kvorum.mvcc.Answer;
+import io.kvorum.mvcc.KeyPage;
 import io.kvorum.mvcc.Operation;
+import io.kvorum.mvcc.ReadBudget;
 import io.kvorum.sql.Facts.Fact;
 import io.kvorum.store.Answered;
 import io.kvorum.store.Consistency;
@@ -168,7 +171,27 @@ public final class SqlStore implements Store {
         if (consistency == Consistency.LINEARIZABLE) {
             readBarrier();
         }
-        Revision asked = range.at();
+        Read<Answer.OfRange> read = read(range.at(), (table, at) -> {
+            if (!range.range().isSingle()) {
+                table.charge(range, at, new ReadBudget());
+            }
+            return table.range(range, at);
+        });
+        return new Answered<>(read.newest(), read.result());
+    }
+
+    @Override
+    public KeyPage page(KeyRange range, Revision at, KeyPage.Limit limit) {
+        return read(at, (table, revision) -> table.page(range, revision, limit)).result();
+    }
+
+    private interface Query<T> {
+        T at(KineTable table, long revision) throws SQLException;
+    }
+
+    private record Read<T>(Revision newest, T result) {}
+
+    private <T> Read<T> read(Revision asked, Query<T> query) {
         while (true) {
             Revision now = new Revision(feed.newest());
             Revision at = asked.equals(Revision.ZERO) ? now : asked;
@@ -178,10 +201,10 @@ public final class SqlStore implements Store {
             }
             refuseCompacted(asked);
             // rows up to a revision never change, so that several statements see one state until it is compacted
-            Answer.OfRange answer = feed.readHistory(table -> table.range(range, at.value()));
+            T result = feed.readHistory(table -> query.at(table, at.value()));
             refuseCompacted(asked);
             if (at.value() >= feed.compacted()) {
-                return new Answered<>(now, answer);
+                return new Read<>(now, result);
             }
         }
     }

@@ -7,6 +7,7 @@ import io.kvorum.mvcc.Answer;
 import io.kvorum.mvcc.Compare;
 import io.kvorum.mvcc.KeyValue;
 import io.kvorum.mvcc.Operation;
+import io.kvorum.mvcc.ReadBudget;
 import io.kvorum.mvcc.TxnRules;
 import io.kvorum.store.StoreException;
 import java.sql.SQLException;
@@ -34,6 +35,8 @@ final class TxnRun {
     private final Set<Key> put = new HashSet<>();
     private final List<KeyRange> deleted = new ArrayList<>();
     /** Whether a key is both deleted and put, which only a deletion without an end may do: then rows come as they are written. */
+    private final ReadBudget budget = new ReadBudget();
+
     private boolean writesTwice;
 
     private final List<Row> written = new ArrayList<>();
@@ -95,6 +98,7 @@ final class TxnRun {
             Row row = standing(new Key(range.start()));
             return compare.holdsFor(row == null ? null : row.toKeyValue());
         }
+        rows.inserted().charge(new Operation.Range(range), KineTable.NEWEST, new ReadBudget());
         List<Row> standing = rows.inserted().standing(range, KineTable.NEWEST, Long.MAX_VALUE);
         return standing.isEmpty()
                 ? compare.holdsFor(null)
@@ -109,9 +113,34 @@ final class TxnRun {
     /** The key's last row from before this transaction. */
     private @Nullable Row last(Key key) throws SQLException {
         if (!before.containsKey(key)) {
-            before.put(key, rows.last(key));
+            Row row = rows.last(key);
+            charge(row);
+            before.put(key, row);
         }
         return before.get(key);
+    }
+
+    /** Everything is charged while the transaction is planned, before it writes. */
+    private void charge(@Nullable Row row) {
+        try {
+            budget.charge(row == null ? 0 : row.value().length());
+        } catch (ReadBudget.Exceeded e) {
+            throw new StoreException.ResponseTooLarge(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private void charge(Operation.Range range) throws SQLException {
+        if (range.range().isSingle()) {
+            charge(rows.last(new Key(range.range().start())));
+        } else {
+            rows.inserted()
+                    .charge(
+                            range,
+                            range.at().equals(Revision.ZERO)
+                                    ? KineTable.NEWEST
+                                    : range.at().value(),
+                            budget);
+        }
     }
 
     /** Looks through the whole path before anything is written: a transaction happens entirely or not at all. */
@@ -122,6 +151,7 @@ final class TxnRun {
                 case Operation.Put put -> {
                     rows.refuseUnwritable(put.key());
                     refuseMissing(put);
+                    last(put.key());
                     refuseTwice(!this.put.add(put.key()));
                     writes.add(List.of(put.key()));
                 }
@@ -129,7 +159,10 @@ final class TxnRun {
                     deleted.add(delete.range());
                     writes.add(keysIn(delete.range()));
                 }
-                case Operation.Range range -> refuseUnreadable(range.at().value());
+                case Operation.Range range -> {
+                    refuseUnreadable(range.at().value());
+                    charge(range);
+                }
                 case Operation.Txn ignored -> plan(path.nested().get(nested++), writes);
             }
         }
@@ -162,6 +195,7 @@ final class TxnRun {
             Row row = standing(new Key(range.start()));
             return row == null ? List.of() : List.of(row.key());
         }
+        charge(new Operation.Range(range));
         List<Key> keys = new ArrayList<>();
         for (Row row : rows.inserted().standing(range, KineTable.NEWEST, Long.MAX_VALUE)) {
             before.put(row.key(), row);

@@ -20,6 +20,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,6 +38,7 @@ public final class PeerServer implements RpcServer {
     private final List<ConnectionClosedEventListener> closeListeners = new CopyOnWriteArrayList<>();
     private final Set<ServedStream> streams = ConcurrentHashMap.newKeySet();
     private volatile @Nullable Server server;
+    private volatile ApplyBacklog backlog = new ApplyBacklog(() -> Long.MAX_VALUE);
     private volatile Runnable onAsked = () -> {};
 
     public PeerServer(PeerNetwork network) {
@@ -129,6 +131,15 @@ public final class PeerServer implements RpcServer {
     /** Calls back, on a thread of the network, whenever a peer hands in an entry or asks how far to read. */
     public void whenAsked(Runnable callback) {
         onAsked = callback;
+    }
+
+    /** Makes this member reject entries while too many wait to be applied. */
+    public void limitBacklog(LongSupplier appliedIndex) {
+        backlog = new ApplyBacklog(appliedIndex);
+    }
+
+    ApplyBacklog backlog() {
+        return backlog;
     }
 
     void asked() {

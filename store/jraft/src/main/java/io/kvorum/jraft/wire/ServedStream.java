@@ -98,8 +98,13 @@ final class ServedStream extends ServerCall.Listener<Frame> implements Connectio
     }
 
     private void handle(long id, Message request, RpcProcessor<Message> processor) {
+        if (request instanceof RpcRequests.AppendEntriesRequest append
+                && !server.backlog().admits(append)) {
+            answer(id, error(RaftError.EBUSY, "this member applies entries more slowly than they arrive"));
+            return;
+        }
         try {
-            processor.handleRequest(new Reply(id), request);
+            processor.handleRequest(new Reply(id, request), request);
         } catch (RuntimeException e) {
             LOG.atDebug().addKeyValue("peer", peer).setCause(e).log("a request failed");
             answer(id, error(RaftError.EINTERNAL, String.valueOf(e.getMessage())));
@@ -200,13 +205,20 @@ final class ServedStream extends ServerCall.Listener<Frame> implements Connectio
 
     private final class Reply implements RpcContext {
         private final long id;
+        private final Message request;
 
-        Reply(long id) {
+        Reply(long id, Message request) {
             this.id = id;
+            this.request = request;
         }
 
         @Override
         public void sendResponse(Object response) {
+            if (request instanceof RpcRequests.AppendEntriesRequest append
+                    && response instanceof RpcRequests.AppendEntriesResponse appended
+                    && appended.getSuccess()) {
+                server.backlog().appended(append);
+            }
             answer(id, (Message) response);
         }
 

@@ -16,8 +16,8 @@ import io.kvorum.mvcc.RecordCodec;
 import io.kvorum.mvcc.RevisionKey;
 import io.kvorum.mvcc.Table;
 import io.kvorum.snapshot.DatabaseContent;
-import io.kvorum.snapshot.KeyPages;
 import io.kvorum.store.Consistency;
+import io.kvorum.store.KeyScan;
 import io.kvorum.store.Store;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -50,7 +50,7 @@ public final class StoreCopy {
             Revision at = source.readBarrier();
             Map<Long, Long> changes = new HashMap<>();
             Set<LeaseId> leases = new HashSet<>();
-            KeyPages.forEach(source, at, item -> {
+            new KeyScan(source, KeyRange.all(), at).forEach(item -> {
                 long main = item.modified().value();
                 long sub = changes.merge(main, 1L, Long::sum) - 1; // a transaction may have changed several keys
                 state.put(

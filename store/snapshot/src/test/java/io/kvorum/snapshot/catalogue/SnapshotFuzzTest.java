@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Whatever bytes are flipped or cut: a snapshot is told apart from what was saved, or is what was saved. */
 class SnapshotFuzzTest {
-    private static final int ROUNDS = 600;
+    private static final int ROUNDS = 600 * Integer.getInteger("fuzz.scale", 1);
     private static final int TRAILER = 32;
     /** A look at so small a file may not need more, whatever lengths it promises. */
     private static final long MOST_ALLOCATED = 64L << 20;
@@ -47,7 +47,8 @@ class SnapshotFuzzTest {
         void judge(Inspection seen);
     }
 
-    private void fuzz(Path file, long seed, boolean isSealedAgain, Judge judge) throws Exception {
+    private void fuzz(Path file, int variant, boolean isSealedAgain, Judge judge) throws Exception {
+        long seed = Long.getLong("fuzz.seed", 0) + variant;
         byte[] original = Files.readAllBytes(file);
         var random = new SplittableRandom(seed);
         var memory = (ThreadMXBean) ManagementFactory.getThreadMXBean();

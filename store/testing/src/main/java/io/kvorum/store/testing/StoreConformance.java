@@ -12,6 +12,7 @@ import io.kvorum.mvcc.Compare;
 import io.kvorum.mvcc.Operation;
 import io.kvorum.store.Consistency;
 import io.kvorum.store.Fence;
+import io.kvorum.store.KeyScan;
 import io.kvorum.store.Store;
 import io.kvorum.store.StoreException;
 import java.util.ArrayList;
@@ -219,5 +220,36 @@ public abstract class StoreConformance extends StoreFixture {
 
         assertThatThrownBy(() -> put("a", "1")).isInstanceOf(StoreException.Stopped.class);
         assertThatThrownBy(() -> keys("a")).isInstanceOf(StoreException.Stopped.class);
+    }
+
+    @Test
+    void scanReadsARangeThatIsTooLargeForOneResponse() {
+        String large = "x".repeat(1 << 20);
+        Revision filled = Revision.ZERO;
+        for (int i = 10; i < 60; i++) {
+            put("/data/large" + i, large);
+            filled = put("/data/a-small" + i, "v");
+        }
+        delete("/data/large10");
+        KeyRange all = KeyRange.prefix(Key.of("/data/"));
+        var keysOnly = new Operation.Range(
+                all,
+                Revision.ZERO,
+                0,
+                Operation.SortOrder.NONE,
+                Operation.SortTarget.KEY,
+                true,
+                false,
+                Operation.RevisionFilter.NONE);
+        List<String> scanned = new ArrayList<>();
+
+        new KeyScan(store(), all, filled)
+                .forEach(item -> scanned.add(item.key() + " " + item.value().length()));
+
+        assertThat(scanned).hasSize(100).isSorted().contains("/data/large10 " + large.length());
+        assertThat(store().range(keysOnly, Consistency.LINEARIZABLE).answer().items())
+                .hasSize(99);
+        assertThatThrownBy(() -> store().range(new Operation.Range(all), Consistency.LINEARIZABLE))
+                .isInstanceOf(StoreException.ResponseTooLarge.class);
     }
 }

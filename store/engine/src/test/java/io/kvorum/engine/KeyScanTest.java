@@ -1,13 +1,13 @@
-package io.kvorum.snapshot;
+package io.kvorum.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kvorum.engine.EmbeddedStore;
-import io.kvorum.engine.EngineConfig;
+import io.kvorum.model.KeyRange;
 import io.kvorum.mvcc.Answer;
 import io.kvorum.mvcc.Operation;
 import io.kvorum.store.Answered;
 import io.kvorum.store.Consistency;
+import io.kvorum.store.KeyScan;
 import io.kvorum.store.Store;
 import io.kvorum.store.StoreException;
 import io.kvorum.store.testing.ForwardingStore;
@@ -22,7 +22,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class KeyPagesTest implements StoreCalls {
+class KeyScanTest implements StoreCalls {
     private static final int KEYS = 100;
 
     @TempDir
@@ -71,8 +71,8 @@ class KeyPagesTest implements StoreCalls {
 
     private int read(Store source) {
         List<String> keys = new ArrayList<>();
-        KeyPages.forEach(
-                source, source.readBarrier(), item -> keys.add(item.key().toString()));
+        new KeyScan(source, KeyRange.all(), source.readBarrier())
+                .forEach(item -> keys.add(item.key().toString()));
         assertThat(keys).doesNotHaveDuplicates();
         return keys.size();
     }

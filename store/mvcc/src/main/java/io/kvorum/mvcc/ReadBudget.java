@@ -1,0 +1,35 @@
+package io.kvorum.mvcc;
+
+/** Limits the keys and values that one request reads into the heap. Used by one thread. */
+public final class ReadBudget {
+    /** Leaves room in the JVM's 64 MiB of direct memory, where a gRPC response is buffered whole. */
+    public static final long MAX_BYTES = 48 << 20;
+
+    private static final int ITEM_OVERHEAD_BYTES = 64;
+
+    public static final class Exceeded extends RuntimeException {
+        private Exceeded() {
+            super("the request reads more than %d MiB; use a limit, a smaller range or --keys-only"
+                    .formatted(MAX_BYTES >> 20));
+        }
+    }
+
+    private long usedBytes;
+
+    /** @throws Exceeded when the request is over its budget */
+    public void charge(long itemBytes) {
+        usedBytes += itemBytes + ITEM_OVERHEAD_BYTES;
+        if (isExceeded()) {
+            throw new Exceeded();
+        }
+    }
+
+    KeyValue charge(KeyValue item) {
+        charge((long) item.key().bytes().length() + item.value().length());
+        return item;
+    }
+
+    boolean isExceeded() {
+        return usedBytes > MAX_BYTES;
+    }
+}
