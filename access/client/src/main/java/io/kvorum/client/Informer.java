@@ -2,6 +2,7 @@ package io.kvorum.client;
 
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.OwnerReference;
+import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.client.informers.ResourceEventHandler;
 import io.fabric8.kubernetes.client.informers.SharedIndexInformer;
 import io.fabric8.kubernetes.client.informers.cache.BasicItemStore;
@@ -15,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A local, indexed, slightly late copy of the objects of one kind. What it returns is shared: never change it. Add
- * indexes and listeners before {@link Informers#start}; read from any thread.
+ * indexes and listeners before {@link Informers#start}; read from any thread. Secrets are held without their data.
  */
 public final class Informer<T extends HasMetadata> {
     private static final String BY_OWNER = "controller-uid";
@@ -143,7 +144,7 @@ public final class Informer<T extends HasMetadata> {
         public void onDelete(T object, boolean finalStateUnknown) {}
     }
 
-    /** Drops the record of who owns which field, the largest part of many objects, before it is kept. */
+    /** Drops managed fields, the largest part of many objects, and the data of Secrets, which readers get from the API. */
     private static final class SlimStore<T extends HasMetadata> extends BasicItemStore<T> {
         SlimStore() {
             super(Cache::metaNamespaceKeyFunc);
@@ -152,6 +153,13 @@ public final class Informer<T extends HasMetadata> {
         @Override
         public T put(String key, T object) {
             object.getMetadata().setManagedFields(List.of());
+            if (object instanceof Secret secret) {
+                secret.setData(Map.of());
+                secret.getMetadata()
+                        .getAnnotations()
+                        .keySet()
+                        .removeIf(name -> !name.startsWith("kubernetes.io/service-account."));
+            }
             return super.put(key, object);
         }
     }

@@ -4,11 +4,12 @@ import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.fabric8.kubernetes.client.dsl.Resource;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
-import tools.jackson.databind.JsonNode;
 
 /**
  * The few verbs our controllers write with, each against the exact object they looked at: updates carry its
@@ -173,10 +174,10 @@ public final class ObjectApi {
      * The objects of a list at a path, with their metadata alone: custom resources need no conversion for it, so that they can be had
      * when the webhook that converts them is gone.
      */
-    public JsonNode metadataAt(String path) {
-        return RawRequest.listMetadata(client, path)
-                .map(list -> Json.parse(list).path("items"))
-                .orElseGet(Json::array);
+    public List<ObjectMetadata> metadataAt(String path) {
+        List<ObjectMetadata> items = new ArrayList<>();
+        RawRequest.listMetadata(client, path, items::add);
+        return items;
     }
 
     /** Deletes all objects of a list at a path with the given DeleteOptions, which needs no conversion either. */

@@ -4,12 +4,17 @@ import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.fabric8.kubernetes.client.http.HttpRequest;
 import io.fabric8.kubernetes.client.http.HttpResponse;
+import java.io.IOException;
+import java.io.InputStream;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+import tools.jackson.core.JacksonException;
 
 /**
  * Requests by path that fabric8 makes in another way: its patch reads the object before, which costs time and which not everybody
@@ -18,6 +23,7 @@ import java.util.concurrent.TimeoutException;
  */
 final class RawRequest {
     private static final Duration ANSWER = Duration.ofSeconds(60);
+    private static final int MAX_ERROR_BYTES = 64 << 10;
 
     private RawRequest() {}
 
@@ -26,19 +32,37 @@ final class RawRequest {
     }
 
     /** Lists the metadata of objects. */
-    static Optional<String> listMetadata(KubernetesClient client, String path) {
-        return send(client, "GET", path, request(client).header("Accept", MetadataWatch.LIST_TYPES));
+    static void listMetadata(KubernetesClient client, String path, Consumer<ObjectMetadata> items) {
+        stream(client, "GET", path, request(client), items);
     }
 
-    /** Deletes all objects of a list, and gives their metadata. */
-    static Optional<String> deleteList(KubernetesClient client, String path, String options) {
-        return send(
+    /** The response is read in pieces and dropped. */
+    static void deleteList(KubernetesClient client, String path, String options) {
+        stream(client, "DELETE", path, request(client).method("DELETE", "application/json", options), _ -> {});
+    }
+
+    private static void stream(
+            KubernetesClient client,
+            String method,
+            String path,
+            HttpRequest.Builder request,
+            Consumer<ObjectMetadata> items) {
+        String what = method + " " + path;
+        HttpResponse<InputStream> response = send(
                 client,
-                "DELETE",
-                path,
-                request(client)
-                        .method("DELETE", "application/json", options)
-                        .header("Accept", MetadataWatch.LIST_TYPES));
+                what,
+                request.header("Accept", MetadataWatch.LIST_TYPES).uri(uri(client, path)),
+                InputStream.class);
+        try (InputStream body = response.body()) {
+            if (response.isSuccessful()) {
+                MetadataReader.readList(body, items);
+            } else if (response.code() != 404) {
+                throw rejected(
+                        what, response.code(), new String(body.readNBytes(MAX_ERROR_BYTES), StandardCharsets.UTF_8));
+            }
+        } catch (IOException | JacksonException e) {
+            throw new KubernetesClientException(what + " failed", e);
+        }
     }
 
     private static HttpRequest.Builder request(KubernetesClient client) {
@@ -47,19 +71,30 @@ final class RawRequest {
 
     private static Optional<String> send(
             KubernetesClient client, String method, String path, HttpRequest.Builder request) {
-        URI uri = URI.create(client.getMasterUrl().toString().replaceAll("/+$", "") + path);
-        var sent = client.getHttpClient().sendAsync(request.uri(uri).build(), String.class);
         String what = method + " " + path;
+        HttpResponse<String> response = send(client, what, request.uri(uri(client, path)), String.class);
+        if (response.code() == 404) {
+            return Optional.empty();
+        }
+        if (!response.isSuccessful()) {
+            throw rejected(what, response.code(), response.body());
+        }
+        return Optional.of(response.body());
+    }
+
+    private static URI uri(KubernetesClient client, String path) {
+        return URI.create(client.getMasterUrl().toString().replaceAll("/+$", "") + path);
+    }
+
+    private static KubernetesClientException rejected(String what, int code, String body) {
+        return new KubernetesClientException("%s was answered %d: %s".formatted(what, code, body), code, null);
+    }
+
+    private static <T> HttpResponse<T> send(
+            KubernetesClient client, String what, HttpRequest.Builder request, Class<T> body) {
+        var sent = client.getHttpClient().sendAsync(request.build(), body);
         try {
-            HttpResponse<String> answer = sent.get(ANSWER.toSeconds(), TimeUnit.SECONDS);
-            if (answer.code() == 404) {
-                return Optional.empty();
-            }
-            if (!answer.isSuccessful()) {
-                throw new KubernetesClientException(
-                        "%s was answered %d: %s".formatted(what, answer.code(), answer.body()), answer.code(), null);
-            }
-            return Optional.of(answer.body());
+            return sent.get(ANSWER.toSeconds(), TimeUnit.SECONDS);
         } catch (InterruptedException e) {
             sent.cancel(true);
             Thread.currentThread().interrupt();

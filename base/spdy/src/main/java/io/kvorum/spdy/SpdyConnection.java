@@ -151,8 +151,9 @@ public final class SpdyConnection implements AutoCloseable {
                     }
                 }
             }
-        } catch (IOException gone) {
-            // the streams learn of it below
+        } catch (Exception gone) {
+            // The connection broke, or Netty rejected a frame with an undeclared checked exception. The streams end
+            // below.
         } finally {
             close();
             decoder.finishAndReleaseAll();

@@ -17,9 +17,6 @@ public interface ClusterMembership extends ServerPart {
     /** Such as {@code https://10.0.0.2:6443}, sorted. */
     List<String> otherServers();
 
-    /** Whether the data is on other machines, so that this server may be without it. */
-    boolean isDataElsewhere();
-
     /** Where servers answer as members of an etcd, such as {@code 10.0.0.2}; none where they share another datastore. */
     List<String> etcdAddresses();
 

@@ -81,11 +81,6 @@ public final class DatastoreMembership implements ClusterMembership {
     }
 
     @Override
-    public boolean isDataElsewhere() {
-        return sole == null;
-    }
-
-    @Override
     public List<String> etcdAddresses() {
         return sole == null ? List.of() : List.of(sole.address());
     }

@@ -54,11 +54,6 @@ public final class EtcdMembership implements ClusterMembership {
     }
 
     @Override
-    public boolean isDataElsewhere() {
-        return false;
-    }
-
-    @Override
     public List<String> etcdAddresses() {
         return KnownServersFile.storeAddresses(store);
     }

@@ -241,12 +241,10 @@ public final class IngressProxy implements AutoCloseable {
     /** Secrets of other types may hold a certificate too. */
     private Optional<Secret> secret(ObjectKey key) {
         secretsInUse.add(key);
-        Optional<Secret> watched = certificates.find(key);
-        if (watched.isPresent()) {
-            return watched;
-        }
         Optional<Secret> found = api.find(Secret.class, key);
-        passwords.put(key, version(found));
+        if (certificates.find(key).isEmpty()) {
+            passwords.put(key, version(found));
+        }
         return found;
     }
 

@@ -1,7 +1,7 @@
 package io.kvorum.cli;
 
 import java.time.Duration;
-import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -15,6 +15,9 @@ final class HeapCollector implements AutoCloseable {
     private static final Duration LOOK_EVERY = Duration.ofSeconds(10);
     /** A collection that frees less is not worth its pause. */
     private static final long LEAST_GROWTH_BYTES = 24L << 20;
+    /** Growth at which a collection does not wait for the next look. */
+    private static final long ALERT_GROWTH_BYTES = 96L << 20;
+
     /** Collections of the young generation between two looks; an idle server has one in 20 s. */
     private static final long BUSY_COLLECTIONS = 10;
     /** The same load collects a young generation of twice the size half as often: with one limit it would change size for ever. */
@@ -32,11 +35,17 @@ final class HeapCollector implements AutoCloseable {
         /** How often the young generation was collected so far. */
         long youngCollections();
 
+        /** Calls the listener when the old generation has reached the size that was last given to {@link #alertAt}. */
+        void onAlert(Runnable listener);
+
+        void alertAt(long oldBytes);
+
         /** Collects both generations, and makes the young one as large as it may be, or as small. */
         void collect(boolean isYoungLarge);
     }
 
-    private final CountDownLatch closing = new CountDownLatch(1);
+    private final Semaphore wakeUps = new Semaphore(0);
+    private volatile boolean isClosed;
     private final Runnable calm;
     private long youngCollections;
     private int calmLooks;
@@ -56,11 +65,33 @@ final class HeapCollector implements AutoCloseable {
     private void run(Heap heap) {
         try {
             youngCollections = heap.youngCollections();
-            while (!closing.await(LOOK_EVERY.toMillis(), TimeUnit.MILLISECONDS)) {
-                look(heap);
+            heap.onAlert(wakeUps::release);
+            long nextLook = System.nanoTime() + LOOK_EVERY.toNanos();
+            while (!isClosed) {
+                heap.alertAt(alertBytes(heap));
+                if (wakeUps.tryAcquire(nextLook - System.nanoTime(), TimeUnit.NANOSECONDS)) {
+                    alerted(heap);
+                }
+                if (System.nanoTime() - nextLook >= 0) {
+                    look(heap);
+                    nextLook = System.nanoTime() + LOOK_EVERY.toNanos();
+                }
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
+        }
+    }
+
+    private static long alertBytes(Heap heap) {
+        return heap.survivedBytes() + Math.max(heap.survivedBytes() / 2, ALERT_GROWTH_BYTES);
+    }
+
+    /** Large objects can fill the old generation up to the heap limit between two looks. */
+    void alerted(Heap heap) {
+        if (!isClosed && heap.oldBytes() >= alertBytes(heap)) {
+            heap.collect(true);
+            isBusy = true;
+            calmLooks = 0;
         }
     }
 
@@ -86,6 +117,7 @@ final class HeapCollector implements AutoCloseable {
 
     @Override
     public void close() {
-        closing.countDown();
+        isClosed = true;
+        wakeUps.release();
     }
 }

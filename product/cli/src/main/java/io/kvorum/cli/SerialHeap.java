@@ -7,6 +7,7 @@ import java.lang.management.MemoryPoolMXBean;
 import java.lang.management.MemoryUsage;
 import java.util.List;
 import java.util.Optional;
+import javax.management.NotificationEmitter;
 
 /**
  * This JVM's heap, if the serial collector keeps it. After a full collection the young generation gets a {@code NewRatio}th of the old
@@ -66,6 +67,17 @@ final class SerialHeap implements HeapCollector.Heap {
     @Override
     public long youngCollections() {
         return young.getCollectionCount();
+    }
+
+    @Override
+    public void onAlert(Runnable listener) {
+        ((NotificationEmitter) ManagementFactory.getMemoryMXBean())
+                .addNotificationListener((_, _) -> listener.run(), null, null);
+    }
+
+    @Override
+    public void alertAt(long oldBytes) {
+        old.setUsageThreshold(Math.min(oldBytes, old.getUsage().getMax()));
     }
 
     @Override

@@ -22,6 +22,17 @@ class HeapCollectorTest {
     }
 
     @Test
+    void fastGrowthIsCollectedAtOnceButAStaleAlertIsIgnored() {
+        var heap = new Heap(60 * MB, 100 * MB);
+        collector.alerted(heap);
+        assertThat(heap.collections).isEmpty();
+
+        heap.used = 160 * MB;
+        collector.alerted(heap);
+        assertThat(heap.collections).containsExactly("large");
+    }
+
+    @Test
     void lessIsLeftAlone() {
         var heap = new Heap(60 * MB, 89 * MB);
 
@@ -133,6 +144,12 @@ class HeapCollectorTest {
         public long youngCollections() {
             return youngCollections;
         }
+
+        @Override
+        public void onAlert(Runnable listener) {}
+
+        @Override
+        public void alertAt(long oldBytes) {}
 
         @Override
         public void collect(boolean isYoungLarge) {

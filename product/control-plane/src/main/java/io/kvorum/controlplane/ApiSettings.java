@@ -37,7 +37,8 @@ record ApiSettings(
                                 .text("admission-control-config-file")
                                 .map(Path::of)
                                 .map(PodSecuritySettings::read)
-                                .orElse(PodSecuritySettings.NONE), settings.api().getAddress().isLoopbackAddress()),
+                                .orElse(PodSecuritySettings.NONE),
+                        settings.advertised().getAddress().isLoopbackAddress()),
                 new AuthenticationArguments(arguments),
                 new AuditArguments(arguments));
     }

@@ -70,9 +70,7 @@ public final class ControlPlane {
     public ApiServer startApi(Store store, ClusterMembership servers, KubeletTunnels tunnels, ValueSeal seal) {
         var api = new ApiStart(settings, apiSettings, certificates, tunnels, metrics, clock);
         Registry registry = parts.started("registry", api.registry(store, seal));
-        if (servers.isDataElsewhere()) {
-            registry.holdAllKinds();
-        }
+        registry.holdAllKinds();
         ApiServerAddresses running = parts.started(
                 "API server's lease",
                 servers.announce(settings.advertised().getAddress().getHostAddress()));

@@ -1,7 +1,5 @@
 package io.kvorum.apiserver;
 
-import io.kvorum.apiserver.routing.RoutingTable;
-
 import io.kvorum.apimachinery.type.GroupVersion;
 import io.kvorum.apimachinery.type.GroupVersionResource;
 import io.kvorum.apiserver.admission.AdmissionChain;
@@ -33,8 +31,10 @@ import io.kvorum.apiserver.handle.VirtualResource;
 import io.kvorum.apiserver.http.RequestInfo;
 import io.kvorum.apiserver.http.RequestMetrics;
 import io.kvorum.apiserver.http.TimeLimit;
+import io.kvorum.apiserver.memory.ServerMemory;
 import io.kvorum.apiserver.proxy.Connections;
 import io.kvorum.apiserver.proxy.ServiceBackends;
+import io.kvorum.apiserver.routing.RoutingTable;
 import io.kvorum.apiserver.webhook.WebhookCalls;
 import io.kvorum.http.Endpoint;
 import io.kvorum.http.Exchange;
@@ -94,11 +94,17 @@ public final class ApiServer implements Endpoint, AutoCloseable {
     }
 
     private RequestPipeline.Stages stages(ClusterObjects objects) {
-        Connections connections = new Connections(objects, services, parts.kubeletTls(), parts.tunnels(), config.admission().allowsLoopbackEndpoints());
+        Connections connections = new Connections(
+                objects,
+                services,
+                parts.kubeletTls(),
+                parts.tunnels(),
+                config.admission().allowsLoopbackEndpoints());
         Delegates delegates = new Delegates(
                 tokenIssuer(objects),
                 connections::connect,
                 this::requireCreation,
+                new ServerMemory(parts.registry(), config.limits().heap(), parts.metrics(), parts.clock()),
                 reviews(authenticator, new AccessReviews(authorizer)));
         ResourceHandler resources = new ResourceHandler(
                 parts.registry(),

@@ -1,12 +1,7 @@
 package io.kvorum.apiserver;
 
-import io.kvorum.apiserver.routing.Route;
-import io.kvorum.apiserver.routing.RoutingTable;
-
 import io.kvorum.apimachinery.status.ApiException;
 import io.kvorum.apimachinery.status.ApiStatus;
-import io.kvorum.apiserver.aggregation.AggregatedApi;
-import io.kvorum.apiserver.aggregation.AggregatedApis;
 import io.kvorum.apiserver.audit.Audit;
 import io.kvorum.apiserver.audit.RecordedRequest;
 import io.kvorum.apiserver.authn.Authenticated;
@@ -24,13 +19,14 @@ import io.kvorum.apiserver.http.RequestParser;
 import io.kvorum.apiserver.http.StatusResponse;
 import io.kvorum.apiserver.http.TimeLimit;
 import io.kvorum.apiserver.proxy.Connections;
+import io.kvorum.apiserver.routing.Route;
+import io.kvorum.apiserver.routing.RoutingTable;
 import io.kvorum.http.BodyTooLarge;
 import io.kvorum.http.Endpoint;
 import io.kvorum.http.Exchange;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HexFormat;
-import java.util.Optional;
 import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -147,7 +143,8 @@ final class RequestPipeline implements Endpoint {
             case Route.Aggregated aggregated ->
                 longRequests.during(() -> aggregated.api().answer(authorized, exchange));
             case Route.NonResource _ -> stages.pages().handle(exchange);
-            case Route.Resource resource when authorized.request().subresource().equals("proxy") -> {
+            case Route.Resource resource
+            when authorized.request().subresource().equals("proxy") -> {
                 stages.resources().admitConnection(resource, authorized, exchange);
                 stages.connections().proxy(authorized, exchange);
             }

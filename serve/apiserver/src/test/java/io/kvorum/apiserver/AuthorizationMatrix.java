@@ -1,16 +1,16 @@
 package io.kvorum.apiserver;
 
-import java.util.regex.Pattern;
+import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.ArrayList;
-import java.util.stream.Collectors;
-import java.time.Duration;
 import io.kvorum.apimachinery.type.GroupVersion;
+import io.kvorum.apimachinery.type.ResourceType;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
-import io.kvorum.apimachinery.type.ResourceType;
 import java.util.Set;
-import static org.assertj.core.api.Assertions.assertThat;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /** Sends every method to every URL shape of every served resource as several identities, and classifies the responses. */
 final class AuthorizationMatrix {
@@ -74,7 +74,8 @@ final class AuthorizationMatrix {
     }
 
     private void create(String path, String body) throws Exception {
-        Response response = server.send("POST", path, body.replace('\'', '"'), List.of("Content-Type", "application/json"));
+        Response response =
+                server.send("POST", path, body.replace('\'', '"'), List.of("Content-Type", "application/json"));
         assertThat(response.code()).as(response.body()).isIn(201, 409);
     }
 
@@ -118,11 +119,13 @@ final class AuthorizationMatrix {
     private String decision(String method, String path, List<String> identity) {
         List<String> headers = new ArrayList<>(List.of("Impersonate-User", identity.getFirst()));
         identity.stream().skip(1).forEach(group -> headers.addAll(List.of("Impersonate-Group", group)));
-        headers.addAll(List.of("Content-Type", method.equals("PATCH") ? "application/merge-patch+json" : "application/json"));
+        headers.addAll(
+                List.of("Content-Type", method.equals("PATCH") ? "application/merge-patch+json" : "application/json"));
         boolean isWatch = method.equals("WATCH");
         String body = isWatch || method.equals("GET") || method.equals("DELETE") ? "" : "{}";
         try {
-            return classify(server.send(isWatch ? "GET" : method, path + QUERY + (isWatch ? "&watch=true" : ""), body, headers));
+            return classify(server.send(
+                    isWatch ? "GET" : method, path + QUERY + (isWatch ? "&watch=true" : ""), body, headers));
         } catch (Exception e) {
             throw new AssertionError(method + " " + path, e);
         }

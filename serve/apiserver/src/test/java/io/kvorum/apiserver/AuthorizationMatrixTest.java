@@ -1,36 +1,37 @@
 package io.kvorum.apiserver;
 
-import java.util.ArrayList;
-import java.util.Base64;
-import io.kvorum.kinds.builtin.BuiltInKinds;
-import java.io.ByteArrayInputStream;
-import java.time.Duration;
-import java.nio.file.Files;
-import java.util.function.Function;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kvorum.apimachinery.codec.YamlDocuments;
 import io.kvorum.apimachinery.type.GroupVersion;
-import java.util.HashMap;
 import io.kvorum.http.Headers;
+import io.kvorum.http.LocalCall;
+import io.kvorum.kinds.builtin.BuiltInKinds;
+import io.kvorum.pki.Identity;
+import io.kvorum.pki.Pem;
+import io.kvorum.pki.ReloadableKeyManager;
+import io.kvorum.pki.Trust;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.io.IOException;
-import io.kvorum.pki.Identity;
-import java.io.InputStream;
-import tools.jackson.databind.json.JsonMapper;
-import tools.jackson.databind.JsonNode;
-import java.util.List;
-import io.kvorum.http.LocalCall;
-import java.util.Map;
-import java.nio.file.Path;
-import io.kvorum.pki.Pem;
-import io.kvorum.pki.ReloadableKeyManager;
 import java.nio.charset.StandardCharsets;
-import org.junit.jupiter.api.io.TempDir;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
-import io.kvorum.pki.Trust;
-import java.net.URI;
-import io.kvorum.apimachinery.codec.YamlDocuments;
-import static org.assertj.core.api.Assertions.assertThat;
+import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Compares routing and authorization with decisions recorded from Kubernetes. To record them again, run this test with
@@ -58,8 +59,8 @@ class AuthorizationMatrixTest {
             List<String> different = paths().parallelStream()
                     .map(path -> Map.entry(path, matrix.decisions(path)))
                     .filter(ours -> !ours.getValue().equals(expected.get(ours.getKey())))
-                    .map(ours -> "%n%s %s%n#%s %s".formatted(
-                            ours.getValue(), ours.getKey(), expected.get(ours.getKey()), "expected"))
+                    .map(ours -> "%n%s %s%n#%s %s"
+                            .formatted(ours.getValue(), ours.getKey(), expected.get(ours.getKey()), "expected"))
                     .toList();
 
             assertThat(String.join("", different)).isEmpty();
@@ -89,13 +90,17 @@ class AuthorizationMatrixTest {
     private static void record(AuthorizationMatrix.Server upstream) throws Exception {
         AuthorizationMatrix matrix = new AuthorizationMatrix(upstream);
         matrix.prepare();
-        JsonNode version = JsonMapper.shared().readTree(upstream.send("GET", "/version", "", List.of()).body());
+        JsonNode version = JsonMapper.shared()
+                .readTree(upstream.send("GET", "/version", "", List.of()).body());
         List<String> lines = new ArrayList<>(List.of(
-                "# Recorded by AuthorizationMatrixTest from Kubernetes " + version.path("gitVersion").asString() + ".",
+                "# Recorded by AuthorizationMatrixTest from Kubernetes "
+                        + version.path("gitVersion").asString() + ".",
                 "# Words: " + String.join(" ", AuthorizationMatrix.METHODS) + ".",
                 "# Letters: anonymous, default ServiceAccount, view, edit, admin, cluster-admin in the namespace, node, system:masters.",
                 "# f forbidden, n no such path, m method not allowed, S served."));
-        lines.addAll(paths().parallelStream().map(path -> matrix.decisions(path) + " " + path).toList());
+        lines.addAll(paths().parallelStream()
+                .map(path -> matrix.decisions(path) + " " + path)
+                .toList());
         Files.write(RECORDED, lines);
     }
 
@@ -142,6 +147,7 @@ class AuthorizationMatrixTest {
     /** A watch that was accepted has no end. */
     private static AuthorizationMatrix.Response response(int code, InputStream body, String path) throws IOException {
         boolean isStream = code == 200 && path.contains("watch");
-        return new AuthorizationMatrix.Response(code, isStream ? "" : new String(body.readAllBytes(), StandardCharsets.UTF_8));
+        return new AuthorizationMatrix.Response(
+                code, isStream ? "" : new String(body.readAllBytes(), StandardCharsets.UTF_8));
     }
 }

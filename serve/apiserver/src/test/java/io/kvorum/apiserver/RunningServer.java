@@ -1,11 +1,10 @@
 package io.kvorum.apiserver;
 
-import io.kvorum.apiserver.admission.LostNodes;
-import io.kvorum.apiserver.admission.PodSecuritySettings;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.apiserver.admission.AdmissionSettings;
+import io.kvorum.apiserver.admission.LostNodes;
+import io.kvorum.apiserver.admission.PodSecuritySettings;
 import io.kvorum.apiserver.audit.Audit;
 import io.kvorum.apiserver.audit.AuditArguments;
 import io.kvorum.apiserver.authn.external.AuthenticationArguments;

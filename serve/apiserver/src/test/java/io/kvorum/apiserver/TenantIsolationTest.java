@@ -1,18 +1,19 @@
 package io.kvorum.apiserver;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import java.util.stream.Collectors;
-import org.junit.jupiter.params.provider.CsvSource;
-import java.time.Duration;
-import java.util.stream.IntStream;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.nio.file.Path;
-import java.nio.charset.StandardCharsets;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import static org.assertj.core.api.Assertions.assertThat;
 
 /** Requests by which a tenant or a node could reach beyond its own objects. */
 class TenantIsolationTest {
@@ -52,9 +53,11 @@ class TenantIsolationTest {
         var owner = grant("owner", "'apiGroups':['*'],'resources':['*'],'verbs':['*']");
 
         assertThat(owner.get("/api/v1/namespaces/web/nodes").code()).isEqualTo(404);
-        assertThat(owner.get("/api/v1/namespaces/web/nodes/h1/proxy/pods").code()).isEqualTo(404);
+        assertThat(owner.get("/api/v1/namespaces/web/nodes/h1/proxy/pods").code())
+                .isEqualTo(404);
         assertThat(owner.delete("/api/v1/namespaces/web/namespaces/web").code()).isEqualTo(404);
-        assertThat(admin.get("/apis/example.com/v1/nodes/h1/proxy/healthz").code()).isEqualTo(404);
+        assertThat(admin.get("/apis/example.com/v1/nodes/h1/proxy/healthz").code())
+                .isEqualTo(404);
     }
 
     @Test
@@ -80,7 +83,9 @@ class TenantIsolationTest {
         String path = "/api/v1/namespaces/web/secrets?fieldSelector=metadata.name%3Down";
 
         assertThat(user.get(path).code()).isEqualTo(200);
-        assertThat(user.post(path, "{'apiVersion':'v1','kind':'Secret','metadata':{'name':'another'}}").code()).isEqualTo(403);
+        assertThat(user.post(path, "{'apiVersion':'v1','kind':'Secret','metadata':{'name':'another'}}")
+                        .code())
+                .isEqualTo(403);
         assertThat(user.delete(path).code()).isEqualTo(403);
     }
 
@@ -103,7 +108,8 @@ class TenantIsolationTest {
 
     @Test
     void nodeCreatesMirrorPodWithoutReferences() throws Exception {
-        assertThat(node.post(PODS + "?dryRun=All", MIRROR_POD.formatted("", "")).code()).isEqualTo(201);
+        assertThat(node.post(PODS + "?dryRun=All", MIRROR_POD.formatted("", "")).code())
+                .isEqualTo(201);
     }
 
     @Test
@@ -143,7 +149,8 @@ class TenantIsolationTest {
                 {'apiVersion':'admissionregistration.k8s.io/v1','kind':'ValidatingAdmissionPolicyBinding',
                  'metadata':{'name':'no-proxy'},'spec':{'policyName':'no-proxy','validationActions':['Deny']}}""");
 
-        assertThat(awaitOther(200, admin, "/api/v1/nodes/h1/proxy/healthz").text()).contains("no proxy");
+        assertThat(awaitOther(200, admin, "/api/v1/nodes/h1/proxy/healthz").text())
+                .contains("no proxy");
     }
 
     @Test
@@ -153,7 +160,8 @@ class TenantIsolationTest {
 
         var response = user.post(
                 RBAC + "/namespaces/web/roles",
-                "{'metadata':{'name':'huge'},'rules':[{'verbs':%1$s,'apiGroups':%1$s,'resources':%1$s}]}".formatted(many));
+                "{'metadata':{'name':'huge'},'rules':[{'verbs':%1$s,'apiGroups':%1$s,'resources':%1$s}]}"
+                        .formatted(many));
 
         assertThat(response.code()).isEqualTo(403);
         assertThat(response.text()).contains("too large to check for privilege escalation");
@@ -206,23 +214,26 @@ class TenantIsolationTest {
 
     @Test
     void systemPriorityClassCannotBeDeleted() throws Exception {
-        assertThat(admin.delete("/apis/scheduling.k8s.io/v1/priorityclasses/system-cluster-critical").code()).isEqualTo(403);
+        assertThat(admin.delete("/apis/scheduling.k8s.io/v1/priorityclasses/system-cluster-critical")
+                        .code())
+                .isEqualTo(403);
     }
 
     /** Binds a role with this rule in the namespace, and waits until the authorizer has seen it. */
     private static RunningServer.Client grant(String user, String rule) throws Exception {
         admin.post(RBAC + "/namespaces/web/roles", """
-                {'metadata':{'name':'%s'},'rules':[{%s},{'apiGroups':[''],'resources':['limitranges'],'verbs':['list']}]}"""
-                .formatted(user, rule));
+                {'metadata':{'name':'%s'},'rules':[{%s},{'apiGroups':[''],'resources':['limitranges'],'verbs':['list']}]}""".formatted(user, rule));
         admin.post(RBAC + "/namespaces/web/rolebindings", """
                 {'metadata':{'name':'%1$s'},'roleRef':{'apiGroup':'rbac.authorization.k8s.io','kind':'Role','name':'%1$s'},
                  'subjects':[{'apiGroup':'rbac.authorization.k8s.io','kind':'User','name':'%1$s'}]}""".formatted(user));
         var client = server.client(user);
-        assertThat(awaitOther(403, client, "/api/v1/namespaces/web/limitranges").code()).isEqualTo(200);
+        assertThat(awaitOther(403, client, "/api/v1/namespaces/web/limitranges").code())
+                .isEqualTo(200);
         return client;
     }
 
-    private static RunningServer.Answer awaitOther(int code, RunningServer.Client client, String path) throws Exception {
+    private static RunningServer.Answer awaitOther(int code, RunningServer.Client client, String path)
+            throws Exception {
         long deadline = System.nanoTime() + Duration.ofSeconds(30).toNanos();
         var response = client.get(path);
         while (response.code() == code && System.nanoTime() < deadline) {

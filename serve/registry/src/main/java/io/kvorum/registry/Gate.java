@@ -25,4 +25,12 @@ public interface Gate {
      * @throws io.kvorum.apimachinery.status.ApiException to refuse
      */
     default void check(@Nullable ObjectNode object, @Nullable ObjectNode old) {}
+
+    /**
+     * Right before a create or update is written.
+     *
+     * @param oldBytes of the stored value; 0 for a create
+     * @throws io.kvorum.apimachinery.status.ApiException to reject the write
+     */
+    default void checkSize(int bytes, int oldBytes) {}
 }

@@ -1,6 +1,5 @@
 package io.kvorum.registry;
 
-import io.kvorum.model.Bytes;
 import io.kvorum.model.Key;
 import io.kvorum.model.KeyRange;
 import io.kvorum.model.Revision;
@@ -8,8 +7,8 @@ import io.kvorum.mvcc.Compare;
 import io.kvorum.mvcc.KeyValue;
 import io.kvorum.mvcc.Operation;
 import io.kvorum.registry.cache.UnreadableValue;
-import io.kvorum.store.Consistency;
 import io.kvorum.store.Fence;
+import io.kvorum.store.KeyScan;
 import io.kvorum.store.Store;
 import io.kvorum.store.StoreException;
 import java.time.Instant;
@@ -30,7 +29,6 @@ import tools.jackson.databind.node.ObjectNode;
 final class Housekeeping implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Housekeeping.class);
     private static final KeyRange EVENTS = KeyRange.prefix(Key.of("/registry/events/"));
-    private static final long CHUNK = 500;
 
     private final Store store;
     private final InstantSource clock;
@@ -94,20 +92,10 @@ final class Housekeeping implements AutoCloseable {
 
     private void expireEvents(Fence term) {
         Instant oldest = clock.instant().minus(configuration.eventLifetime());
-        Bytes from = EVENTS.start();
-        boolean more = true;
-        while (more) {
-            var answer = store.range(
-                            new Operation.Range(new KeyRange(from, EVENTS.end()), Revision.ZERO, CHUNK),
-                            Consistency.SERIALIZABLE)
-                    .answer();
-            for (KeyValue item : answer.items()) {
-                if (lastSeen(item).isBefore(oldest)) {
-                    delete(item, term);
-                }
-                from = item.key().bytes().concat(Bytes.wrap(new byte[1]));
+        for (KeyValue item : new KeyScan(store, EVENTS, Revision.ZERO)) {
+            if (lastSeen(item).isBefore(oldest)) {
+                delete(item, term);
             }
-            more = answer.more();
         }
     }
 

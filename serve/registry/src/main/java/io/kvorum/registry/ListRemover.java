@@ -9,6 +9,9 @@ import java.util.function.Supplier;
 
 /** Deletes all that a list holds, one by one; what somebody else has deleted meanwhile is passed over. Any thread. */
 final class ListRemover {
+    /** Of further objects only the names are returned. */
+    private static final long MAX_RETURNED_BYTES = 4 << 20;
+
     private final Registry registry;
 
     ListRemover(Registry registry) {
@@ -21,22 +24,24 @@ final class ListRemover {
             boolean isUnreadableMeant,
             DeleteOptions delete,
             Supplier<WriteOptions> options) {
-        ObjectFormat format = registry.format(type);
-        List<ObjectPath> paths = new ArrayList<>();
-        for (StoredObject item : list.items()) {
-            Metadata metadata = Metadata.of(format.metadata(item));
-            paths.add(new ObjectPath(type, metadata.namespace(), metadata.name()));
-        }
+        List<String> names =
+                new ArrayList<>(ObjectReader.paths(type, list.items().keys()));
         if (isUnreadableMeant) {
-            for (String path : list.unreadable()) {
-                int slash = path.indexOf('/');
-                paths.add(new ObjectPath(type, path.substring(0, Math.max(0, slash)), path.substring(slash + 1)));
-            }
+            names.addAll(list.unreadable());
         }
         List<StoredObject> deleted = new ArrayList<>();
-        for (ObjectPath path : paths) {
+        long bytes = 0;
+        for (String name : names) {
+            int slash = name.indexOf('/');
+            ObjectPath path = new ObjectPath(type, name.substring(0, Math.max(0, slash)), name.substring(slash + 1));
             try {
-                deleted.add(registry.delete(path, delete, options.get()).object());
+                StoredObject object =
+                        registry.delete(path, delete, options.get()).object();
+                bytes += object.value().length();
+                deleted.add(
+                        bytes <= MAX_RETURNED_BYTES
+                                ? object
+                                : new StoredObject(path.key(), path.standIn(), object.revision()));
             } catch (ApiException e) {
                 if (!e.status().reason().equals("NotFound")) {
                     throw e;

@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import tools.jackson.core.JsonParser;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
@@ -82,13 +83,28 @@ public final class ObjectFormat {
      * labels and annotations are those that are stored.
      */
     public ObjectNode metadata(StoredObject object) {
-        if (!conversion.isRemote()) {
+        if (!conversion.isRemote() && !object.value().startsWith(head)) {
             return tree(object);
         }
         ObjectNode shown = JSON.createObjectNode();
         shown.put("kind", type.kind()).put("apiVersion", type.groupVersion().apiVersion());
-        shown.set("metadata", parse(object.value()).path("metadata"));
+        shown.set("metadata", storedMetadata(object.value()));
         return at(object.revision(), shown);
+    }
+
+    /** Parses no further than the end of the metadata, which precedes the data. */
+    private static JsonNode storedMetadata(Bytes json) {
+        try (JsonParser parser = JSON.createParser(json.toByteArray())) {
+            parser.nextToken();
+            for (String name = parser.nextName(); name != null; name = parser.nextName()) {
+                parser.nextToken();
+                if (name.equals("metadata")) {
+                    return parser.readValueAsTree();
+                }
+                parser.skipChildren();
+            }
+        }
+        return JSON.createObjectNode();
     }
 
     /**
@@ -116,9 +132,10 @@ public final class ObjectFormat {
      * @throws ApiException 500 when the program does not answer
      */
     public List<StoredObject> converted(List<StoredObject> objects) {
-        if (!conversion.isRemote()) {
-            return objects;
-        }
+        return conversion.isRemote() ? new ConvertedList(objects, this::convertAll) : objects;
+    }
+
+    private List<StoredObject> convertAll(List<StoredObject> objects) {
         Map<Bytes, Bytes> found = new HashMap<>();
         List<Bytes> asked = new ArrayList<>();
         int bytes = 0;

@@ -1,7 +1,7 @@
 package io.kvorum.registry;
 
 import io.kvorum.model.Revision;
-import io.kvorum.registry.cache.StoredObject;
+import io.kvorum.registry.cache.ObjectPages;
 import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -9,13 +9,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * A list as of one revision.
  *
+ * @param items read from the store on demand; used by one thread
  * @param continuation token of the next page; empty when this is the last
  * @param remaining how many objects are on the pages to come; null when unknown
  * @param staleSince since when this replica may have missed changes; null when it has not
  * @param unreadable the paths ({@code namespace/name}, or {@code name}) of objects that are left out since they cannot be read
  */
 public record ObjectList(
-        List<StoredObject> items,
+        ObjectPages items,
         Revision revision,
         String continuation,
         @Nullable Long remaining,
@@ -23,23 +24,5 @@ public record ObjectList(
         List<String> unreadable) {
     public ObjectList {
         unreadable = List.copyOf(unreadable);
-    }
-
-    public ObjectList(
-            List<StoredObject> items,
-            Revision revision,
-            String continuation,
-            @Nullable Long remaining,
-            @Nullable Instant staleSince) {
-        this(items, revision, continuation, remaining, staleSince, List.of());
-    }
-
-    /** The same objects in another form. */
-    public ObjectList showing(List<StoredObject> others) {
-        return new ObjectList(others, revision, continuation, remaining, staleSince, unreadable);
-    }
-
-    ObjectList without(List<String> paths) {
-        return new ObjectList(items, revision, continuation, remaining, staleSince, paths);
     }
 }

@@ -10,9 +10,10 @@ import io.kvorum.model.KeyRange;
 import io.kvorum.model.Revision;
 import io.kvorum.mvcc.KeyValue;
 import io.kvorum.mvcc.Operation;
+import io.kvorum.registry.cache.HistoricalList;
+import io.kvorum.registry.cache.ObjectSnapshot;
 import io.kvorum.registry.cache.ObjectWatch;
 import io.kvorum.registry.cache.StoredObject;
-import io.kvorum.registry.cache.UnreadableValue;
 import io.kvorum.registry.cache.WatchCache;
 import io.kvorum.store.Consistency;
 import io.kvorum.store.Store;
@@ -20,9 +21,7 @@ import io.kvorum.store.StoreException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Reads objects: from the watch cache as of now or later, from the store as of an exact revision. Any thread. */
@@ -39,7 +38,6 @@ final class ObjectReader {
      */
     private static final Duration ELECTION = Duration.ofSeconds(2);
 
-    private static final long CHUNK = 1000;
     private static final String EXACT = "Exact";
     private static final String NOT_OLDER = "NotOlderThan";
 
@@ -78,13 +76,11 @@ final class ObjectReader {
 
     /** A store outside this process answers no read at all while it is away. */
     private LookupResult lastSeen(ObjectPath path, StoreException.NoQuorum away) {
-        WatchCache.Objects objects = cache.objects(path.type());
+        ObjectSnapshot objects = cache.objects(path.type());
         if (objects.unreadable().contains(path.key())) {
             throw away;
         }
-        return new LookupResult(
-                Optional.ofNullable(objects.tree().find(path.key())),
-                store.status().lastContact());
+        return new LookupResult(objects.find(path.key()), store.status().lastContact());
     }
 
     /** How far a reader that wants the present may go; {@code staleSince} when there is no quorum to ask. */
@@ -179,43 +175,50 @@ final class ObjectReader {
     }
 
     private ObjectList fromCache(ResourceType type, ListOptions options, @Nullable Instant staleSince) {
-        WatchCache.Objects objects = cache.objects(type);
-        KeyRange range = range(type, options.namespace());
-        List<String> unreadable = objects.unreadable().stream()
-                .filter(range::contains)
-                .map(key -> path(type, key))
-                .toList();
-        List<StoredObject> items = new ArrayList<>();
-        for (StoredObject object : objects.tree().from(range.start(), range.end())) {
-            if (options.selection().matches(object.value())) {
-                if (options.limit() > 0 && items.size() == options.limit()) {
-                    int left = objects.tree().rankOfEnd(range.end())
-                            - objects.tree().rank(object.key().bytes());
-                    return page(items, objects.revision(), range, options, left, staleSince)
-                            .without(unreadable);
-                }
-                items.add(object);
-            }
-        }
-        return new ObjectList(items, objects.revision(), "", null, staleSince, unreadable);
+        return fromSnapshot(
+                type,
+                options,
+                cache.objects(type),
+                range(type, options.namespace()).start(),
+                staleSince);
     }
 
-    /** How people name the object under the key. */
-    private static String path(ResourceType type, Key key) {
-        return key.toString().substring(type.storagePrefix().length());
-    }
-
-    private static ObjectList page(
-            List<StoredObject> items,
-            Revision revision,
-            KeyRange range,
+    private ObjectList fromSnapshot(
+            ResourceType type,
             ListOptions options,
-            long remaining,
+            ObjectSnapshot snapshot,
+            Bytes start,
             @Nullable Instant staleSince) {
-        String token = ContinueToken.behind(items.getLast().key(), range.start(), revision.value())
-                .text();
-        Long count = options.selection().isEverything() ? remaining : null;
-        return new ObjectList(items, revision, token, count, staleSince);
+        KeyRange range = range(type, options.namespace());
+        KeyRange rest = new KeyRange(start, range.end());
+        ObjectSnapshot.Page page = snapshot.select(rest, options.selection(), options.limit());
+        if (staleSince != null) {
+            page.items().requireReadable();
+        }
+        List<String> unreadable = paths(
+                type, snapshot.unreadable().stream().filter(rest::contains).toList());
+        if (page.remaining() == 0) {
+            return new ObjectList(page.items(), snapshot.revision(), "", null, staleSince, unreadable);
+        }
+        cache.keepForPaging(type, snapshot);
+        return new ObjectList(
+                page.items(),
+                snapshot.revision(),
+                ContinueToken.behind(
+                                page.items().keys().getLast(),
+                                range.start(),
+                                snapshot.revision().value())
+                        .text(),
+                options.selection().isEverything() ? Long.valueOf(page.remaining()) : null,
+                staleSince,
+                unreadable);
+    }
+
+    /** As {@code namespace/name}, or {@code name}. */
+    static List<String> paths(ResourceType type, List<Key> keys) {
+        return keys.stream()
+                .map(key -> key.bytes().utf8().substring(type.storagePrefix().length()))
+                .toList();
     }
 
     private ObjectList nextPage(ResourceType type, ListOptions options, ContinueToken token) {
@@ -226,8 +229,12 @@ final class ObjectReader {
         Present present = catchUp();
         Revision at =
                 token.revision() == ContinueToken.NOW ? store.status().revision() : new Revision(token.revision());
+        Bytes start = token.startUnder(range.start());
         try {
-            return fromStore(type, options, at, token.startUnder(range.start()), present.staleSince());
+            return cache.pagedSnapshot(type, at)
+                    .filter(_ -> !at.isBefore(store.status().compacted()))
+                    .map(snapshot -> fromSnapshot(type, options, snapshot, start, present.staleSince()))
+                    .orElseGet(() -> fromStore(type, options, at, start, present.staleSince()));
         } catch (StoreException.Compacted e) {
             throw tooOld(token);
         }
@@ -251,45 +258,35 @@ final class ObjectReader {
     private ObjectList fromStore(
             ResourceType type, ListOptions options, Revision at, Bytes start, @Nullable Instant staleSince) {
         KeyRange range = range(type, options.namespace());
-        List<StoredObject> items = new ArrayList<>();
-        List<String> unreadable = new ArrayList<>();
-        Bytes from = start;
-        while (true) {
-            long chunk = options.limit() > 0 ? options.limit() - items.size() + 1 : CHUNK;
-            var answer = store.range(
-                            new Operation.Range(new KeyRange(from, range.end()), at, chunk), Consistency.SERIALIZABLE)
-                    .answer();
-            long seen = 0;
-            for (KeyValue item : answer.items()) {
-                StoredObject object = readable(item);
-                if (object == null) {
-                    unreadable.add(path(type, item.key()));
-                } else if (options.selection().matches(object.value())) {
-                    if (options.limit() > 0 && items.size() == options.limit()) {
-                        return page(items, at, range, options, answer.count() - seen, staleSince)
-                                .without(unreadable);
-                    }
-                    items.add(object);
-                }
-                seen++;
-                from = item.key().bytes().concat(Bytes.wrap(new byte[1]));
-            }
-            if (!answer.more()) {
-                return new ObjectList(items, at, "", null, staleSince, unreadable);
-            }
+        HistoricalList list =
+                cache.listAt(type, new KeyRange(start, range.end()), at, options.selection(), options.limit());
+        List<String> unreadable = paths(type, list.unreadable());
+        Key last = list.last();
+        if (last == null) {
+            return new ObjectList(list.items(), at, "", null, staleSince, unreadable);
         }
+        ContinueToken next = ContinueToken.behind(last, range.start(), at.value());
+        Long remaining = options.selection().isEverything()
+                ? Long.valueOf(count(new KeyRange(next.startUnder(range.start()), range.end()), at))
+                : null;
+        return new ObjectList(list.items(), at, next.text(), remaining, staleSince, unreadable);
+    }
+
+    private long count(KeyRange range, Revision at) {
+        var countOnly = new Operation.Range(
+                range,
+                at,
+                0,
+                Operation.SortOrder.NONE,
+                Operation.SortTarget.KEY,
+                false,
+                true,
+                Operation.RevisionFilter.NONE);
+        return store.range(countOnly, Consistency.SERIALIZABLE).answer().count();
     }
 
     private StoredObject stored(KeyValue item) {
         return new StoredObject(item.key(), StoredValue.toJson(seal.open(item.value())), item.modified());
-    }
-
-    private @Nullable StoredObject readable(KeyValue item) {
-        try {
-            return stored(item);
-        } catch (UnreadableValue e) {
-            return null;
-        }
     }
 
     ObjectWatch watch(ResourceType type, WatchOptions options) {

@@ -79,6 +79,7 @@ final class ObjectWriter {
             Reservation reservation = reserve(kind, candidate, null);
             options.gate().check(candidate, null);
             Bytes value = format.encode(candidate);
+            options.gate().checkSize(value.length(), 0);
             Write write = new Write(path.key(), Revision.ZERO, value, reservation);
             Outcome outcome = quotas.counted(path, candidate, null, count -> put(write.with(count), options));
             switch (outcome) {
@@ -260,6 +261,7 @@ final class ObjectWriter {
         if (reservation.isNone() && ObjectFormat.isSame(value, current.value())) {
             return new Step(next, old, current, null);
         }
+        options.gate().checkSize(value.length(), current.value().length());
         return new Step(
                 next,
                 old,

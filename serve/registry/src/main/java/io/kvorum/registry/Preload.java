@@ -12,8 +12,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Holds the objects of all kinds in memory, also of those that nobody has read yet, so that they can be read while the store
- * is away. On a virtual thread of its own.
+ * Loads the watch cache of every resource, also of those that nobody has read. Every server then knows the size of all data, and serves
+ * cached objects while an external datastore is unavailable. Runs on its own virtual thread.
  */
 final class Preload implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Preload.class);

@@ -8,15 +8,20 @@ import io.kvorum.kinds.Kind;
 import io.kvorum.kinds.Kinds;
 import io.kvorum.kinds.ServedKinds;
 import io.kvorum.registry.cache.ObjectWatch;
+import io.kvorum.registry.cache.ResourceUsage;
 import io.kvorum.registry.cache.StoredObject;
+import io.kvorum.registry.cache.ValueReader;
 import io.kvorum.registry.cache.WatchCache;
 import io.kvorum.store.Store;
+import io.kvorum.store.StoreException;
 import java.time.InstantSource;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import tools.jackson.databind.node.ObjectNode;
@@ -54,7 +59,9 @@ public final class Registry implements AutoCloseable {
         this.cache = new WatchCache(
                 store,
                 configuration.cache(),
-                value -> StoredValue.toJson(configuration.seal().open(value)));
+                new ValueReader(
+                        value -> StoredValue.toJson(configuration.seal().open(value)), StoreFailures::translate),
+                type -> kinds.now().of(type).selectableFields());
         this.reader = new ObjectReader(store, cache, configuration.seal(), clock);
         this.ownership = new FieldOwnership(kinds);
         this.clock = clock;
@@ -99,7 +106,26 @@ public final class Registry implements AutoCloseable {
         quotaUpkeep.start();
     }
 
-    /** Holds the objects of all kinds in memory from now on: for a store that may be away while they are to be read. */
+    /** The size of each resource that has been read. */
+    public List<ResourceUsage> usage() {
+        return cache.usage();
+    }
+
+    /** The three largest resources by a measure, for messages. */
+    public String describeLargest(ToLongFunction<ResourceUsage> measure) {
+        return usage().stream()
+                .sorted(Comparator.comparingLong(measure).reversed())
+                .limit(3)
+                .map(ResourceUsage::describe)
+                .collect(Collectors.joining(", "));
+    }
+
+    /** The bytes of object values that are held in the heap. */
+    public long cachedBytes() {
+        return cache.cachedBytes();
+    }
+
+    /** Loads all resources in the background, so that {@link #usage} is complete and they can be read while the store is away. */
     public void holdAllKinds() {
         preload.start();
     }
@@ -145,7 +171,17 @@ public final class Registry implements AutoCloseable {
      * @param object taken over
      */
     public StoredObject create(ResourceType type, String namespace, ObjectNode object, WriteOptions options) {
-        return StoreFailures.translated(() -> writer.create(format(type), namespace, object, options));
+        return writing(() -> writer.create(format(type), namespace, object, options));
+    }
+
+    private <T> T writing(Supplier<T> write) {
+        return StoreFailures.translated(() -> {
+            try {
+                return write.get();
+            } catch (StoreException.Full full) {
+                throw StoreFailures.full(full, describeLargest(ResourceUsage::storedBytes));
+            }
+        });
     }
 
     /** Reads an object as of now. */
@@ -184,7 +220,7 @@ public final class Registry implements AutoCloseable {
      * when so. A new object that carries a resourceVersion must carry the current one.
      */
     public StoredObject update(ObjectPath path, Part part, Update update, WriteOptions options) {
-        return StoreFailures.translated(() -> writer.update(format(path.type()), path, part, update, options));
+        return writing(() -> writer.update(format(path.type()), path, part, update, options));
     }
 
     /**
@@ -200,7 +236,7 @@ public final class Registry implements AutoCloseable {
 
     /** Deletes an object, or marks it when finalizers or a grace period hold it. */
     public Deleted delete(ObjectPath path, DeleteOptions delete, WriteOptions options) {
-        return StoreFailures.translated(() -> remover.delete(format(path.type()), path, delete, options));
+        return writing(() -> remover.delete(format(path.type()), path, delete, options));
     }
 
     /**

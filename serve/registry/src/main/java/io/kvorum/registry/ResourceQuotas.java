@@ -8,6 +8,7 @@ import io.kvorum.kinds.ServedKinds;
 import io.kvorum.kinds.quota.Quota;
 import io.kvorum.kinds.quota.Usage;
 import io.kvorum.model.Bytes;
+import io.kvorum.model.MappedList;
 import io.kvorum.model.Quantity;
 import io.kvorum.mvcc.Compare;
 import io.kvorum.mvcc.Operation;
@@ -273,7 +274,7 @@ final class ResourceQuotas {
                 if (list.staleSince() != null) {
                     throw ApiException.unavailable("resource quotas cannot be counted without a quorum", 1);
                 }
-                known.count(type.id(), list.items().stream().map(format::tree).toList(), now, total);
+                known.count(type.id(), MappedList.of(list.items(), format::tree), now, total);
             }
         }
         return known.using(total);

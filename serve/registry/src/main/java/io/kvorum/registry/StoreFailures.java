@@ -34,6 +34,15 @@ final class StoreFailures {
         return answer;
     }
 
+    /** @param largest the resources that take the most space */
+    static ApiException full(StoreException.Full failure, String largest) {
+        ApiException answer = ApiException.internal(
+                "etcdserver: mvcc: %s, then run 'etcdctl alarm disarm'. The largest resources are %s"
+                        .formatted(failure.getMessage(), largest));
+        answer.initCause(failure);
+        return answer;
+    }
+
     private static ApiException answer(StoreException failure) {
         String what = String.valueOf(failure.getMessage());
         return switch (failure) {
@@ -54,6 +63,7 @@ final class StoreFailures {
             case StoreException.Busy _ -> ApiException.tooManyRequests("etcdserver: too many requests: " + what, 1);
             case StoreException.Full _ -> ApiException.internal("etcdserver: mvcc: " + what);
             case StoreException.TooLarge _ -> ApiException.tooLarge("etcdserver: " + what);
+            case StoreException.ResponseTooLarge _ -> ApiException.internal(what);
             case StoreException.Deposed _ -> ApiException.unavailable("the leader that asked was deposed: " + what, 1);
             case StoreException.DiskFull _ -> ApiException.unavailable(what, 1);
             case StoreException.Stopped _ -> ApiException.unavailable(what, 1);

@@ -2,10 +2,11 @@ package io.kvorum.registry;
 
 import io.kvorum.model.Key;
 import io.kvorum.model.KeyRange;
+import io.kvorum.model.Revision;
 import io.kvorum.mvcc.KeyValue;
-import io.kvorum.mvcc.Operation;
 import io.kvorum.registry.cache.UnreadableValue;
 import io.kvorum.store.Consistency;
+import io.kvorum.store.KeyScan;
 import io.kvorum.store.Store;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,8 +33,10 @@ final class StoredServices {
 
     private static List<ObjectNode> read(Store store, KeyRange range, Consistency consistency) {
         List<ObjectNode> objects = new ArrayList<>();
-        var answered = store.range(new Operation.Range(range), consistency);
-        for (KeyValue item : answered.answer().items()) {
+        if (consistency == Consistency.LINEARIZABLE) {
+            store.readBarrier();
+        }
+        for (KeyValue item : new KeyScan(store, range, Revision.ZERO)) {
             try {
                 objects.add(ObjectFormat.parse(StoredValue.toJson(item.value())));
             } catch (UnreadableValue e) {

@@ -68,11 +68,15 @@ final class Cluster implements AutoCloseable {
     }
 
     static RegistryConfiguration withRings(long bytes, long totalBytes) {
+        return withCache(new CacheBudget(bytes, totalBytes, CacheBudget.STANDARD.valueBytes()));
+    }
+
+    static RegistryConfiguration withCache(CacheBudget budget) {
         RegistryConfiguration standard = RegistryConfiguration.STANDARD;
         return new RegistryConfiguration(
                 standard.serviceRanges(),
                 standard.nodePorts(),
-                new CacheBudget(bytes, totalBytes),
+                budget,
                 standard.eventLifetime(),
                 standard.history(),
                 standard.seal());

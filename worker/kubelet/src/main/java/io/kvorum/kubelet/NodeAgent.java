@@ -1,7 +1,5 @@
 package io.kvorum.kubelet;
 
-import io.kvorum.kubelet.volume.LocalFolders;
-
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Service;
@@ -55,6 +53,7 @@ import io.kvorum.kubelet.pod.PodEnvironment;
 import io.kvorum.kubelet.pod.PodWorkers;
 import io.kvorum.kubelet.probe.ProbeResults;
 import io.kvorum.kubelet.server.KubeletEndpoint;
+import io.kvorum.kubelet.volume.LocalFolders;
 import io.kvorum.kubelet.volume.PodVolumes;
 import io.kvorum.model.Parts;
 import io.kvorum.network.BridgeNetwork;
@@ -281,7 +280,10 @@ public final class NodeAgent implements AutoCloseable {
         ImagePulls pulls = new ImagePulls(
                 runtime.cri(),
                 runtime.spareImages(),
-                new ImagePulls.Access(objects, runtime.registries()::credentialsFor, config.paths().imagePullRecords()),
+                new ImagePulls.Access(
+                        objects,
+                        runtime.registries()::credentialsFor,
+                        config.paths().imagePullRecords()),
                 config.images().pullDeadline(),
                 clock);
         var sources = new PodVolumes.Sources(ofDrivers, new ImageMounts(runtime.cri(), pulls, mounts, VOLUME_PATIENCE));

@@ -1,13 +1,13 @@
 package io.kvorum.network;
 
-import java.util.Collection;
-import java.util.stream.Collectors;
-import io.kvorum.client.EventRecorder;
 import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.kvorum.client.EventRecorder;
+import io.kvorum.client.ObjectKey;
+import java.util.Collection;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import io.kvorum.client.ObjectKey;
-import java.util.Set;
 
 /** Reports each object whose rules exceed a budget once, until it fits again. Used by one thread. */
 public final class BudgetWarnings {

@@ -1,12 +1,12 @@
 package io.kvorum.network;
 
-import java.math.BigInteger;
 import io.kvorum.model.IpNetwork;
+import java.math.BigInteger;
 import java.util.List;
 import java.util.Locale;
-import org.jspecify.annotations.Nullable;
 import java.util.Optional;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** Parses values from API objects for nftables rules and command lines. Only the canonical form that it returns may be written there. */
 public final class RuleValues {

@@ -50,7 +50,9 @@ final class Conformer {
             if (field.isEmpty()) {
                 if (keeps != Keeps.ALL_FIELDS) {
                     object.remove(name);
-                    unknown.add(at.field(name).indexed());
+                    if (unknown.size() < Limits.MAX_REPORTED_FIELDS) {
+                        unknown.add(at.field(name).indexed());
+                    }
                 }
             } else if (entry.getValue().isNull()) {
                 if (!field.get().traits().isNullable()) {

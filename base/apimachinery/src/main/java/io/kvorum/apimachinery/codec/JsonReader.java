@@ -19,7 +19,15 @@ final class JsonReader {
 
     private final JsonFactory factory;
 
+    private final int maxValues;
+
+    private static final class Progress {
+        private final List<String> duplicates = new ArrayList<>();
+        private int values;
+    }
+
     JsonReader(Limits limits) {
+        this.maxValues = limits.maxValues();
         this.factory = JsonFactory.builder()
                 .streamReadConstraints(StreamReadConstraints.builder()
                         .maxNestingDepth(limits.maxDepth())
@@ -30,26 +38,29 @@ final class JsonReader {
 
     /** @throws Document.Unreadable when it is no JSON, too deep, or followed by more */
     Document read(byte[] json) {
-        List<String> duplicates = new ArrayList<>();
+        Progress progress = new Progress();
         try (JsonParser parser = factory.createParser(ObjectReadContext.empty(), json)) {
             if (parser.nextToken() == null) {
                 throw new Document.Unreadable("unexpected end of JSON input");
             }
-            JsonNode root = value(parser, Step.ROOT, duplicates);
+            JsonNode root = value(parser, Step.ROOT, progress);
             if (parser.nextToken() != null) {
                 throw new Document.Unreadable("invalid character after top-level value");
             }
-            return new Document(root, duplicates);
+            return new Document(root, progress.duplicates);
         } catch (JacksonException e) {
             throw new Document.Unreadable(e.getOriginalMessage());
         }
     }
 
-    private JsonNode value(JsonParser parser, Step at, List<String> duplicates) {
+    private JsonNode value(JsonParser parser, Step at, Progress progress) {
+        if (++progress.values > maxValues) {
+            throw new Document.Unreadable("the document has more than " + maxValues + " values");
+        }
         JsonToken token = parser.currentToken();
         return switch (token) {
-            case START_OBJECT -> object(parser, at, duplicates);
-            case START_ARRAY -> array(parser, at, duplicates);
+            case START_OBJECT -> object(parser, at, progress);
+            case START_ARRAY -> array(parser, at, progress);
             case VALUE_STRING -> NODES.stringNode(parser.getString());
             case VALUE_NUMBER_INT -> wholeNumber(parser);
             case VALUE_NUMBER_FLOAT -> fraction(parser);
@@ -80,23 +91,23 @@ final class JsonReader {
         };
     }
 
-    private ObjectNode object(JsonParser parser, Step at, List<String> duplicates) {
+    private ObjectNode object(JsonParser parser, Step at, Progress progress) {
         ObjectNode object = NODES.objectNode();
         for (String name = parser.nextName(); name != null; name = parser.nextName()) {
             Step here = at.field(name);
             parser.nextToken();
-            if (object.has(name)) {
-                duplicates.add(here.indexed());
+            if (object.has(name) && progress.duplicates.size() < Limits.MAX_REPORTED_FIELDS) {
+                progress.duplicates.add(here.indexed());
             }
-            object.set(name, value(parser, here, duplicates));
+            object.set(name, value(parser, here, progress));
         }
         return object;
     }
 
-    private ArrayNode array(JsonParser parser, Step at, List<String> duplicates) {
+    private ArrayNode array(JsonParser parser, Step at, Progress progress) {
         ArrayNode array = NODES.arrayNode();
         while (parser.nextToken() != JsonToken.END_ARRAY) {
-            array.add(value(parser, at.index(array.size()), duplicates));
+            array.add(value(parser, at.index(array.size()), progress));
         }
         return array;
     }

@@ -1,14 +1,21 @@
 package io.kvorum.apimachinery.codec;
 
-/** How large and how deep a document may be before it is refused. */
-public record Limits(int maxBytes, int maxDepth) {
-    /** Upstream takes 3 MiB; the depth is far beyond any object and far below what a stack bears. */
-    public static final Limits UPSTREAM = new Limits(3 << 20, 512);
+/**
+ * The size, depth and number of values up to which a document is accepted.
+ *
+ * @param maxValues objects, arrays and scalars together, after aliases are expanded
+ */
+public record Limits(int maxBytes, int maxDepth, int maxValues) {
+    /** Upstream's 3 MiB. The largest CRDs of real operators have about 50,000 values. */
+    public static final Limits UPSTREAM = new Limits(3 << 20, 512, 250_000);
+
+    /** Of unknown and duplicate fields each, as upstream. */
+    static final int MAX_REPORTED_FIELDS = 100;
 
     public Limits {
-        if (maxBytes <= 0 || maxDepth <= 0) {
+        if (maxBytes <= 0 || maxDepth <= 0 || maxValues <= 0) {
             throw new IllegalArgumentException(
-                    "limits are positive, got %d bytes, depth %d".formatted(maxBytes, maxDepth));
+                    "limits are positive, got %d bytes, depth %d, %d values".formatted(maxBytes, maxDepth, maxValues));
         }
     }
 }

@@ -6,8 +6,12 @@ import org.jspecify.annotations.Nullable;
 record Step(@Nullable Step parent, String name, boolean isIndex) {
     static final Step ROOT = new Step(null, "", false);
 
+    /** Longer than any valid key; paths are repeated in messages. */
+    private static final int MAX_NAME_CHARS = 320;
+
     Step field(String field) {
-        return new Step(this, field, false);
+        return new Step(
+                this, field.length() > MAX_NAME_CHARS ? field.substring(0, MAX_NAME_CHARS) + "..." : field, false);
     }
 
     Step index(int index) {

@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
 import org.snakeyaml.engine.v2.api.LoadSettings;
-import org.snakeyaml.engine.v2.api.lowlevel.Compose;
 import org.snakeyaml.engine.v2.common.ScalarStyle;
+import org.snakeyaml.engine.v2.composer.Composer;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 import org.snakeyaml.engine.v2.nodes.MappingNode;
 import org.snakeyaml.engine.v2.nodes.Node;
@@ -17,6 +17,8 @@ import org.snakeyaml.engine.v2.nodes.NodeTuple;
 import org.snakeyaml.engine.v2.nodes.ScalarNode;
 import org.snakeyaml.engine.v2.nodes.SequenceNode;
 import org.snakeyaml.engine.v2.nodes.Tag;
+import org.snakeyaml.engine.v2.parser.ParserImpl;
+import org.snakeyaml.engine.v2.scanner.StreamReader;
 import org.snakeyaml.engine.v2.schema.CoreSchema;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
@@ -29,8 +31,8 @@ import tools.jackson.databind.node.ObjectNode;
  */
 final class YamlReader {
     private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
-    // A document of aliases to aliases grows exponentially; no honest object has this many values.
-    private static final int MAX_VALUES = 1_000_000;
+    /** Parsing a number takes time that grows with the square of its length. */
+    private static final int MAX_NUMBER_CHARS = 1000;
 
     private static final Pattern OCTAL = Pattern.compile("[-+]?0[0-7]+");
     private static final Set<String> TRUE = Set.of("y", "Y", "yes", "Yes", "YES", "on", "On", "ON");
@@ -45,11 +47,10 @@ final class YamlReader {
     /** @throws Document.Unreadable when it is no YAML, or beyond the limits */
     Document read(byte[] yaml) {
         try {
-            Node root = new Compose(settings())
-                    .composeString(new String(yaml, StandardCharsets.UTF_8))
-                    .orElseThrow(() -> new Document.Unreadable("the document is empty"));
+            Node root =
+                    composer(yaml).getSingleNode().orElseThrow(() -> new Document.Unreadable("the document is empty"));
             return document(root);
-        } catch (YamlEngineException e) {
+        } catch (YamlEngineException | NumberFormatException e) {
             throw unreadable(e);
         }
     }
@@ -58,48 +59,56 @@ final class YamlReader {
     List<Document> readAll(byte[] yaml) {
         List<Document> documents = new ArrayList<>();
         try {
-            for (Node root : new Compose(settings()).composeAllFromString(new String(yaml, StandardCharsets.UTF_8))) {
-                Document document = document(root);
+            for (Composer composer = composer(yaml); composer.hasNext(); ) {
+                Document document = document(composer.next());
                 if (!document.root().isNull()) {
                     documents.add(document);
                 }
             }
             return documents;
-        } catch (YamlEngineException e) {
+        } catch (YamlEngineException | NumberFormatException e) {
             throw unreadable(e);
         }
     }
 
     private Document document(Node root) {
-        Conversion conversion = new Conversion(limits.maxDepth());
+        Conversion conversion = new Conversion(limits);
         return new Document(conversion.value(root, Step.ROOT, 0), conversion.duplicates);
     }
 
-    private static Document.Unreadable unreadable(YamlEngineException cause) {
+    private static Document.Unreadable unreadable(RuntimeException cause) {
         return new Document.Unreadable("error converting YAML to JSON: " + cause.getMessage());
     }
 
-    private LoadSettings settings() {
-        return LoadSettings.builder()
+    private Composer composer(byte[] yaml) {
+        LoadSettings settings = LoadSettings.builder()
                 .setSchema(new CoreSchema())
                 .setAllowDuplicateKeys(true)
                 .setCodePointLimit(limits.maxBytes())
+                // The reader copies a whole scalar for each buffer that it spans.
+                .setBufferSize(Math.max(1024, yaml.length / 8))
                 .build();
+        var reader = new StreamReader(settings, new String(yaml, StandardCharsets.UTF_8));
+        return new Composer(settings, new BoundedYamlParser(new ParserImpl(settings, reader), limits));
     }
 
-    /** One document's way from YAML nodes to JSON nodes. */
+    /** Converts one document. It counts again, because an alias repeats its target. */
     private static final class Conversion {
-        private final int maxDepth;
+        private final Limits limits;
         private final List<String> duplicates = new ArrayList<>();
         private int values;
+        private long chars;
 
-        Conversion(int maxDepth) {
-            this.maxDepth = maxDepth;
+        Conversion(Limits limits) {
+            this.limits = limits;
         }
 
         JsonNode value(Node node, Step at, int depth) {
-            if (depth > maxDepth || ++values > MAX_VALUES) {
-                throw new Document.Unreadable("error converting YAML to JSON: document is too deep or too large");
+            if (node instanceof ScalarNode scalar) {
+                chars += scalar.getValue().length();
+            }
+            if (depth > limits.maxDepth() || ++values > limits.maxValues() || chars > limits.maxBytes()) {
+                throw BoundedYamlParser.exceeded(limits);
             }
             return switch (node) {
                 case MappingNode mapping -> object(mapping, at, depth);
@@ -117,7 +126,8 @@ final class YamlReader {
                     throw new Document.Unreadable("error converting YAML to JSON: a key is not a plain value");
                 }
                 Step here = at.field(key.getValue());
-                if (object.has(key.getValue())) {
+                chars += key.getValue().length();
+                if (object.has(key.getValue()) && duplicates.size() < Limits.MAX_REPORTED_FIELDS) {
                     duplicates.add(here.indexed());
                 }
                 object.set(key.getValue(), value(tuple.getValueNode(), here, depth + 1));
@@ -141,6 +151,9 @@ final class YamlReader {
             }
             if (tag.equals(Tag.BOOL)) {
                 return NODES.booleanNode(Boolean.parseBoolean(text));
+            }
+            if ((tag.equals(Tag.INT) || tag.equals(Tag.FLOAT)) && text.length() > MAX_NUMBER_CHARS) {
+                throw new Document.Unreadable("error converting YAML to JSON: a number is too long");
             }
             if (tag.equals(Tag.INT)) {
                 return wholeNumber(text);
@@ -168,7 +181,8 @@ final class YamlReader {
 
         private static JsonNode fraction(String text) {
             try {
-                return NODES.numberNode(new BigDecimal(text).doubleValue());
+                double value = new BigDecimal(text).doubleValue();
+                return Double.isInfinite(value) ? NODES.stringNode(text) : NODES.numberNode(value);
             } catch (NumberFormatException infinityOrNotANumber) {
                 return NODES.stringNode(text);
             }

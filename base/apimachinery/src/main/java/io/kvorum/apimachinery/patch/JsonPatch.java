@@ -1,5 +1,7 @@
 package io.kvorum.apimachinery.patch;
 
+import io.kvorum.apimachinery.codec.Limits;
+import io.kvorum.apimachinery.codec.TreeSize;
 import io.kvorum.apimachinery.patch.Pointer.NotThere;
 import io.kvorum.apimachinery.status.ApiException;
 import io.kvorum.apimachinery.tree.Tree;
@@ -12,8 +14,6 @@ import tools.jackson.databind.node.ObjectNode;
 /** RFC 6902: a list of operations, all or nothing. */
 public final class JsonPatch implements Patch {
     private static final int MAX_OPERATIONS = 10_000;
-    // Copies of copies grow exponentially; upstream bounds what they may add as well.
-    private static final int MAX_COPIED_NODES = 1_000_000;
 
     private sealed interface Operation {
         record Add(Pointer path, JsonNode value) implements Operation {}
@@ -93,14 +93,12 @@ public final class JsonPatch implements Patch {
     @Override
     public ObjectNode applyTo(ObjectNode current) {
         JsonNode root = current.deepCopy();
-        int copied = 0;
+        // Copies of copies grow exponentially; upstream limits what they may add as well.
+        TreeSize copied = new TreeSize(Limits.UPSTREAM);
         try {
             for (Operation operation : operations) {
                 if (operation instanceof Operation.Copy copy) {
-                    copied += size(copy.from().read(root));
-                    if (copied > MAX_COPIED_NODES) {
-                        throw new NotThere("the copies of this patch are too large");
-                    }
+                    copied.add(copy.from().read(root));
                 }
                 root = apply(operation, root);
             }
@@ -108,17 +106,10 @@ public final class JsonPatch implements Patch {
             throw ApiException.unprocessable();
         }
         if (root instanceof ObjectNode object) {
+            new TreeSize(Limits.UPSTREAM).add(object); // operations can nest values deeper than any document
             return object;
         }
         throw ApiException.unprocessable();
-    }
-
-    private static int size(JsonNode node) {
-        int size = 1;
-        for (JsonNode child : node) {
-            size += size(child);
-        }
-        return size;
     }
 
     private static JsonNode apply(Operation operation, JsonNode root) {

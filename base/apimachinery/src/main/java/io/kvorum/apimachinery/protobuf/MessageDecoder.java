@@ -4,6 +4,8 @@ import io.kvorum.apimachinery.tree.Tree;
 import java.util.Base64;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ArrayNode;
@@ -17,8 +19,10 @@ final class MessageDecoder {
     private final MessageTables tables;
     private final WireReader in;
     private final int maxDepth;
+    private long valuesLeft;
 
-    MessageDecoder(MessageTables tables, WireReader in, int maxDepth) {
+    MessageDecoder(MessageTables tables, WireReader in, int maxDepth, long maxValues) {
+        this.valuesLeft = maxValues;
         this.tables = tables;
         this.in = in;
         this.maxDepth = maxDepth;
@@ -37,6 +41,13 @@ final class MessageDecoder {
             } else {
                 field(field, WireType.of(tag), object, depth);
             }
+        }
+    }
+
+    private void count(long values) {
+        valuesLeft -= values;
+        if (valuesLeft < 0) {
+            throw new MalformedProtobuf("the message has too many values");
         }
     }
 
@@ -95,6 +106,7 @@ final class MessageDecoder {
     }
 
     private void entry(MessageField field, ObjectNode map, int depth) {
+        count(1);
         int outer = in.enter();
         String key = "";
         JsonNode value = null;
@@ -133,6 +145,7 @@ final class MessageDecoder {
 
     /** The value whose tag has just been read; null for one that says that there is none. */
     private @Nullable JsonNode value(MessageField field, int depth) {
+        count(1);
         return switch (field.kind()) {
             case STRING -> NODES.stringNode(in.string());
             case BOOLEAN -> NODES.booleanNode(in.varint() != 0);
@@ -229,7 +242,13 @@ final class MessageDecoder {
             return null;
         }
         try {
-            return JsonMapper.shared().readTree(raw);
+            try (JsonParser tokens = JsonMapper.shared().createParser(raw)) {
+                for (JsonToken token = tokens.nextToken(); token != null; token = tokens.nextToken()) {
+                    count(token.isScalarValue() || token.isStructStart() ? 1 : 0);
+                }
+            }
+            JsonNode tree = JsonMapper.shared().readTree(raw);
+            return tree.isMissingNode() ? null : tree;
         } catch (JacksonException e) {
             throw new MalformedProtobuf("embedded JSON cannot be read: " + e.getOriginalMessage());
         }
@@ -241,6 +260,7 @@ final class MessageDecoder {
         while (!in.isAtEnd()) {
             int tag = in.tag();
             if (tag == MessageField.tag(1, WireType.LENGTH)) {
+                count(1);
                 texts.add(in.string());
             } else {
                 in.skip(tag);
@@ -265,6 +285,7 @@ final class MessageDecoder {
             } else if (tag == 1 << 3) {
                 allows = in.varint() != 0;
             } else if (tag == MessageField.tag(2, WireType.LENGTH)) {
+                count(1);
                 if (field.kind() == FieldKind.SCHEMA_OR_TEXTS) {
                     list.add(in.string());
                 } else {

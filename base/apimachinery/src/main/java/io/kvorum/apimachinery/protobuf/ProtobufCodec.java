@@ -12,6 +12,8 @@ import tools.jackson.databind.node.ObjectNode;
 public final class ProtobufCodec {
     /** Far beyond any object, and as deep as JSON may be. */
     private static final int MAX_DEPTH = 512;
+    /** As for JSON. */
+    private static final int MAX_VALUES = 250_000;
 
     private final MessageTables tables;
 
@@ -54,7 +56,7 @@ public final class ProtobufCodec {
      */
     public ObjectNode decode(byte[] bytes) {
         Envelope envelope = Envelope.read(bytes);
-        return decode(bytes, envelope, schema(envelope.apiVersion(), envelope.kind()));
+        return decode(bytes, envelope, schema(envelope.apiVersion(), envelope.kind()), MAX_VALUES);
     }
 
     /**
@@ -65,9 +67,9 @@ public final class ProtobufCodec {
         Envelope envelope = Envelope.read(bytes);
         String served = FormerVersions.served(envelope.apiVersion(), envelope.kind());
         if (served == null) {
-            return decode(bytes, envelope, schema(envelope.apiVersion(), envelope.kind()));
+            return decode(bytes, envelope, schema(envelope.apiVersion(), envelope.kind()), Long.MAX_VALUE);
         }
-        ObjectNode object = decode(bytes, envelope, schema(served, envelope.kind()));
+        ObjectNode object = decode(bytes, envelope, schema(served, envelope.kind()), Long.MAX_VALUE);
         object.put("apiVersion", served);
         return object;
     }
@@ -82,15 +84,15 @@ public final class ProtobufCodec {
 
     /** Reads an object whose schema is known, whatever it says it is. */
     public ObjectNode decode(byte[] bytes, String schema) {
-        return decode(bytes, Envelope.read(bytes), schema);
+        return decode(bytes, Envelope.read(bytes), schema, MAX_VALUES);
     }
 
-    private ObjectNode decode(byte[] bytes, Envelope envelope, String schema) {
+    private ObjectNode decode(byte[] bytes, Envelope envelope, String schema, long maxValues) {
         ObjectNode object = Tree.object();
         put(object, "kind", envelope.kind());
         put(object, "apiVersion", envelope.apiVersion());
         WireReader in = new WireReader(bytes, envelope.rawStart(), envelope.rawEnd());
-        new MessageDecoder(tables, in, MAX_DEPTH).fields(tables.message(schema), object, 0);
+        new MessageDecoder(tables, in, MAX_DEPTH, maxValues).fields(tables.message(schema), object, 0);
         return object;
     }
 

@@ -77,6 +77,13 @@ public final class FieldLabels {
         return selector;
     }
 
+    /** The paths of all selectable fields. */
+    Set<String> paths() {
+        Set<String> paths = new LinkedHashSet<>();
+        sources.values().forEach(source -> paths.addAll(source.paths()));
+        return paths;
+    }
+
     /** The paths to read from an object for this selector. */
     Set<String> paths(FieldSelector selector) {
         Set<String> paths = new LinkedHashSet<>();

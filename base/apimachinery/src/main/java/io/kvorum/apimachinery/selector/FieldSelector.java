@@ -59,10 +59,11 @@ public record FieldSelector(List<Term> terms) {
 
     private static Term term(String part, String whole) {
         for (int i = 0; i < part.length(); i++) {
-            String rest = part.substring(i);
-            String sign = rest.startsWith("!=") ? "!=" : rest.startsWith("==") ? "==" : rest.startsWith("=") ? "=" : "";
+            String sign = part.startsWith("!=", i)
+                    ? "!="
+                    : part.startsWith("==", i) ? "==" : part.startsWith("=", i) ? "=" : "";
             if (!sign.isEmpty()) {
-                return new Term(part.substring(0, i), !sign.equals("!="), unescaped(rest.substring(sign.length())));
+                return new Term(part.substring(0, i), !sign.equals("!="), unescaped(part.substring(i + sign.length())));
             }
         }
         throw new MalformedSelector("invalid selector: '%s'; can't understand '%s'".formatted(whole, part));

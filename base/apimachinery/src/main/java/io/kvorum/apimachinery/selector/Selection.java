@@ -59,6 +59,10 @@ public final class Selection {
         return fields;
     }
 
+    Set<String> paths() {
+        return paths;
+    }
+
     /** The one name that it can match, when it asks for one. */
     public Optional<String> name() {
         return fields.exact("metadata.name");

@@ -12,6 +12,8 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** One object's cells, written from left to right. */
 public final class Row {
+    public static final int FEW = 3;
+
     public static final String NONE = "<none>";
     public static final String UNSET = "<unset>";
     public static final String UNKNOWN = "<unknown>";
@@ -104,12 +106,13 @@ public final class Row {
 
     /** At most three, then how many more there are. */
     public static String few(List<String> items, String nothing) {
-        if (items.isEmpty()) {
-            return nothing;
-        }
-        int shown = Math.min(items.size(), 3);
-        String list = String.join(",", items.subList(0, shown));
-        return shown < items.size() ? list + " + " + (items.size() - shown) + " more..." : list;
+        return few(items.subList(0, Math.min(items.size(), FEW)), items.size(), nothing);
+    }
+
+    /** @param first up to {@link #FEW} of {@code count} items */
+    public static String few(List<String> first, long count, String nothing) {
+        String list = first.isEmpty() ? nothing : String.join(",", first);
+        return first.size() < count ? list + " + " + (count - first.size()) + " more..." : list;
     }
 
     /** Plain labels as {@code a=b,c=d}. */

@@ -2,7 +2,6 @@ package io.kvorum.apimachinery.table;
 
 import io.kvorum.apimachinery.codec.MetadataOnly;
 import io.kvorum.apimachinery.tree.Tree;
-import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import tools.jackson.databind.JsonNode;
@@ -28,7 +27,8 @@ public final class Tables {
         ObjectNode table = head(listMetadata, version);
         ArrayNode columns = table.putArray("columnDefinitions");
         layout.columns().forEach(column -> columns.add(column.toJson()));
-        fill(table, layout, objects, include, version);
+        ArrayNode rows = table.putArray("rows");
+        objects.forEach(object -> rows.add(row(layout, object, include, version)));
         return table;
     }
 
@@ -61,23 +61,20 @@ public final class Tables {
         return table;
     }
 
-    private void fill(
-            ObjectNode table, Layout layout, List<ObjectNode> objects, IncludeObject include, String version) {
-        Instant now = clock.instant();
-        ArrayNode rows = table.putArray("rows");
-        for (ObjectNode object : objects) {
-            Row row = new Row(object, now);
-            layout.cells().accept(row);
-            ObjectNode line = rows.addObject();
-            line.set("cells", row.cells());
-            if (!row.conditions().isEmpty()) {
-                line.set("conditions", row.conditions());
-            }
-            switch (include) {
-                case NONE -> {}
-                case METADATA -> line.set("object", MetadataOnly.of(object, version));
-                case OBJECT -> line.set("object", object);
-            }
+    /** One element of a table's rows. */
+    public ObjectNode row(Layout layout, ObjectNode object, IncludeObject include, String version) {
+        Row row = new Row(object, clock.instant());
+        layout.cells().accept(row);
+        ObjectNode line = Tree.object();
+        line.set("cells", row.cells());
+        if (!row.conditions().isEmpty()) {
+            line.set("conditions", row.conditions());
         }
+        switch (include) {
+            case NONE -> {}
+            case METADATA -> line.set("object", MetadataOnly.of(object, version));
+            case OBJECT -> line.set("object", object);
+        }
+        return line;
     }
 }

@@ -1,6 +1,8 @@
 package io.kvorum.apimachinery.validation;
 
 import io.kvorum.apimachinery.naming.Names;
+import io.kvorum.apimachinery.status.ApiException;
+import io.kvorum.apimachinery.status.ApiStatus;
 import io.kvorum.apimachinery.status.ApiStatus.Cause;
 import io.kvorum.apimachinery.tree.Tree;
 import java.util.ArrayList;
@@ -24,7 +26,12 @@ public final class Problems {
             "FieldValueTooMany",
             "FieldValueTypeInvalid");
 
+    private static final int MAX_CHARS = 1 << 20;
+    /** So many problems are listed however long their values are. */
+    private static final int MIN_CAUSES = 3;
+
     private final List<Cause> causes = new ArrayList<>();
+    private long chars;
 
     public List<Cause> causes() {
         return List.copyOf(causes);
@@ -121,6 +128,18 @@ public final class Problems {
 
     private void add(String reason, String message, String detail, Place at) {
         causes.add(new Cause(reason, detail.isEmpty() ? message : message + ": " + detail, at.path()));
+        chars +=
+                reason.length() + message.length() + detail.length() + at.path().length();
+        if (chars > MAX_CHARS && causes.size() > MIN_CAUSES) {
+            // Validation ends here: dropping the rest could hide a new problem behind those that an update may keep.
+            throw new ApiException(new ApiStatus(
+                    422,
+                    "Invalid",
+                    "the object has too many invalid fields to list; the first is %.500s: %.500s"
+                            .formatted(
+                                    causes.getFirst().field(), causes.getFirst().message()),
+                    null));
+        }
     }
 
     private static String quoted(String value) {

@@ -9,7 +9,7 @@ import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;
 
 final class ObjectCodecTest {
-    private final ObjectCodec codec = new ObjectCodec(Samples.catalogue(), new Limits(10_000, 50));
+    private final ObjectCodec codec = new ObjectCodec(Samples.catalogue(), new Limits(10_000, 50, 5_000));
 
     private Decoded pod(String json, FieldValidation validation) {
         return codec.decode(bytes(json.replace('\'', '"')), Encoding.JSON, Target.of(Samples.PODS), validation);

@@ -271,8 +271,9 @@ class ProtobufCodecTest {
         }
         byte[] nested = bytes;
 
-        assertThatThrownBy(() -> new MessageDecoder(tables, new WireReader(nested, 0, nested.length), 100)
-                        .fields(schema, json("{}"), 0))
+        assertThatThrownBy(
+                        () -> new MessageDecoder(tables, new WireReader(nested, 0, nested.length), 100, Long.MAX_VALUE)
+                                .fields(schema, json("{}"), 0))
                 .isInstanceOf(MalformedProtobuf.class)
                 .hasMessageContaining("nested deeper than 100");
     }

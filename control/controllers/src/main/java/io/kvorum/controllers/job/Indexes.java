@@ -8,6 +8,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Sets of completion indexes as a Job's status writes them, such as {@code 0-2,5}. Pure functions. */
 final class Indexes {
+    /** A range is a few characters, but each of its indexes takes memory here. */
+    private static final int MAX_INDEXES = 500_000;
+
     private Indexes() {}
 
     static NavigableSet<Integer> parse(@Nullable String text) {
@@ -19,8 +22,11 @@ final class Indexes {
             String[] ends = part.split("-", 2);
             int first = Integer.parseInt(ends[0]);
             int last = ends.length == 2 ? Integer.parseInt(ends[1]) : first;
-            for (int index = first; index <= last; index++) {
-                indexes.add(index);
+            if (indexes.size() + (long) last - first >= MAX_INDEXES) {
+                throw new IllegalArgumentException("a Job can list at most " + MAX_INDEXES + " indexes");
+            }
+            for (long index = first; index <= last; index++) {
+                indexes.add((int) index);
             }
         }
         return indexes;

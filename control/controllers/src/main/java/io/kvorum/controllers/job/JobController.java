@@ -34,6 +34,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Runs a Job's pods until enough succeeded or too many failed. Reads Jobs and pods; writes pods and the Jobs' status. */
 public final class JobController extends KeyedController {
+    /** The highest parallelism of an Indexed Job. Its completions may be 2 billion. */
+    private static final int MAX_FREE_INDEXES = 100_000;
+
     private static final int BURST = 500;
     private static final Backoff POD_BACKOFF = new Backoff(Duration.ofSeconds(10), Duration.ofMinutes(10));
 
@@ -349,6 +352,7 @@ public final class JobController extends KeyedController {
             active.forEach(pod -> Jobs.index(pod).ifPresent(taken::add));
             return IntStream.range(0, Jobs.completions(job).orElse(0))
                     .filter(index -> !taken.contains(index))
+                    .limit(MAX_FREE_INDEXES)
                     .boxed()
                     .toList();
         }

@@ -3,13 +3,13 @@ package io.kvorum.controllers.namespace;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.kvorum.client.ApiResource;
 import io.kvorum.client.ObjectApi;
+import io.kvorum.client.ObjectMetadata;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
-import tools.jackson.databind.JsonNode;
 
 /** Deletes everything in a namespace, whatever its kind, and says what is left. One thread per namespace. */
 final class NamespaceContent {
@@ -56,20 +56,18 @@ final class NamespaceContent {
 
     private void delete(String namespace, ApiResource resource, Left left) {
         try {
-            JsonNode items = api.metadataAt(resource.pathIn(namespace));
+            List<ObjectMetadata> items = api.metadataAt(resource.pathIn(namespace));
             if (items.isEmpty()) {
                 return;
             }
-            if (anyLiving(items)) {
+            if (items.stream().anyMatch(item -> !item.deleting())) {
                 deleteAll(namespace, resource, items);
                 items = api.metadataAt(resource.pathIn(namespace));
             }
             if (!items.isEmpty()) {
                 left.counts.put(resource.groupResource(), items.size());
-                for (JsonNode item : items) {
-                    item.path("metadata")
-                            .path("finalizers")
-                            .forEach(finalizer -> left.finalizers.merge(finalizer.asString(), 1, Integer::sum));
+                for (ObjectMetadata item : items) {
+                    item.finalizers().forEach(finalizer -> left.finalizers.merge(finalizer, 1, Integer::sum));
                 }
             }
         } catch (KubernetesClientException e) {
@@ -79,13 +77,7 @@ final class NamespaceContent {
         }
     }
 
-    private static boolean anyLiving(JsonNode items) {
-        return items.valueStream()
-                .anyMatch(
-                        item -> item.path("metadata").path("deletionTimestamp").isMissingNode());
-    }
-
-    private void deleteAll(String namespace, ApiResource resource, JsonNode items) {
+    private void deleteAll(String namespace, ApiResource resource, List<ObjectMetadata> items) {
         Map<String, Object> options = new LinkedHashMap<>();
         options.put("kind", "DeleteOptions");
         options.put("apiVersion", "v1");
@@ -93,8 +85,8 @@ final class NamespaceContent {
         if (resource.can("deletecollection")) {
             api.deleteAllAt(resource.pathIn(namespace), options);
         } else {
-            for (JsonNode item : items) {
-                String name = item.path("metadata").path("name").asString();
+            for (ObjectMetadata item : items) {
+                String name = item.key().name();
                 api.deleteAt(resource.pathIn(namespace) + "/" + name, options);
             }
         }

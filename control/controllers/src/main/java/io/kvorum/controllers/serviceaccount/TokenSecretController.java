@@ -62,8 +62,10 @@ public final class TokenSecretController extends KeyedController {
 
     @Override
     protected Result reconcile(ObjectKey key) {
-        Optional<Secret> found =
-                secrets.find(key).filter(secret -> secret.getMetadata().getDeletionTimestamp() == null);
+        Optional<Secret> found = secrets.find(key)
+                .flatMap(_ -> context.api().find(Secret.class, key))
+                .filter(secret ->
+                        TYPE.equals(secret.getType()) && secret.getMetadata().getDeletionTimestamp() == null);
         Optional<ObjectKey> account = found.flatMap(TokenSecretController::accountOf);
         if (found.isEmpty() || account.isEmpty()) {
             return Result.done();

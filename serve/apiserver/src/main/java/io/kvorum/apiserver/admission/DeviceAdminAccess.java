@@ -1,14 +1,14 @@
 package io.kvorum.apiserver.admission;
 
-import java.util.ArrayList;
-import io.kvorum.apiserver.cluster.ClusterObjects;
-import tools.jackson.databind.JsonNode;
-import io.kvorum.apiserver.cluster.KnownResources;
-import java.util.List;
-import tools.jackson.databind.node.ObjectNode;
+import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.validation.Place;
 import io.kvorum.apimachinery.validation.Problems;
-import io.kvorum.apimachinery.tree.Tree;
+import io.kvorum.apiserver.cluster.ClusterObjects;
+import io.kvorum.apiserver.cluster.KnownResources;
+import java.util.ArrayList;
+import java.util.List;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Allows administrative access to devices only in namespaces that are labelled for it. Thread-safe. */
 final class DeviceAdminAccess implements Plugin {
@@ -23,7 +23,8 @@ final class DeviceAdminAccess implements Plugin {
     @Override
     public void check(AdmissionRequest request) {
         boolean isClaim = Subject.isPartOf(request, KnownResources.RESOURCE_CLAIMS);
-        if (request.object() == null || !(isClaim || Subject.isPartOf(request, KnownResources.RESOURCE_CLAIM_TEMPLATES))) {
+        if (request.object() == null
+                || !(isClaim || Subject.isPartOf(request, KnownResources.RESOURCE_CLAIM_TEMPLATES))) {
             return;
         }
         List<Place> added = adminAccess(request.object(), isClaim);
@@ -52,7 +53,9 @@ final class DeviceAdminAccess implements Plugin {
         List<ObjectNode> results = Tree.objects(object, "status", "allocation", "devices", "results");
         for (int i = 0; i < results.size(); i++) {
             if (Tree.flag(results.get(i), "adminAccess")) {
-                found.add(Place.of("status", "allocation", "devices", "results").index(i).field("adminAccess"));
+                found.add(Place.of("status", "allocation", "devices", "results")
+                        .index(i)
+                        .field("adminAccess"));
             }
         }
         return found;

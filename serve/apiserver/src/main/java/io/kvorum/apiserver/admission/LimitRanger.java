@@ -19,6 +19,7 @@ import tools.jackson.databind.node.ObjectNode;
  */
 final class LimitRanger implements Plugin {
     private static final String ANNOTATION = "kubernetes.io/limit-ranger";
+    private static final int MAX_APPLIED_ENTRIES = 50_000;
 
     private final ClusterObjects objects;
 
@@ -34,6 +35,7 @@ final class LimitRanger implements Plugin {
         }
         ObjectNode pod = Subject.object(request);
         List<LimitBounds> limits = limits(request, "Container");
+        requireBounded(request, pod.path("spec"), limits);
         List<String> filled = new ArrayList<>();
         if (!limits.isEmpty()) {
             Tree.objects(pod, "spec", "containers").forEach(each -> fill(each, "container", limits, filled));
@@ -43,6 +45,22 @@ final class LimitRanger implements Plugin {
             pod.withObjectProperty("metadata")
                     .withObjectProperty("annotations")
                     .put(ANNOTATION, "LimitRanger plugin set: " + String.join("; ", filled));
+        }
+    }
+
+    /** Every limit is applied to every container. */
+    private static void requireBounded(AdmissionRequest request, JsonNode spec, List<LimitBounds> limits) {
+        long containers = (long) spec.path("containers").size()
+                + spec.path("initContainers").size();
+        long entries = limits.stream()
+                .flatMap(each -> each.limit().valueStream())
+                .mapToLong(each -> 1 + each.size())
+                .sum();
+        if (containers * entries > MAX_APPLIED_ENTRIES) {
+            throw Subject.forbidden(
+                    request,
+                    "the namespace's LimitRanges have too many entries (%d) for a pod with %d containers"
+                            .formatted(entries, containers));
         }
     }
 

@@ -1,11 +1,11 @@
 package io.kvorum.apiserver.admission;
 
-import io.kvorum.kinds.AddressNotation;
-import io.kvorum.apiserver.cluster.KnownResources;
 import io.kvorum.apimachinery.validation.Problems;
-
+import io.kvorum.apiserver.cluster.KnownResources;
+import io.kvorum.kinds.AddressNotation;
 import io.kvorum.kinds.core.Endpoints;
 import io.kvorum.kinds.discovery.EndpointSlice;
+
 /**
  * Rejects new loopback addresses in Endpoints and EndpointSlices, which would lead the API server's proxy to ports of its own host.
  * Thread-safe.

@@ -1,19 +1,18 @@
 package io.kvorum.apiserver.admission;
 
-import io.kvorum.apiserver.authz.Authorizer;
-import java.util.LinkedHashMap;
-import java.util.Map;
-import java.util.Optional;
-import io.kvorum.apiserver.authz.PodReferences;
 import io.kvorum.apimachinery.tree.Tree;
-
 import io.kvorum.apimachinery.type.GroupVersionResource;
 import io.kvorum.apiserver.admission.AdmissionRequest.Operation;
 import io.kvorum.apiserver.authn.Caller;
+import io.kvorum.apiserver.authz.Authorizer;
+import io.kvorum.apiserver.authz.PodReferences;
 import io.kvorum.apiserver.cluster.ClusterObjects;
 import io.kvorum.apiserver.cluster.Fields;
 import io.kvorum.apiserver.cluster.KnownResources;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.TreeSet;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
@@ -138,7 +137,10 @@ final class NodeRestriction implements Plugin {
         found.put("secrets", !references.secrets().isEmpty());
         found.put("configmaps", !references.configMaps().isEmpty());
         found.put("persistentvolumeclaims", !references.claims().isEmpty());
-        found.put("resourceclaims", !Tree.list(pod, "spec", "resourceClaims").isEmpty() || !references.resourceClaims().isEmpty());
+        found.put(
+                "resourceclaims",
+                !Tree.list(pod, "spec", "resourceClaims").isEmpty()
+                        || !references.resourceClaims().isEmpty());
         found.put("csidrivers (via CSI volumes)", volumes.stream().anyMatch(volume -> volume.has("csi")));
         return found.keySet().stream().filter(found::get).findFirst();
     }

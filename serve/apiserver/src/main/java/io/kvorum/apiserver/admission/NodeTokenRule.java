@@ -1,16 +1,16 @@
 package io.kvorum.apiserver.admission;
 
+import io.kvorum.apimachinery.tree.Tree;
+import io.kvorum.apiserver.authz.Access.ToResource;
 import io.kvorum.apiserver.authz.Authorizer;
 import io.kvorum.apiserver.cluster.ClusterObjects;
 import io.kvorum.apiserver.cluster.Fields;
-import tools.jackson.databind.JsonNode;
 import io.kvorum.apiserver.cluster.KnownResources;
 import java.util.List;
-import tools.jackson.databind.node.ObjectNode;
 import java.util.Optional;
 import java.util.stream.Stream;
-import io.kvorum.apiserver.authz.Access.ToResource;
-import io.kvorum.apimachinery.tree.Tree;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Limits a node to tokens that are bound to one of its pods, for audiences that the pod's volumes request. Thread-safe. */
 final class NodeTokenRule {
@@ -30,10 +30,11 @@ final class NodeTokenRule {
         if (!Tree.text(spec, "boundObjectRef", "kind").equals("Pod")) {
             throw Subject.forbidden(request, "node requested token not bound to a pod");
         }
-        ObjectNode pod = objects.find(KnownResources.PODS, request.namespace(), Tree.text(spec, "boundObjectRef", "name"))
+        ObjectNode pod = objects.find(
+                        KnownResources.PODS, request.namespace(), Tree.text(spec, "boundObjectRef", "name"))
                 .filter(found -> Tree.text(found, "spec", "nodeName").equals(node))
-                .orElseThrow(() ->
-                        Subject.forbidden(request, "node requested token bound to a pod scheduled on a different node"));
+                .orElseThrow(() -> Subject.forbidden(
+                        request, "node requested token bound to a pod scheduled on a different node"));
         List<String> audiences = Tree.texts(spec, "audiences");
         for (String audience : audiences.isEmpty() ? List.of("") : audiences) {
             if (audiences(pod).noneMatch(audience::equals) && !isGranted(request, audience)) {

@@ -1,10 +1,10 @@
 package io.kvorum.apiserver.admission;
 
-import io.kvorum.kinds.scheduling.PriorityClass;
 import io.kvorum.apiserver.admission.AdmissionRequest.Operation;
 import io.kvorum.apiserver.cluster.ClusterObjects;
 import io.kvorum.apiserver.cluster.Fields;
 import io.kvorum.apiserver.cluster.KnownResources;
+import io.kvorum.kinds.scheduling.PriorityClass;
 import java.util.Comparator;
 import java.util.Optional;
 import tools.jackson.databind.JsonNode;

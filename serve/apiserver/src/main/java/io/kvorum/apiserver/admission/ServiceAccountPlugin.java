@@ -1,8 +1,7 @@
 package io.kvorum.apiserver.admission;
 
-import io.kvorum.apiserver.authz.PodReferences;
-
 import io.kvorum.apimachinery.tree.Tree;
+import io.kvorum.apiserver.authz.PodReferences;
 import io.kvorum.apiserver.cluster.ClusterObjects;
 import io.kvorum.apiserver.cluster.KnownResources;
 import java.time.Duration;

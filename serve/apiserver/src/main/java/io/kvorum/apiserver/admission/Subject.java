@@ -1,9 +1,8 @@
 package io.kvorum.apiserver.admission;
 
-import io.kvorum.apimachinery.validation.Problems;
-
 import io.kvorum.apimachinery.status.ApiException;
 import io.kvorum.apimachinery.type.GroupVersionResource;
+import io.kvorum.apimachinery.validation.Problems;
 import io.kvorum.apiserver.admission.AdmissionRequest.Operation;
 import java.util.Objects;
 import tools.jackson.databind.node.ObjectNode;
@@ -41,7 +40,8 @@ final class Subject {
     /** For validation that depends on other objects or on the server's settings. */
     static void requireValid(AdmissionRequest request, Problems problems) {
         if (problems.count() > 0) {
-            throw ApiException.invalid(request.type().kind(), request.type().id().group(), request.name(), problems.causes());
+            throw ApiException.invalid(
+                    request.type().kind(), request.type().id().group(), request.name(), problems.causes());
         }
     }
 }

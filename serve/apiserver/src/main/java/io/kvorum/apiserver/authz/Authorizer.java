@@ -2,8 +2,6 @@ package io.kvorum.apiserver.authz;
 
 import io.kvorum.apimachinery.selector.FieldSelector;
 import io.kvorum.apimachinery.selector.MalformedSelector;
-import java.util.Set;
-
 import io.kvorum.apimachinery.status.ApiException;
 import io.kvorum.apimachinery.status.ApiStatus;
 import io.kvorum.apimachinery.type.GroupVersionResource;
@@ -19,6 +17,7 @@ import io.kvorum.apiserver.http.RequestNotes;
 import io.kvorum.http.QueryParameters;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -154,7 +153,8 @@ public final class Authorizer implements AutoCloseable {
         try {
             return FieldSelector.parse(selector)
                     .exact(field)
-                    .filter(name -> !name.contains("/") && !name.contains("%") && !name.equals(".") && !name.equals(".."))
+                    .filter(name ->
+                            !name.contains("/") && !name.contains("%") && !name.equals(".") && !name.equals(".."))
                     .orElse("");
         } catch (MalformedSelector e) {
             return "";

@@ -1,10 +1,9 @@
 package io.kvorum.apiserver.authz;
 
-import java.util.stream.Stream;
-
 import io.kvorum.apiserver.authn.Caller;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Finds what a caller would give away without having it; any thread. */
 public final class Escalation {
@@ -26,7 +25,9 @@ public final class Escalation {
 
     /** The wanted permissions, as rules of one verb on one target each, that no own rule covers. They are found on demand. */
     public static Stream<PolicyRule> notCovered(List<PolicyRule> own, List<PolicyRule> wanted) {
-        return wanted.stream().flatMap(PolicyRule::atoms).filter(atom -> own.stream().noneMatch(each -> each.covers(atom)));
+        return wanted.stream()
+                .flatMap(PolicyRule::atoms)
+                .filter(atom -> own.stream().noneMatch(each -> each.covers(atom)));
     }
 
     /** The first few of {@link #notCovered}: as many as a message shows. */

@@ -1,13 +1,12 @@
 package io.kvorum.apiserver.authz;
 
-import java.util.stream.Stream;
-
 import static io.kvorum.apiserver.cluster.Fields.strings;
 
 import io.kvorum.apiserver.authz.Access.ToPath;
 import io.kvorum.apiserver.authz.Access.ToResource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.JsonNodeFactory;
@@ -104,14 +103,17 @@ public record PolicyRule(
         return verbs.stream()
                 .flatMap(verb -> Stream.concat(
                         nonResourceUrls.stream()
-                                .map(url -> new PolicyRule(List.of(verb), List.of(), List.of(), List.of(), List.of(url))),
+                                .map(url ->
+                                        new PolicyRule(List.of(verb), List.of(), List.of(), List.of(), List.of(url))),
                         apiGroups.stream()
-                                .flatMap(group -> resources.stream().flatMap(resource -> atoms(verb, group, resource)))));
+                                .flatMap(group ->
+                                        resources.stream().flatMap(resource -> atoms(verb, group, resource)))));
     }
 
     private Stream<PolicyRule> atoms(String verb, String group, String resource) {
-        Stream<List<String>> names =
-                resourceNames.isEmpty() ? Stream.of(List.of()) : resourceNames.stream().map(List::of);
+        Stream<List<String>> names = resourceNames.isEmpty()
+                ? Stream.of(List.of())
+                : resourceNames.stream().map(List::of);
         return names.map(name -> new PolicyRule(List.of(verb), List.of(group), List.of(resource), name, List.of()));
     }
 

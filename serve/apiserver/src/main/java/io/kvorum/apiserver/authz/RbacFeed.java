@@ -104,7 +104,14 @@ final class RbacFeed implements AutoCloseable {
         }
 
         @Override
-        public void replaced(List<ObjectNode> all) {
+        public ObjectNode outline(ObjectNode object) {
+            object.withObjectProperty("metadata").retain("name", "namespace", "labels");
+            return object;
+        }
+
+        @Override
+        public void replaced(List<ObjectNode> listed) {
+            List<ObjectNode> all = List.copyOf(listed); // reading the store may fail, and must not hold the lock
             synchronized (RbacFeed.this) {
                 target.clear();
                 all.forEach(object -> target.put(key(object), object));

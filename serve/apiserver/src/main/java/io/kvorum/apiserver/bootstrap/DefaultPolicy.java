@@ -62,8 +62,9 @@ public final class DefaultPolicy {
     }
 
     private static void addRules(ObjectNode merged, ObjectNode wanted) {
-        List<PolicyRule> missing =
-                Escalation.notCovered(PolicyRule.list(merged.path("rules")), PolicyRule.list(wanted.path("rules"))).toList();
+        List<PolicyRule> missing = Escalation.notCovered(
+                        PolicyRule.list(merged.path("rules")), PolicyRule.list(wanted.path("rules")))
+                .toList();
         if (!missing.isEmpty()) {
             ArrayNode rules = merged.withArrayProperty("rules");
             missing.forEach(rule -> rules.add(rule.json()));

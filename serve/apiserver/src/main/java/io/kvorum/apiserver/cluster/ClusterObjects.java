@@ -10,7 +10,11 @@ public interface ClusterObjects {
     /** @param namespace empty for a cluster-wide kind */
     Optional<ObjectNode> find(GroupVersionResource resource, String namespace, String name);
 
-    /** @param namespace empty for all */
+    /**
+     * Each access to the list decodes the object again.
+     *
+     * @param namespace empty for all
+     */
     List<ObjectNode> list(GroupVersionResource resource, String namespace);
 
     /** Keeps the listener up to date until closed, starting with everything there is. */
@@ -18,7 +22,7 @@ public interface ClusterObjects {
 
     /** Hears of one kind's objects; called by one thread at a time. */
     interface Listener {
-        /** All there are: at the start, and again whenever changes may have been missed. */
+        /** All there are: at the start, and again whenever changes may have been missed. Each access decodes the object again. */
         void replaced(List<ObjectNode> all);
 
         void changed(ObjectNode object);

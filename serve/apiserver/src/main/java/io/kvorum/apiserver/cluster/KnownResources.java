@@ -13,6 +13,7 @@ public final class KnownResources {
     public static final GroupVersionResource NODES = CORE.resource("nodes");
     public static final GroupVersionResource SERVICES = CORE.resource("services");
     public static final GroupVersionResource ENDPOINTS = CORE.resource("endpoints");
+    public static final GroupVersionResource EVENTS = CORE.resource("events");
     public static final GroupVersionResource SECRETS = CORE.resource("secrets");
     public static final GroupVersionResource CONFIG_MAPS = CORE.resource("configmaps");
     public static final GroupVersionResource SERVICE_ACCOUNTS = CORE.resource("serviceaccounts");
@@ -26,9 +27,12 @@ public final class KnownResources {
             new GroupVersionResource("networking.k8s.io", "v1", "servicecidrs");
     public static final GroupVersionResource STORAGE_CLASSES =
             new GroupVersionResource("storage.k8s.io", "v1", "storageclasses");
-    public static final GroupVersionResource CSI_DRIVERS = new GroupVersionResource("storage.k8s.io", "v1", "csidrivers");
-    public static final GroupVersionResource RESOURCE_CLAIMS = new GroupVersionResource("resource.k8s.io", "v1", "resourceclaims");
-    public static final GroupVersionResource RESOURCE_CLAIM_TEMPLATES = new GroupVersionResource("resource.k8s.io", "v1", "resourceclaimtemplates");
+    public static final GroupVersionResource CSI_DRIVERS =
+            new GroupVersionResource("storage.k8s.io", "v1", "csidrivers");
+    public static final GroupVersionResource RESOURCE_CLAIMS =
+            new GroupVersionResource("resource.k8s.io", "v1", "resourceclaims");
+    public static final GroupVersionResource RESOURCE_CLAIM_TEMPLATES =
+            new GroupVersionResource("resource.k8s.io", "v1", "resourceclaimtemplates");
     public static final GroupVersionResource VOLUME_ATTACHMENTS =
             new GroupVersionResource("storage.k8s.io", "v1", "volumeattachments");
     public static final GroupVersionResource PRIORITY_CLASSES =

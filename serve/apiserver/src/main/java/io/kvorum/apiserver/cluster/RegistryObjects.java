@@ -4,6 +4,7 @@ import io.kvorum.apimachinery.selector.Selection;
 import io.kvorum.apimachinery.status.ApiException;
 import io.kvorum.apimachinery.type.GroupVersionResource;
 import io.kvorum.apimachinery.type.ResourceType;
+import io.kvorum.model.MappedList;
 import io.kvorum.registry.ListOptions;
 import io.kvorum.registry.ObjectPath;
 import io.kvorum.registry.Registry;
@@ -50,9 +51,9 @@ public final class RegistryObjects implements ClusterObjects {
     @Override
     public List<ObjectNode> list(GroupVersionResource resource, String namespace) {
         ResourceType type = type(resource);
-        return registry.list(type, ListOptions.ALL.in(namespace).at("0", "")).items().stream()
-                .map(object -> registry.tree(type, object))
-                .toList();
+        return MappedList.of(
+                registry.list(type, ListOptions.ALL.in(namespace).at("0", "")).items(),
+                object -> registry.tree(type, object));
     }
 
     @Override
@@ -114,9 +115,8 @@ public final class RegistryObjects implements ClusterObjects {
             ObjectWatch watch = registry.watch(
                     type,
                     new WatchOptions("", Selection.EVERYTHING, "", WatchOptions.InitialEvents.AS_THE_VERSION_SAYS));
-            listener.replaced(watch.initialEvents().stream()
-                    .map(event -> listener.outline(registry.tree(type, event.object())))
-                    .toList());
+            listener.replaced(MappedList.of(
+                    watch.initialEvents(), event -> listener.outline(registry.tree(type, event.object()))));
             isSynced = true;
             while (closed.getCount() > 0) {
                 watch.next(PATIENCE).forEach(this::tell);

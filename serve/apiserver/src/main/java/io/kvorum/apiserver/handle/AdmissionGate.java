@@ -3,6 +3,7 @@ package io.kvorum.apiserver.handle;
 import io.kvorum.apiserver.admission.AdmissionContext;
 import io.kvorum.apiserver.admission.AdmissionRequest;
 import io.kvorum.apiserver.admission.AdmissionRequest.Operation;
+import io.kvorum.apiserver.memory.RequestCosts;
 import io.kvorum.registry.Gate;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -24,6 +25,7 @@ final class AdmissionGate implements Gate {
     /** Begins a try, which knows nothing of the one before. */
     @Override
     public void change(@Nullable ObjectNode object, @Nullable ObjectNode old) {
+        call.memory().reserved().require(RequestCosts.ofTrees(object, old));
         AdmissionContext fresh = call.admissionContext(isDryRun);
         context = fresh;
         try {
@@ -44,6 +46,11 @@ final class AdmissionGate implements Gate {
             shared.auditNotes().forEach(call.request().notes()::annotate);
         }
         call.warn(shared.warnings());
+    }
+
+    @Override
+    public void checkSize(int bytes, int oldBytes) {
+        call.memory().server().admit(call.info(), bytes, oldBytes);
     }
 
     /** Asks about what is not stored, such as a binding or the options of an exec. */

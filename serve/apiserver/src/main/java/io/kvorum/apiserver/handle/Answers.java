@@ -6,32 +6,29 @@ import io.kvorum.apimachinery.codec.JsonText;
 import io.kvorum.apimachinery.codec.MetadataOnly;
 import io.kvorum.apimachinery.codec.Representation;
 import io.kvorum.apimachinery.protobuf.ProtobufCodec;
-import io.kvorum.apimachinery.protobuf.ProtobufList;
 import io.kvorum.apimachinery.status.ApiStatus;
 import io.kvorum.apimachinery.table.IncludeObject;
 import io.kvorum.apimachinery.table.Layout;
 import io.kvorum.apimachinery.table.Tables;
 import io.kvorum.apimachinery.tree.Tree;
+import io.kvorum.model.MappedList;
+import io.kvorum.model.Revision;
 import io.kvorum.registry.ObjectFormat;
 import io.kvorum.registry.ObjectList;
 import io.kvorum.registry.Registry;
 import io.kvorum.registry.cache.StoredObject;
-import java.io.BufferedOutputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.OutputStream;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.node.ObjectNode;
 
 /** Sends objects and lists in the form that the caller accepts; stored bytes go out as they are where they can. Any thread. */
 final class Answers {
-    private static final int BUFFER_BYTES = 64 << 10;
+    private static final String METADATA_SCHEMA = "io.k8s.apimachinery.pkg.apis.meta.v1.PartialObjectMetadata";
     private static final int MOST_NAMED = 5;
 
     private final Registry registry;
@@ -123,43 +120,57 @@ final class Answers {
         return accepted.encoding().mediaType();
     }
 
-    void list(Call call, ObjectList stored) throws IOException {
-        ObjectFormat format = registry.format(call.type());
-        boolean isOfMetadata = isOfMetadata(call.accepted());
-        ObjectList list = isOfMetadata ? stored : stored.showing(format.converted(stored.items()));
+    void list(Call call, ObjectList list) throws IOException {
         staleness(call, list.staleSince());
         unreadable(call, list.unreadable());
-        Accepted accepted = call.accepted();
-        if (goesAsStored(call, accepted)) {
-            stream(call, accepted, list);
-            return;
-        }
-        if (accepted.representation() == Representation.OBJECT && accepted.encoding() == Encoding.PROTOBUF) {
-            streamProtobuf(call, list);
-            return;
-        }
-        List<ObjectNode> items = new ArrayList<>();
-        list.items().forEach(item -> items.add(isOfMetadata ? format.metadata(item) : format.tree(item)));
-        trees(call, items, metadata(list));
+        objects(call, list.items(), metadata(list));
     }
 
-    /** A list of objects that need not be stored. */
+    void deleted(Call call, List<StoredObject> objects, Revision revision) throws IOException {
+        objects(call, objects, Tree.object().put("resourceVersion", revision.toString()));
+    }
+
+    private void objects(Call call, List<StoredObject> stored, ObjectNode metadata) throws IOException {
+        ObjectFormat format = registry.format(call.type());
+        Accepted accepted = call.accepted();
+        if (isOfMetadata(accepted)) {
+            trees(call, MappedList.of(stored, format::metadata), metadata);
+        } else if (goesAsStored(call, accepted)) {
+            List<StoredObject> items = format.converted(stored);
+            new ListResponse(call, false).json(plainList(call, metadata), "items", items, format::writeItem);
+        } else {
+            trees(call, MappedList.of(format.converted(stored), format::tree), metadata);
+        }
+    }
+
+    /** Sends a list one item at a time, in any representation. */
     void trees(Call call, List<ObjectNode> items, ObjectNode metadata) throws IOException {
         Accepted accepted = call.accepted();
-        ObjectNode shown = switch (accepted.representation()) {
-            case OBJECT -> plainList(call, items, metadata);
-            case TABLE -> tables.ofList(columns(call), items, metadata, include(call), accepted.metaVersion());
-            case METADATA, METADATA_LIST -> MetadataOnly.listOf(items, metadata, accepted.metaVersion());
-        };
-        send(call, 200, accepted, bytes(call, accepted, shown));
+        String version = accepted.metaVersion();
+        ListResponse response = new ListResponse(call, isPretty(call, accepted));
+        switch (accepted.representation()) {
+            case OBJECT -> response.send(plainList(call, metadata), call.type().schema(), items);
+            case METADATA, METADATA_LIST ->
+                response.send(
+                        MetadataOnly.listOf(List.of(), metadata, version),
+                        METADATA_SCHEMA,
+                        MappedList.of(items, item -> MetadataOnly.of(item, version)));
+            case TABLE -> {
+                IncludeObject include = include(call);
+                Layout columns = columns(call);
+                response.json(
+                        tables.ofList(columns, List.of(), metadata, include, version),
+                        "rows",
+                        MappedList.of(items, item -> tables.row(columns, item, include, version)));
+            }
+        }
     }
 
-    private static ObjectNode plainList(Call call, List<ObjectNode> items, ObjectNode metadata) {
+    private static ObjectNode plainList(Call call, ObjectNode metadata) {
         ObjectNode list = Tree.object();
         list.put("kind", call.type().listKind());
         list.put("apiVersion", call.type().groupVersion().apiVersion());
         list.set("metadata", metadata);
-        list.putArray("items").addAll(items);
         return list;
     }
 
@@ -174,43 +185,6 @@ final class Answers {
             metadata.put("remainingItemCount", remaining.longValue());
         }
         return metadata;
-    }
-
-    private void stream(Call call, Accepted accepted, ObjectList list) throws IOException {
-        ObjectFormat format = registry.format(call.type());
-        call.exchange().responseHeaders().set("Cache-Control", "no-cache, private");
-        call.exchange().responseHeaders().set("Content-Type", contentType(accepted));
-        try (OutputStream out = new BufferedOutputStream(call.exchange().respond(200), BUFFER_BYTES)) {
-            String head = "{\"kind\":\"%s\",\"apiVersion\":\"%s\",\"metadata\":%s,\"items\":["
-                    .formatted(
-                            call.type().listKind(), call.type().groupVersion().apiVersion(), metadata(list));
-            out.write(head.getBytes(StandardCharsets.UTF_8));
-            boolean isFirst = true;
-            for (StoredObject item : list.items()) {
-                if (!isFirst) {
-                    out.write(',');
-                }
-                isFirst = false;
-                format.writeItem(item, out);
-            }
-            out.write(']');
-            out.write('}');
-        }
-    }
-
-    private void streamProtobuf(Call call, ObjectList list) throws IOException {
-        ObjectFormat format = registry.format(call.type());
-        ProtobufList items = new ProtobufList(
-                ProtobufCodec.builtIn(),
-                call.type().schema(),
-                list.items().size(),
-                place -> format.tree(list.items().get(place)));
-        call.exchange().responseHeaders().set("Cache-Control", "no-cache, private");
-        call.exchange().responseHeaders().set("Content-Type", Encoding.PROTOBUF.mediaType());
-        items.measure(metadata(list));
-        try (OutputStream out = new BufferedOutputStream(call.exchange().respond(200), BUFFER_BYTES)) {
-            items.write(call.type().groupVersion().apiVersion(), call.type().listKind(), out);
-        }
     }
 
     private static void unreadable(Call call, List<String> paths) {

@@ -15,10 +15,12 @@ import io.kvorum.apimachinery.status.ApiException;
 import io.kvorum.apimachinery.status.ApiStatus.Cause;
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.type.Catalogue;
+import io.kvorum.apiserver.memory.RequestCosts;
 import io.kvorum.http.BodyTooLarge;
 import io.kvorum.registry.DeleteOptions;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
@@ -40,7 +42,10 @@ final class Bodies {
 
     private static byte[] read(Call call) throws IOException {
         try (InputStream body = call.exchange().body()) {
-            byte[] bytes = body.readNBytes(Limits.UPSTREAM.maxBytes() + 1);
+            byte[] bytes = body.readNBytes(RequestCosts.FREE_BODY_BYTES);
+            if (bytes.length == RequestCosts.FREE_BODY_BYTES) {
+                bytes = readRest(call, bytes, body);
+            }
             if (bytes.length > Limits.UPSTREAM.maxBytes()) {
                 throw ApiException.bodyTooLarge(Limits.UPSTREAM.maxBytes());
             }
@@ -50,19 +55,36 @@ final class Bodies {
         }
     }
 
+    /** Until there is memory for it, the rest of a large body stays in the client's socket. */
+    private static byte[] readRest(Call call, byte[] start, InputStream body) throws IOException {
+        String declared = call.header("Content-Length");
+        long length = declared.matches("\\d{1,9}") ? Long.parseLong(declared) : Limits.UPSTREAM.maxBytes();
+        call.memory().reserved().await(RequestCosts.ofBody(Math.min(length, Limits.UPSTREAM.maxBytes())));
+        byte[] rest = body.readNBytes(Limits.UPSTREAM.maxBytes() + 1 - start.length);
+        byte[] whole = Arrays.copyOf(start, start.length + rest.length);
+        System.arraycopy(rest, 0, whole, start.length, rest.length);
+        return whole;
+    }
+
+    /** A short body can decode to a large tree. */
+    private static <T extends JsonNode> T reserved(Call call, T tree) {
+        call.memory().reserved().require(RequestCosts.ofTrees(tree, null));
+        return tree;
+    }
+
     /** The body as an object of the resource's kind; warns of what it does not know. */
     ObjectNode object(Call call) throws IOException {
         Encoding encoding = Negotiation.body(call.header("Content-Type"));
         Decoded decoded = codec.decode(read(call), encoding, Target.of(call.type()), call.fieldValidation());
         call.warn(decoded.warnings());
-        return decoded.object();
+        return reserved(call, decoded.object());
     }
 
     /** The body as an object of some other kind, such as a Binding. */
     ObjectNode loose(Call call) throws IOException {
         JsonNode body = codec.parse(read(call), Negotiation.body(call.header("Content-Type")));
         if (body instanceof ObjectNode object) {
-            return object;
+            return reserved(call, object);
         }
         throw ApiException.badRequest("the body of the request must be a JSON object");
     }
@@ -81,7 +103,7 @@ final class Bodies {
         if (call.exchange().query().flag("force")) {
             throw patchOption("FieldValueForbidden", "Forbidden: may not be specified for non-apply patch", "force");
         }
-        JsonNode document = codec.parse(read(call), Encoding.JSON);
+        JsonNode document = reserved(call, codec.parse(read(call), Encoding.JSON));
         return switch (type) {
             case JSON -> JsonPatch.of(document);
             case STRATEGIC -> StrategicMergePatch.of(document, catalogue, schema);
@@ -120,7 +142,7 @@ final class Bodies {
         }
         metadata.remove("creationTimestamp");
         call.warn(decoded.warnings());
-        return decoded.object();
+        return reserved(call, decoded.object());
     }
 
     private static ApiException patchOption(String reason, String message, String field) {

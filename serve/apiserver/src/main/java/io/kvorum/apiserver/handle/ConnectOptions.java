@@ -21,7 +21,9 @@ final class ConnectOptions {
         ObjectNode options = Tree.object();
         options.put("kind", kind.kind()).put("apiVersion", kind.groupVersion().apiVersion());
         if (call.info().subresource().equals("proxy")) {
-            return call.info().rest().isEmpty() ? options : options.put("path", "/" + call.info().rest());
+            return call.info().rest().isEmpty()
+                    ? options
+                    : options.put("path", "/" + call.info().rest());
         }
         for (String flag : List.of("stdin", "stdout", "stderr", "tty")) {
             if (query.flag(flag)) {

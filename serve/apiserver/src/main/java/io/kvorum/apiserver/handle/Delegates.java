@@ -1,5 +1,6 @@
 package io.kvorum.apiserver.handle;
 
+import io.kvorum.apiserver.memory.ServerMemory;
 import java.util.Map;
 
 /**
@@ -8,7 +9,11 @@ import java.util.Map;
  * @param virtual answers by the resource's qualified name, such as {@code subjectaccessreviews.authorization.k8s.io}
  */
 public record Delegates(
-        TokenIssuer tokens, ConnectHandler connections, CreateRight creating, Map<String, VirtualResource> virtual) {
+        TokenIssuer tokens,
+        ConnectHandler connections,
+        CreateRight creating,
+        ServerMemory memory,
+        Map<String, VirtualResource> virtual) {
     public Delegates {
         virtual = Map.copyOf(virtual);
     }

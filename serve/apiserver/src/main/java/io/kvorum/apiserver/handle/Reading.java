@@ -8,10 +8,12 @@ import io.kvorum.apimachinery.table.IncludeObject;
 import io.kvorum.apimachinery.table.Layout;
 import io.kvorum.apimachinery.table.Tables;
 import io.kvorum.apimachinery.type.GroupVersionResource;
+import io.kvorum.apiserver.memory.RequestCosts;
 import io.kvorum.apiserver.watch.EventEncoding;
 import io.kvorum.apiserver.watch.WatchResponder;
 import io.kvorum.registry.ListOptions;
 import io.kvorum.registry.LookupResult;
+import io.kvorum.registry.ObjectList;
 import io.kvorum.registry.Registry;
 import io.kvorum.registry.WatchOptions;
 import io.kvorum.registry.WatchOptions.InitialEvents;
@@ -35,16 +37,30 @@ final class Reading {
     }
 
     void get(Call call) throws IOException {
-        LookupResult result = registry.seek(call.path(), call.parameter("resourceVersion"));
+        LookupResult result = lookUp(call);
         answers.staleness(call, result.staleSince());
         answers.object(call, 200, result.object().orElseThrow(() -> call.path().notFound()));
+    }
+
+    /** A large object is dropped while the request waits for memory, and read again. */
+    private LookupResult lookUp(Call call) {
+        LookupResult result = registry.seek(call.path(), call.parameter("resourceVersion"));
+        long cost = RequestCosts.ofResponse(
+                result.object().map(object -> object.value().length()).orElse(0));
+        if (!call.memory().reserved().tryGrow(cost)) {
+            result = null;
+            call.memory().reserved().await(cost);
+        }
+        return result != null ? result : registry.seek(call.path(), call.parameter("resourceVersion"));
     }
 
     void list(Call call) throws IOException {
         if (call.exchange().query().first("sendInitialEvents").isPresent()) {
             throw forbidden("sendInitialEvents", "sendInitialEvents is forbidden for list");
         }
-        answers.list(call, registry.list(call.type(), options(call)));
+        ObjectList list = registry.list(call.type(), options(call));
+        call.memory().reserved().await(RequestCosts.ofResponse(list.items().largestBytes()));
+        answers.list(call, list);
     }
 
     static ListOptions options(Call call) {
@@ -78,7 +94,8 @@ final class Reading {
                 new WatchResponder.Terms(
                         seconds == 0 ? Optional.empty() : Optional.of(Duration.ofSeconds(seconds)),
                         wantsBookmarks,
-                        wantsBookmarks && initial == InitialEvents.ALWAYS));
+                        wantsBookmarks && initial == InitialEvents.ALWAYS,
+                        call.memory().reserved()));
     }
 
     private static InitialEvents initialEvents(Call call) {

@@ -1,19 +1,14 @@
 package io.kvorum.apiserver.handle;
 
-import io.kvorum.apiserver.routing.Route;
-
 import io.kvorum.apimachinery.status.ApiException;
 import io.kvorum.apimachinery.status.ApiStatus;
 import io.kvorum.apimachinery.table.Tables;
-import io.kvorum.apimachinery.type.GroupVersionResource;
-import io.kvorum.apimachinery.type.ResourceType;
 import io.kvorum.apiserver.admission.Admission;
 import io.kvorum.apiserver.authz.Authorized;
-import io.kvorum.apiserver.http.RequestInfo;
+import io.kvorum.apiserver.memory.RequestMemory;
+import io.kvorum.apiserver.routing.Route;
 import io.kvorum.apiserver.watch.WatchResponder;
 import io.kvorum.http.Exchange;
-import io.kvorum.kinds.Kinds;
-import io.kvorum.kinds.ServedKinds;
 import io.kvorum.registry.Registry;
 import java.io.IOException;
 import java.time.InstantSource;
@@ -51,7 +46,23 @@ public final class ResourceHandler {
      * @throws ApiException while nothing has been sent yet; the caller answers with its Status
      */
     public void handle(Route.Resource route, Authorized request, Exchange exchange) throws IOException {
-        Call call = new Call(request, exchange, route.type(), route.kind(), admission);
+        try (RequestMemory.Reservation reserved =
+                delegates.memory().reserve(request.caller().user())) {
+            handle(call(route, request, exchange, reserved));
+        }
+    }
+
+    private Call call(Route.Resource route, Authorized request, Exchange exchange, RequestMemory.Reservation reserved) {
+        return new Call(
+                request,
+                exchange,
+                route.type(),
+                route.kind(),
+                admission,
+                new Call.Memory(delegates.memory(), reserved));
+    }
+
+    private void handle(Call call) throws IOException {
         VirtualResource virtual = delegates.virtual().get(call.type().id().qualified());
         if (!call.info().subresource().isEmpty()) {
             subresources.handle(call);
@@ -70,7 +81,10 @@ public final class ResourceHandler {
      * @throws ApiException when a plugin, policy or webhook rejects it
      */
     public void admitConnection(Route.Resource route, Authorized request, Exchange exchange) {
-        Subresources.admitConnection(new Call(request, exchange, route.type(), route.kind(), admission));
+        try (RequestMemory.Reservation reserved =
+                delegates.memory().reserve(request.caller().user())) {
+            Subresources.admitConnection(call(route, request, exchange, reserved));
+        }
     }
 
     static ApiException noSuchResource() {

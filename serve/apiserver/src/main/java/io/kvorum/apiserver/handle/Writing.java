@@ -167,6 +167,6 @@ final class Writing {
                 call.selection().isEverything(),
                 deletion.options(),
                 () -> call.writing(Operation.DELETE, deletion.isDryRun()));
-        answers.list(call, new ObjectList(deleted, list.revision(), "", null, list.staleSince()));
+        answers.deleted(call, deleted, list.revision());
     }
 }

@@ -1,8 +1,5 @@
 package io.kvorum.apiserver.proxy;
 
-import io.kvorum.model.IpNetwork;
-import java.util.regex.Pattern;
-
 import io.kvorum.apimachinery.status.ApiException;
 import io.kvorum.apimachinery.type.GroupVersionResource;
 import io.kvorum.apiserver.authz.Authorized;
@@ -12,12 +9,14 @@ import io.kvorum.apiserver.cluster.KnownResources;
 import io.kvorum.apiserver.http.RequestInfo;
 import io.kvorum.http.Exchange;
 import io.kvorum.http.websocket.WebSocket;
+import io.kvorum.model.IpNetwork;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import javax.net.ssl.SSLContext;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
@@ -42,7 +41,11 @@ public final class Connections {
 
     /** @param kubeletTls trusts kubelets and shows our certificate to them; asked anew for each connection */
     public Connections(
-            ClusterObjects objects, ServiceBackends services, Supplier<SSLContext> kubeletTls, KubeletTunnels tunnels, boolean allowsLoopbackPods) {
+            ClusterObjects objects,
+            ServiceBackends services,
+            Supplier<SSLContext> kubeletTls,
+            KubeletTunnels tunnels,
+            boolean allowsLoopbackPods) {
         this.allowsLoopbackPods = allowsLoopbackPods;
         this.objects = objects;
         this.kubelets = new KubeletAddress(objects, tunnels);

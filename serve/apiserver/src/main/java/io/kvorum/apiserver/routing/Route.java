@@ -1,9 +1,9 @@
 package io.kvorum.apiserver.routing;
 
-import io.kvorum.apiserver.aggregation.AggregatedApi;
 import io.kvorum.apimachinery.status.ApiStatus;
-import io.kvorum.kinds.Kind;
 import io.kvorum.apimachinery.type.ResourceType;
+import io.kvorum.apiserver.aggregation.AggregatedApi;
+import io.kvorum.kinds.Kind;
 
 /** The destination of a request, decided before authorization. Immutable. */
 public sealed interface Route {

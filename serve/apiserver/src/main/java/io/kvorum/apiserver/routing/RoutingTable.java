@@ -1,17 +1,17 @@
 package io.kvorum.apiserver.routing;
 
-import io.kvorum.apiserver.aggregation.AggregatedApi;
 import io.kvorum.apimachinery.status.ApiException;
 import io.kvorum.apimachinery.status.ApiStatus;
-import java.util.function.Function;
 import io.kvorum.apimachinery.type.GroupVersion;
 import io.kvorum.apimachinery.type.GroupVersionResource;
-import io.kvorum.kinds.Kinds;
-import java.util.Optional;
-import io.kvorum.apiserver.http.RequestInfo;
 import io.kvorum.apimachinery.type.ResourceType;
+import io.kvorum.apiserver.aggregation.AggregatedApi;
+import io.kvorum.apiserver.http.RequestInfo;
+import io.kvorum.kinds.Kinds;
 import io.kvorum.kinds.ServedKinds;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 
 /**
  * Decides which group, version, resource, subresource, scope and verb this server serves. Handlers receive only requests that it has
@@ -65,7 +65,8 @@ public final class RoutingTable {
             return !isWatchPath(request) && request.name().isEmpty();
         }
         if (request.subresource().isEmpty()) {
-            return request.rest().isEmpty() && (request.name().isEmpty() || type.verbs().contains("get"));
+            return request.rest().isEmpty()
+                    && (request.name().isEmpty() || type.verbs().contains("get"));
         }
         return type.subresource(request.subresource()).isPresent()
                 && !request.name().isEmpty()

@@ -3,8 +3,11 @@ package io.kvorum.apiserver.watch;
 import io.kvorum.apimachinery.protobuf.ProtobufCodec;
 import io.kvorum.apimachinery.status.ApiException;
 import io.kvorum.apimachinery.type.ResourceType;
+import io.kvorum.apiserver.memory.RequestCosts;
+import io.kvorum.apiserver.memory.RequestMemory;
 import io.kvorum.http.Exchange;
 import io.kvorum.http.websocket.WebSocket;
+import io.kvorum.model.MappedList;
 import io.kvorum.registry.ObjectFormat;
 import io.kvorum.registry.Registry;
 import io.kvorum.registry.WatchOptions;
@@ -13,7 +16,6 @@ import io.kvorum.registry.cache.StoredObject;
 import io.kvorum.registry.cache.WatchEvent;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
@@ -37,8 +39,13 @@ public final class WatchResponder {
      *
      * @param length empty for 30 to 60 minutes by chance, so that watchers do not all come back at once
      * @param wantsEndOfInitial whether a bookmark marks the end of the initial events
+     * @param memory is held only while a large event is written
      */
-    public record Terms(Optional<Duration> length, boolean wantsBookmarks, boolean wantsEndOfInitial) {}
+    public record Terms(
+            Optional<Duration> length,
+            boolean wantsBookmarks,
+            boolean wantsEndOfInitial,
+            RequestMemory.Reservation memory) {}
 
     public void respond(Exchange exchange, ResourceType type, WatchOptions options, EventEncoding encoding, Terms terms)
             throws IOException {
@@ -103,8 +110,8 @@ public final class WatchResponder {
                 out.flush();
                 follow(deadline);
             } catch (ApiException e) {
-                // A server that stops lets the watcher go on elsewhere from where it is.
-                if (e.status().code() != 503) {
+                // A server that stops or is overloaded lets the watcher resume from where it is.
+                if (e.status().code() != 503 && e.status().code() != 429) {
                     out.error(e.status());
                     out.flush();
                 }
@@ -134,21 +141,20 @@ public final class WatchResponder {
             }
         }
 
+        /** An event is read, and converted, before its first byte is written: a failure can still be reported as an event. */
         private void writeAll(List<WatchEvent> events) throws IOException {
-            for (WatchEvent event : converter == null ? events : converted(converter, events)) {
-                out.event(event);
+            if (events.isEmpty()) {
+                return;
             }
-        }
-
-        /** Asks once for all of them, and before a part of one is written. */
-        private static List<WatchEvent> converted(ObjectFormat converter, List<WatchEvent> events) {
-            List<StoredObject> objects =
-                    converter.converted(events.stream().map(WatchEvent::object).toList());
-            List<WatchEvent> shown = new ArrayList<>();
-            for (int i = 0; i < objects.size(); i++) {
-                shown.add(events.get(i).showing(objects.get(i)));
+            List<StoredObject> stored = MappedList.of(events, WatchEvent::object);
+            List<StoredObject> objects = converter == null ? stored : converter.converted(stored);
+            for (int i = 0; i < events.size(); i++) {
+                WatchEvent event = events.get(i);
+                try (RequestMemory.Reservation reserved = terms.memory()) {
+                    reserved.await(RequestCosts.ofResponse(event.length()));
+                    out.event(event.showing(objects.get(i)));
+                }
             }
-            return shown;
         }
     }
 }

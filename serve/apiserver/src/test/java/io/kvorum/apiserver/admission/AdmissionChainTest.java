@@ -74,10 +74,12 @@ class AdmissionChainTest {
 
     @Test
     void newLoopbackEndpointIsInvalid() {
-        ObjectNode slice = HeldObjects.json("{'metadata':{'name':'s','namespace':'web'},'endpoints':[{'addresses':['127.0.0.1']}]}");
+        ObjectNode slice = HeldObjects.json(
+                "{'metadata':{'name':'s','namespace':'web'},'endpoints':[{'addresses':['127.0.0.1']}]}");
 
         chain.admit(request(Operation.UPDATE, KnownResources.ENDPOINT_SLICES, "", slice, slice, ADMIN));
-        assertThatThrownBy(() -> chain.admit(request(Operation.CREATE, KnownResources.ENDPOINT_SLICES, "", slice, null, ADMIN)))
+        assertThatThrownBy(() ->
+                        chain.admit(request(Operation.CREATE, KnownResources.ENDPOINT_SLICES, "", slice, null, ADMIN)))
                 .hasMessageContaining("may not be in the loopback range");
     }
 

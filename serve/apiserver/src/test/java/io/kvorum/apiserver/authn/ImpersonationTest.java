@@ -62,7 +62,9 @@ class ImpersonationTest {
             headers.add("Impersonate-Group", group);
         }
         return impersonation.apply(
-                AGENT, headers, new RequestInfo(verb, "", CORE, CORE.resource("pods"), "", "", namespace, "", !namespace.isEmpty()));
+                AGENT,
+                headers,
+                new RequestInfo(verb, "", CORE, CORE.resource("pods"), "", "", namespace, "", !namespace.isEmpty()));
     }
 
     @ParameterizedTest

@@ -1,17 +1,16 @@
 package io.kvorum.apiserver.handle;
 
-import java.util.Optional;
-import io.kvorum.apiserver.http.RequestParser;
-import io.kvorum.apiserver.routing.Route;
-import io.kvorum.apiserver.routing.RoutingTable;
-
 import io.kvorum.apimachinery.status.ApiException;
-import io.kvorum.apimachinery.type.GroupVersion;
 import io.kvorum.apiserver.admission.Admission;
 import io.kvorum.apiserver.admission.AdmissionRequest;
 import io.kvorum.apiserver.authn.Caller;
 import io.kvorum.apiserver.authz.AllowedForTests;
 import io.kvorum.apiserver.http.RequestInfo;
+import io.kvorum.apiserver.http.RequestParser;
+import io.kvorum.apiserver.memory.Heap;
+import io.kvorum.apiserver.memory.ServerMemory;
+import io.kvorum.apiserver.routing.Route;
+import io.kvorum.apiserver.routing.RoutingTable;
 import io.kvorum.engine.EmbeddedStore;
 import io.kvorum.engine.EngineConfig;
 import io.kvorum.http.Exchange;
@@ -24,6 +23,7 @@ import io.kvorum.registry.Registry;
 import io.kvorum.registry.RegistryConfiguration;
 import io.kvorum.store.Store;
 import io.kvorum.store.testing.SingleMemberLog;
+import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -32,9 +32,9 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -66,6 +66,7 @@ final class Api implements AutoCloseable {
                         "text/plain",
                         ("connected to " + target.at("/metadata/name").stringValue()).getBytes(StandardCharsets.UTF_8)),
                 request -> {},
+                new ServerMemory(registry, Heap.OF_PROCESS, new PrometheusRegistry(), clock),
                 Map.of("selfsubjectreviews.authentication.k8s.io", (request, question) -> {
                     question.putObject("status").put("user", request.caller().user());
                     return question;

@@ -18,8 +18,8 @@ import io.kvorum.kinds.Trait;
 import io.kvorum.model.IpNetwork;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -27,7 +27,9 @@ import tools.jackson.databind.node.ObjectNode;
 public final class Endpoints implements Kind {
     public static final List<AddressField> ADDRESSES = List.of(
             AddressField.address("subsets[].addresses[].ip").judgedByRules().asDestination(),
-            AddressField.address("subsets[].notReadyAddresses[].ip").judgedByRules().asDestination());
+            AddressField.address("subsets[].notReadyAddresses[].ip")
+                    .judgedByRules()
+                    .asDestination());
 
     @Override
     public void setDefaults(ObjectNode endpoints) {
@@ -54,26 +56,30 @@ public final class Endpoints implements Kind {
     @Override
     public Layout columns() {
         return Layout.of(
-                row -> row.name().text(Row.few(endpoints(row.object()), NONE)).age(),
+                row -> row.name().text(endpoints(row.object())).age(),
                 Column.named(),
                 Column.text("Endpoints", "The ready addresses and ports."),
                 Column.age());
     }
 
-    private static List<String> endpoints(ObjectNode endpoints) {
-        List<String> list = new ArrayList<>();
+    /** Formats only the pairs of address and port that the cell shows. */
+    private static String endpoints(ObjectNode endpoints) {
+        List<String> shown = new ArrayList<>();
+        long count = 0;
         for (ObjectNode subset : Tree.objects(endpoints, "subsets")) {
             List<ObjectNode> ports = Tree.objects(subset, "ports");
             for (ObjectNode address : Tree.objects(subset, "addresses")) {
                 String ip = Tree.text(address, "ip");
-                if (ports.isEmpty()) {
-                    list.add(ip);
-                }
-                ports.forEach(
-                        port -> list.add((ip.contains(":") ? "[" + ip + "]" : ip) + ":" + Tree.number(port, "port")));
+                count += Math.max(1, ports.size());
+                Stream<String> pairs = ports.isEmpty()
+                        ? Stream.of(ip)
+                        : ports.stream()
+                                .map(port ->
+                                        (ip.contains(":") ? "[" + ip + "]" : ip) + ":" + Tree.number(port, "port"));
+                pairs.limit(Row.FEW - shown.size()).forEach(shown::add);
             }
         }
-        return list;
+        return Row.few(shown, count, NONE);
     }
 
     private static void check(ObjectNode object, Problems problems) {

@@ -1,7 +1,5 @@
 package io.kvorum.kinds.core;
 
-import io.kvorum.kinds.pod.VolumeRules;
-
 import io.kvorum.apimachinery.naming.Names;
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.validation.KindRules;
@@ -9,6 +7,7 @@ import io.kvorum.apimachinery.validation.Place;
 import io.kvorum.apimachinery.validation.Problems;
 import io.kvorum.apimachinery.validation.SelectorRules;
 import io.kvorum.kinds.pod.ResourceRules;
+import io.kvorum.kinds.pod.VolumeRules;
 import java.util.List;
 import java.util.Set;
 import tools.jackson.databind.JsonNode;

@@ -41,9 +41,12 @@ public final class Pod implements Kind {
     @Override
     public List<AddressField> addressFields() {
         return List.of(
-                AddressField.address("spec.dnsConfig.nameservers[]"), AddressField.address("spec.hostAliases[].ip"),
- AddressField.address("status.podIP"), AddressField.address("status.podIPs[].ip"),
- AddressField.address("status.hostIP"), AddressField.address("status.hostIPs[].ip"));
+                AddressField.address("spec.dnsConfig.nameservers[]"),
+                AddressField.address("spec.hostAliases[].ip"),
+                AddressField.address("status.podIP"),
+                AddressField.address("status.podIPs[].ip"),
+                AddressField.address("status.hostIP"),
+                AddressField.address("status.hostIPs[].ip"));
     }
 
     @Override

@@ -1,10 +1,5 @@
 package io.kvorum.kinds.core;
 
-import java.util.Map;
-import java.util.Objects;
-import java.util.Set;
-import java.util.TreeSet;
-
 import static io.kvorum.apimachinery.tree.Tree.ensureObject;
 
 import io.kvorum.apimachinery.tree.Tree;
@@ -15,6 +10,10 @@ import io.kvorum.kinds.pod.PodSpecRules;
 import io.kvorum.kinds.pod.ResizeRules;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -40,7 +39,8 @@ final class PodRules implements KindRules {
         if (!Tree.list(object, "spec", EPHEMERAL).isEmpty()) {
             problems.forbidden(SPEC.field(EPHEMERAL), "cannot be set on create");
         }
-        if (Tree.has(object, "metadata", "annotations", MIRROR) && Tree.text(object, "spec", "nodeName").isEmpty()) {
+        if (Tree.has(object, "metadata", "annotations", MIRROR)
+                && Tree.text(object, "spec", "nodeName").isEmpty()) {
             problems.invalid(
                     ANNOTATIONS.key(MIRROR),
                     Tree.text(object, "metadata", "annotations", MIRROR),

@@ -84,7 +84,7 @@ public final class Service implements Kind {
         return List.of(
                 AddressField.address("spec.clusterIPs[]").judgedByRules(),
                 ServiceRules.EXTERNAL_IPS,
- AddressField.address("status.loadBalancer.ingress[].ip"),
+                AddressField.address("status.loadBalancer.ingress[].ip"),
                 AddressField.network("spec.loadBalancerSourceRanges[]"));
     }
 

@@ -1,14 +1,13 @@
 package io.kvorum.kinds.core;
 
-import io.kvorum.kinds.AddressField;
-import io.kvorum.kinds.AddressNotation;
-
 import io.kvorum.apimachinery.naming.Names;
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.validation.KindRules;
 import io.kvorum.apimachinery.validation.MetadataRules;
 import io.kvorum.apimachinery.validation.Place;
 import io.kvorum.apimachinery.validation.Problems;
+import io.kvorum.kinds.AddressField;
+import io.kvorum.kinds.AddressNotation;
 import io.kvorum.kinds.pod.ProbeRules;
 import java.util.HashSet;
 import java.util.List;
@@ -18,7 +17,8 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** Services. */
 final class ServiceRules implements KindRules {
-    static final AddressField EXTERNAL_IPS = AddressField.address("spec.externalIPs[]").asDestination();
+    static final AddressField EXTERNAL_IPS =
+            AddressField.address("spec.externalIPs[]").asDestination();
 
     private static final Place SPEC = Place.of("spec");
     private static final String EXTERNAL_NAME = "ExternalName";
@@ -128,7 +128,8 @@ final class ServiceRules implements KindRules {
         for (int i = 0; i < balancers.size(); i++) {
             String hostname = Tree.text(balancers.get(i), "hostname");
             if (!hostname.isEmpty()) {
-                Place at = Place.of("status", "loadBalancer", "ingress").index(i).field("hostname");
+                Place at =
+                        Place.of("status", "loadBalancer", "ingress").index(i).field("hostname");
                 problems.invalid(at, hostname, Names.dns1123Subdomain(hostname));
             }
         }

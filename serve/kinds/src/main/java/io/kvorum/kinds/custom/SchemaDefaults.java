@@ -1,5 +1,7 @@
 package io.kvorum.kinds.custom;
 
+import io.kvorum.apimachinery.codec.Limits;
+import io.kvorum.apimachinery.codec.TreeSize;
 import io.kvorum.apimachinery.tree.Tree;
 import java.util.List;
 import java.util.Map;
@@ -11,8 +13,16 @@ import tools.jackson.databind.node.ObjectNode;
 final class SchemaDefaults {
     private SchemaDefaults() {}
 
-    /** Changes the value in place. */
+    /**
+     * Changes the value in place.
+     *
+     * @throws io.kvorum.apimachinery.status.ApiException 413 when the defaults add more than a request may hold
+     */
     static void fill(JsonNode schema, JsonNode value) {
+        fill(schema, value, new TreeSize(Limits.UPSTREAM));
+    }
+
+    private static void fill(JsonNode schema, JsonNode value, TreeSize added) {
         switch (value) {
             case ObjectNode object -> {
                 for (Map.Entry<String, JsonNode> property :
@@ -20,17 +30,18 @@ final class SchemaDefaults {
                     JsonNode standard = Tree.at(property.getValue(), "default");
                     removeNull(object, property.getKey(), property.getValue());
                     if (!object.has(property.getKey()) && !standard.isMissingNode()) {
+                        added.add(standard);
                         object.set(property.getKey(), standard.deepCopy());
                     }
-                    fill(property.getValue(), object.path(property.getKey()));
+                    fill(property.getValue(), object.path(property.getKey()), added);
                 }
                 JsonNode others = Tree.at(schema, "additionalProperties");
                 if (others.isObject()) {
                     List.copyOf(object.propertyNames()).forEach(name -> removeNull(object, name, others));
-                    object.forEach(each -> fill(others, each));
+                    object.forEach(each -> fill(others, each, added));
                 }
             }
-            case ArrayNode array -> array.forEach(each -> fill(Tree.at(schema, "items"), each));
+            case ArrayNode array -> array.forEach(each -> fill(Tree.at(schema, "items"), each, added));
             default -> {}
         }
     }

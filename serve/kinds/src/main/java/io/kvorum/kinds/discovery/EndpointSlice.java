@@ -20,8 +20,8 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** EndpointSlices. */
 public final class EndpointSlice implements Kind {
-    public static final List<AddressField> ADDRESSES =
-            List.of(AddressField.address("endpoints[].addresses[]").judgedByRules().asDestination());
+    public static final List<AddressField> ADDRESSES = List.of(
+            AddressField.address("endpoints[].addresses[]").judgedByRules().asDestination());
 
     @Override
     public void setDefaults(ObjectNode slice) {

@@ -1,7 +1,5 @@
 package io.kvorum.kinds.networking;
 
-import io.kvorum.kinds.AddressField;
-
 import static io.kvorum.apimachinery.table.Row.NONE;
 import static io.kvorum.apimachinery.table.Row.orElse;
 
@@ -10,6 +8,7 @@ import io.kvorum.apimachinery.table.Layout;
 import io.kvorum.apimachinery.table.Row;
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.validation.KindRules;
+import io.kvorum.kinds.AddressField;
 import io.kvorum.kinds.Kind;
 import io.kvorum.kinds.Trait;
 import java.util.ArrayList;

@@ -1,7 +1,5 @@
 package io.kvorum.kinds.scheduling;
 
-import java.util.Map;
-
 import static io.kvorum.apimachinery.tree.Tree.fill;
 
 import io.kvorum.apimachinery.table.Column;
@@ -11,6 +9,7 @@ import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.validation.KindRules;
 import io.kvorum.kinds.Kind;
 import java.util.List;
+import java.util.Map;
 import tools.jackson.databind.node.ObjectNode;
 
 /** PriorityClasses: pods keep the number they were made with. */

@@ -27,7 +27,8 @@ final class PriorityClassRules implements KindRules {
         } else if (name.startsWith("system-")) {
             problems.forbidden(at, RESERVED + name + " is not a known system priority class");
         } else if (value > MAX_USER_VALUE) {
-            problems.forbidden(Place.of("value"), "maximum allowed value of a user defined priority is " + MAX_USER_VALUE);
+            problems.forbidden(
+                    Place.of("value"), "maximum allowed value of a user defined priority is " + MAX_USER_VALUE);
         }
     }
 

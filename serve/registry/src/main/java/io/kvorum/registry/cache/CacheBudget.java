@@ -1,12 +1,14 @@
 package io.kvorum.registry.cache;
 
 /**
- * How much memory the watch cache may use for recent changes. A watcher that falls further behind lists anew.
+ * The memory that the watch cache may use for values.
  *
- * @param ringBytes at most for one resource
- * @param totalBytes for all resources together; the one with the most gives way
+ * @param ringBytes for the recent changes of one resource; a watcher that falls further behind lists again
+ * @param totalBytes for the recent changes of all resources; the longest history is shortened first
+ * @param valueBytes for the values of current objects; the others are read from the store, first those of the largest resource
  */
-public record CacheBudget(long ringBytes, long totalBytes) {
-    /** A thousand changes of a pod of 4 KiB, twice what etcd's default keeps of a busy resource; two such resources. */
-    public static final CacheBudget STANDARD = new CacheBudget(8L << 20, 16L << 20);
+public record CacheBudget(long ringBytes, long totalBytes, long valueBytes) {
+    /** A thousand changes of a pod of 4 KiB for each of two resources, and values in 1/32 of the heap limit. */
+    public static final CacheBudget STANDARD = new CacheBudget(
+            8L << 20, 16L << 20, Math.max(16L << 20, Runtime.getRuntime().maxMemory() / 32));
 }

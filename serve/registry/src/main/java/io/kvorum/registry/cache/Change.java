@@ -15,24 +15,35 @@ import org.jspecify.annotations.Nullable;
  * have not sent them yet; any thread.
  */
 final class Change {
-    private final @Nullable StoredObject before;
-    private final @Nullable StoredObject after;
+    /** Larger values and messages are not kept for the sake of a change, so that a few large objects do not displace the history. */
+    static final int MAX_KEPT_BYTES = 32 << 10;
+
+    private final @Nullable CachedObject before;
+    private final @Nullable CachedObject after;
     private final Revision revision;
+    private final int bytes;
     private volatile @Nullable Map<Object, Bytes> frames = new ConcurrentHashMap<>(0);
 
     /**
      * @param before null for a creation
      * @param after null for a deletion
      */
-    Change(@Nullable StoredObject before, @Nullable StoredObject after, Revision revision) {
+    Change(@Nullable CachedObject before, @Nullable CachedObject after, Revision revision) {
         this.before = before;
         this.after = after;
         this.revision = revision;
+        this.bytes = keptBytes(before) + keptBytes(after) + 128;
+    }
+
+    private static int keptBytes(@Nullable CachedObject object) {
+        if (object == null) {
+            return 0;
+        }
+        return object.length() > MAX_KEPT_BYTES ? CachedObject.INDEX_BYTES : object.length();
     }
 
     Key key() {
-        StoredObject either = after == null ? before : after;
-        return Objects.requireNonNull(either).key();
+        return Objects.requireNonNull(after == null ? before : after).key();
     }
 
     Revision revision() {
@@ -40,9 +51,14 @@ final class Change {
     }
 
     int bytes() {
-        return (after == null ? 0 : after.value().length())
-                + (before == null ? 0 : before.value().length())
-                + 128;
+        return bytes;
+    }
+
+    /** The change has left the history. */
+    void release() {
+        if (before != null) {
+            before.release();
+        }
     }
 
     Bytes frame(Object encoding, Supplier<Bytes> maker) {
@@ -53,7 +69,9 @@ final class Change {
         Bytes known = kept.get(encoding);
         if (known == null) {
             known = maker.get();
-            kept.put(encoding, known);
+            if (known.length() <= MAX_KEPT_BYTES) {
+                kept.put(encoding, known);
+            }
         }
         return known;
     }
@@ -65,16 +83,20 @@ final class Change {
 
     /** What a watcher with this selection sees; null when nothing. */
     @Nullable
-    WatchEvent seenBy(Selection selection) {
-        StoredObject old = selected(before, selection);
-        StoredObject now = selected(after, selection);
+    WatchEvent seenBy(Selection selection, ObjectSource source) {
+        Revision previous = new Revision(revision.value() - 1);
+        CachedObject old = before != null && source.matches(before, selection, previous) ? before : null;
+        CachedObject now = after != null && source.matches(after, selection, revision) ? after : null;
         if (now != null) {
-            return new WatchEvent(old == null ? WatchEvent.Type.ADDED : WatchEvent.Type.MODIFIED, now, this);
+            WatchEvent.Type type = old == null ? WatchEvent.Type.ADDED : WatchEvent.Type.MODIFIED;
+            return new WatchEvent(type, now.length(), () -> source.read(now, revision), this);
         }
-        return old == null ? null : new WatchEvent(WatchEvent.Type.DELETED, old.at(revision), this);
-    }
-
-    private static @Nullable StoredObject selected(@Nullable StoredObject object, Selection selection) {
-        return object != null && selection.matches(object.value()) ? object : null;
+        return old == null
+                ? null
+                : new WatchEvent(
+                        WatchEvent.Type.DELETED,
+                        old.length(),
+                        () -> source.read(old, previous).at(revision),
+                        this);
     }
 }

@@ -105,6 +105,7 @@ final class ChangeRing {
         Change oldest = at(first);
         slots[slot(first)] = null;
         bytes -= oldest.bytes();
+        oldest.release();
         since = oldest.revision();
         first++;
     }

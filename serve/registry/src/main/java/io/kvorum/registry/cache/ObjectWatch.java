@@ -2,6 +2,7 @@ package io.kvorum.registry.cache;
 
 import io.kvorum.apimachinery.selector.Selection;
 import io.kvorum.model.KeyRange;
+import io.kvorum.model.MappedList;
 import io.kvorum.model.Revision;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -17,7 +18,7 @@ public final class ObjectWatch {
     private final KeyRange range;
     private final Selection selection;
     private final long epoch;
-    private ResourceCache.@Nullable State initial;
+    private @Nullable ObjectSnapshot initial;
     private long position;
     private Revision delivered;
 
@@ -33,20 +34,21 @@ public final class ObjectWatch {
         this.delivered = cursor.revision();
     }
 
-    /** The objects that were there when the watch began, as additions; empty for a watch behind a revision. Call it first. */
+    /**
+     * The objects that existed when the watch began, as additions; empty for a watch from a revision. Call it first, and read the objects
+     * in order.
+     */
     public List<WatchEvent> initialEvents() {
-        ResourceCache.State state = initial;
+        ObjectSnapshot snapshot = initial;
         initial = null;
-        if (state == null) {
+        if (snapshot == null) {
             return List.of();
         }
-        List<WatchEvent> events = new ArrayList<>();
-        for (StoredObject object : state.objects().from(range.start(), range.end())) {
-            if (selection.matches(object.value())) {
-                events.add(new WatchEvent(WatchEvent.Type.ADDED, object, null));
-            }
-        }
-        return events;
+        ObjectPages objects = snapshot.select(range, selection, 0).items();
+        return new MappedList<>(
+                objects.size(),
+                index -> new WatchEvent(
+                        WatchEvent.Type.ADDED, objects.entry(index).length(), () -> objects.get(index), null));
     }
 
     /**
@@ -73,7 +75,7 @@ public final class ObjectWatch {
         List<WatchEvent> events = new ArrayList<>(changes.size());
         for (Change change : changes) {
             if (range.contains(change.key())) {
-                WatchEvent event = change.seenBy(selection);
+                WatchEvent event = change.seenBy(selection, cache.source());
                 if (event != null) {
                     events.add(event);
                 }

@@ -1,15 +1,17 @@
 package io.kvorum.registry.cache;
 
 import io.kvorum.apimachinery.status.ApiException;
+import io.kvorum.apimachinery.type.ResourceType;
 import io.kvorum.model.Key;
 import io.kvorum.model.KeyRange;
 import io.kvorum.model.Revision;
 import io.kvorum.mvcc.Event;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
-import java.util.Set;
-import java.util.TreeSet;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
@@ -29,37 +31,46 @@ final class ResourceCache {
         READY
     }
 
+    /** Snapshots that paged lists continue in. A list whose snapshot is gone continues in the store, which is slower. */
+    private static final int MAX_PAGED_SNAPSHOTS = 4;
+
+    private static final Duration PAGED_SNAPSHOT_LIFETIME = Duration.ofMinutes(1);
+    private static final int MAX_VALUES_ASIDE = 256;
+
+    /** @param object null for a deletion and for a value that cannot be decoded */
+    private record Update(
+            Event.Type type,
+            Key key,
+            Revision revision,
+            @Nullable CachedObject object) {}
+
+    private record PagedSnapshot(ObjectSnapshot snapshot, long expiresNanos) {}
+
+    private final String resource;
     private final KeyRange range;
     private final long ringBytes;
-    private final ValueReader values;
+    private final ObjectSource source;
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition changed = lock.newCondition();
-    private final List<Event> aside = new ArrayList<>();
+    private final List<Update> aside = new ArrayList<>();
+    private final Deque<PagedSnapshot> paged = new ConcurrentLinkedDeque<>();
     private Phase phase = Phase.EMPTY;
     private boolean isBeingLoaded;
     private boolean isClosed;
     private long epoch;
-    private SortedTree<StoredObject> objects = SortedTree.empty();
-    private final Set<Key> unreadable = new TreeSet<>();
+    /** While the phase is LOADING, it belongs to the loading thread. */
+    private volatile ObjectIndex objects;
+
     private ChangeRing ring;
     private Revision newest = Revision.ZERO;
 
-    ResourceCache(KeyRange range, long ringBytes, ValueReader values) {
-        this.range = range;
+    ResourceCache(ResourceType type, long ringBytes, ObjectSource source) {
+        this.resource = type.id().qualified();
+        this.range = KeyRange.prefix(Key.of(type.storagePrefix()));
         this.ringBytes = ringBytes;
-        this.values = values;
+        this.source = source;
+        this.objects = new ObjectIndex(resource, source);
         this.ring = new ChangeRing(ringBytes, Revision.ZERO);
-    }
-
-    /**
-     * Objects and the revision that they stand at.
-     *
-     * @param unreadable the keys of those that cannot be read
-     */
-    record State(SortedTree<StoredObject> objects, Revision revision, List<Key> unreadable) {
-        State {
-            unreadable = List.copyOf(unreadable);
-        }
     }
 
     /** What a cursor read, where it stands now, and the revision up to which it has seen everything. */
@@ -69,40 +80,53 @@ final class ResourceCache {
         return range;
     }
 
-    /** Changes are kept from now on, to be put on top of what is about to be loaded; gives the attempt's number. */
-    long beginLoading() {
+    ObjectSource source() {
+        return source;
+    }
+
+    /** Returns the index that the caller fills. Changes are kept from now on, to be applied on top of it. */
+    ObjectIndex beginLoading() {
         return locked(() -> {
             phase = Phase.LOADING;
             aside.clear();
-            return ++epoch;
+            epoch++;
+            objects = new ObjectIndex(resource, source);
+            return objects;
         });
     }
 
-    /** @return false when the cache was reset meanwhile, so that loading must begin anew */
-    boolean loaded(long attempt, State state) {
+    /** @return false when the cache was reset meanwhile, so that loading must begin again */
+    boolean loaded(ObjectIndex loaded, Revision at) {
         return locked(() -> {
-            if (epoch != attempt || phase != Phase.LOADING) {
+            if (!objects.equals(loaded)) {
                 return false;
             }
-            Revision at = state.revision();
-            objects = state.objects();
-            unreadable.clear();
-            unreadable.addAll(state.unreadable());
             newest = at;
             ring = new ChangeRing(ringBytes, at);
             phase = Phase.READY;
-            for (Event event : aside) {
-                if (at.isBefore(event.now().modified())) {
-                    change(event);
-                }
-            }
+            aside.stream().filter(update -> at.isBefore(update.revision())).forEach(this::change);
             aside.clear();
             return true;
         });
     }
 
-    int size() {
-        return locked(() -> objects.size());
+    ResourceUsage usage() {
+        return objects.usage();
+    }
+
+    long cachedBytes() {
+        return objects.cachedBytes();
+    }
+
+    /** @return false when nothing could be evicted */
+    boolean evict(long bytes) {
+        return locked(() -> {
+            long before = objects.cachedBytes();
+            for (int round = 0; round < 2 && phase == Phase.READY && objects.cachedBytes() == before; round++) {
+                objects.evict(bytes);
+            }
+            return objects.cachedBytes() < before;
+        });
     }
 
     /** Takes the events of whole revisions, in order. */
@@ -110,12 +134,12 @@ final class ResourceCache {
         lock.lock();
         try {
             if (phase == Phase.LOADING) {
-                aside.addAll(events);
+                events.forEach(event -> keepAside(update(event)));
             } else if (phase == Phase.READY) {
                 Revision known = newest;
                 for (Event event : events) {
                     if (known.isBefore(event.now().modified())) {
-                        change(event);
+                        change(update(event));
                     }
                 }
                 changed.signalAll();
@@ -125,23 +149,58 @@ final class ResourceCache {
         }
     }
 
-    private void change(Event event) {
-        Revision at = event.now().modified();
-        StoredObject before = objects.find(event.now().key());
-        newest = at;
-        unreadable.remove(event.now().key());
-        if (event.type() == Event.Type.PUT) {
-            StoredObject after = values.read(event.now());
-            if (after == null) {
-                // Its last readable state stays: a deletion that never was would make others clean up behind it.
-                unreadable.add(event.now().key());
-                return;
-            }
-            objects = objects.with(after.key(), after);
-            ring.add(new Change(before, after, at));
-        } else if (before != null) {
-            objects = objects.without(before.key());
-            ring.add(new Change(before, null, at));
+    private Update update(Event event) {
+        CachedObject object = event.type() == Event.Type.PUT ? source.entry(event.now()) : null;
+        return new Update(
+                event.type(),
+                object == null ? event.now().key() : object.key(),
+                event.now().modified(),
+                object);
+    }
+
+    private void keepAside(Update update) {
+        CachedObject object = update.object();
+        if (object != null && (aside.size() > MAX_VALUES_ASIDE || object.length() > Change.MAX_KEPT_BYTES)) {
+            source.evict(object);
+        }
+        aside.add(update);
+    }
+
+    private void change(Update update) {
+        newest = update.revision();
+        CachedObject after = update.object();
+        if (after == null && update.type() == Event.Type.PUT) {
+            objects.markUnreadable(update.key());
+            return;
+        }
+        CachedObject before = after == null ? objects.remove(update.key()) : objects.put(after);
+        if (before != null && before.length() > Change.MAX_KEPT_BYTES) {
+            source.evict(before);
+        }
+        if (before != null || after != null) {
+            ring.add(new Change(before, after, newest));
+        }
+    }
+
+    /** Keeps the snapshot of a list that has further pages, or extends its life. */
+    void keepForPaging(ObjectSnapshot snapshot) {
+        paged.removeIf(kept -> kept.snapshot().revision().equals(snapshot.revision()));
+        paged.addLast(new PagedSnapshot(snapshot, System.nanoTime() + PAGED_SNAPSHOT_LIFETIME.toNanos()));
+        while (paged.size() > MAX_PAGED_SNAPSHOTS) {
+            paged.pollFirst();
+        }
+    }
+
+    Optional<ObjectSnapshot> pagedSnapshot(Revision revision) {
+        return paged.stream()
+                .map(PagedSnapshot::snapshot)
+                .filter(kept -> kept.revision().equals(revision))
+                .findFirst();
+    }
+
+    void expirePagedSnapshots() {
+        if (!paged.isEmpty()) {
+            paged.removeIf(kept -> kept.expiresNanos() - System.nanoTime() < 0);
         }
     }
 
@@ -166,8 +225,8 @@ final class ResourceCache {
         try {
             epoch++;
             phase = Phase.EMPTY;
-            objects = SortedTree.empty();
-            unreadable.clear();
+            objects = new ObjectIndex(resource, source);
+            paged.clear();
             ring = new ChangeRing(ringBytes, Revision.ZERO);
             aside.clear();
             changed.signalAll();
@@ -184,12 +243,12 @@ final class ResourceCache {
 
     /** @param upTo every change up to this revision has been applied already */
     @Nullable
-    State state(Revision upTo) {
+    ObjectSnapshot state(Revision upTo) {
         return locked(() -> phase == Phase.READY ? stateAt(upTo) : null);
     }
 
-    private State stateAt(Revision upTo) {
-        return new State(objects, later(newest, upTo), List.copyOf(unreadable));
+    private ObjectSnapshot stateAt(Revision upTo) {
+        return objects.snapshot(later(newest, upTo));
     }
 
     /** A cursor behind the revision; null when not ready. */
@@ -214,7 +273,7 @@ final class ResourceCache {
     }
 
     /** Where a watch begins. */
-    record Cursor(long epoch, long position, @Nullable State initial, Revision revision) {}
+    record Cursor(long epoch, long position, @Nullable ObjectSnapshot initial, Revision revision) {}
 
     /**
      * Waits until there are changes behind the position, the patience ends, or the cursor is lost.

@@ -1,7 +1,10 @@
 package io.kvorum.registry.cache;
 
+import io.kvorum.apimachinery.status.ApiException;
 import io.kvorum.model.Bytes;
 import io.kvorum.mvcc.KeyValue;
+import io.kvorum.store.StoreException;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -11,8 +14,9 @@ import org.slf4j.LoggerFactory;
  * Makes objects of stored values; names one that cannot be read in the log, so that it does not spoil all others. Any thread.
  *
  * @param toJson throws {@link UnreadableValue}
+ * @param failures translates failures of the store for API clients
  */
-record ValueReader(UnaryOperator<Bytes> toJson) {
+public record ValueReader(UnaryOperator<Bytes> toJson, Function<StoreException, ApiException> failures) {
     private static final Logger LOG = LoggerFactory.getLogger(ValueReader.class);
 
     /** Null when it cannot be read. */

@@ -1,5 +1,6 @@
 package io.kvorum.registry.cache;
 
+import io.kvorum.apimachinery.selector.FieldLabels;
 import io.kvorum.apimachinery.selector.Selection;
 import io.kvorum.apimachinery.status.ApiException;
 import io.kvorum.apimachinery.status.ApiStatus;
@@ -10,11 +11,9 @@ import io.kvorum.model.Bytes;
 import io.kvorum.model.Key;
 import io.kvorum.model.KeyRange;
 import io.kvorum.model.Revision;
-import io.kvorum.mvcc.Answer;
 import io.kvorum.mvcc.Event;
 import io.kvorum.mvcc.KeyValue;
-import io.kvorum.mvcc.Operation;
-import io.kvorum.store.Consistency;
+import io.kvorum.store.KeyScan;
 import io.kvorum.store.Store;
 import io.kvorum.store.StoreException;
 import io.kvorum.store.WatchBatch;
@@ -22,6 +21,7 @@ import io.kvorum.store.WatchRequest;
 import io.kvorum.store.WatchStream;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,7 +31,7 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.UnaryOperator;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -45,10 +45,13 @@ public final class WatchCache implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofSeconds(1);
     private static final Duration PAUSE_AFTER_FAILURE = Duration.ofMillis(200);
     private static final Duration LOAD_LIMIT = Duration.ofSeconds(30);
+    /** A resource that is being loaded may cache so much even when others have used up the budget. */
+    private static final long MIN_CACHED_BYTES = 512 << 10;
 
     private final Store store;
     private final CacheBudget budget;
     private final ValueReader values;
+    private final Function<ResourceType, FieldLabels> fields;
     private final ConcurrentSkipListMap<Bytes, ResourceCache> caches = new ConcurrentSkipListMap<>();
     private final ReentrantLock progressLock = new ReentrantLock();
     private final Condition progressed = progressLock.newCondition();
@@ -56,11 +59,12 @@ public final class WatchCache implements AutoCloseable {
     private volatile boolean isClosed;
     private volatile @Nullable Thread dispatcher;
 
-    /** @param toJson makes JSON of what stands in the store; throws {@link UnreadableValue} */
-    public WatchCache(Store store, CacheBudget budget, UnaryOperator<Bytes> toJson) {
+    /** @param fields gives the selectable fields of a resource */
+    public WatchCache(Store store, CacheBudget budget, ValueReader values, Function<ResourceType, FieldLabels> fields) {
         this.store = store;
         this.budget = budget;
-        this.values = new ValueReader(toJson);
+        this.values = values;
+        this.fields = fields;
     }
 
     /** Begins to watch the store. */
@@ -85,22 +89,44 @@ public final class WatchCache implements AutoCloseable {
     }
 
     /** The objects under a type's prefix as the cache has them now. */
-    public Objects objects(ResourceType type) {
+    public ObjectSnapshot objects(ResourceType type) {
         ResourceCache cache = cache(type);
         while (true) {
-            ResourceCache.State state = cache.state(upTo);
-            if (state != null) {
-                return new Objects(state.objects(), state.revision(), state.unreadable());
+            ObjectSnapshot snapshot = cache.state(upTo);
+            if (snapshot != null) {
+                return snapshot;
             }
             load(cache);
         }
     }
 
-    /**
-     * @param revision what {@link #tree} stands at
-     * @param unreadable the keys of objects that are left out since they cannot be read
-     */
-    public record Objects(SortedTree<StoredObject> tree, Revision revision, List<Key> unreadable) {}
+    /** Keeps the snapshot of a list that has further pages, for a while. */
+    public void keepForPaging(ResourceType type, ObjectSnapshot snapshot) {
+        cache(type).keepForPaging(snapshot);
+    }
+
+    public Optional<ObjectSnapshot> pagedSnapshot(ResourceType type, Revision revision) {
+        return cache(type).pagedSnapshot(revision);
+    }
+
+    /** Reads a list from the store's history. */
+    public HistoricalList listAt(ResourceType type, KeyRange range, Revision at, Selection selection, long limit) {
+        return HistoricalList.read(cache(type).source(), new KeyScan(store, range, at), at, selection, limit);
+    }
+
+    /** Of the resources that have been read. */
+    public List<ResourceUsage> usage() {
+        return caches.values().stream().map(ResourceCache::usage).toList();
+    }
+
+    /** The bytes of current values that are held in the heap. */
+    public long cachedBytes() {
+        long bytes = 0;
+        for (ResourceCache cache : caches.values()) {
+            bytes += cache.cachedBytes();
+        }
+        return bytes;
+    }
 
     /** A watch of the changes behind a revision. */
     public ObjectWatch watchBehind(ResourceType type, KeyRange range, Selection selection, Revision revision) {
@@ -171,7 +197,7 @@ public final class WatchCache implements AutoCloseable {
     /** How many objects of the type are held; 0 before it has been read. */
     public int size(ResourceType type) {
         ResourceCache known = caches.get(Key.of(type.storagePrefix()).bytes());
-        return known == null ? 0 : known.size();
+        return known == null ? 0 : (int) known.usage().objects();
     }
 
     /** The storage prefixes of the resources that are held. */
@@ -188,7 +214,9 @@ public final class WatchCache implements AutoCloseable {
             return known;
         }
         return caches.computeIfAbsent(
-                prefix.bytes(), ignored -> new ResourceCache(KeyRange.prefix(prefix), budget.ringBytes(), values));
+                prefix.bytes(),
+                ignored -> new ResourceCache(
+                        type, budget.ringBytes(), new ObjectSource(store, values, type, fields.apply(type))));
     }
 
     /** Reads everything under the prefix; of several threads that need it one does. */
@@ -197,21 +225,36 @@ public final class WatchCache implements AutoCloseable {
             throw ApiException.unavailable("the server is shutting down", 1);
         }
         cache.loadOnce(LOAD_LIMIT, () -> {
-            long attempt = cache.beginLoading();
-            var answered = store.range(new Operation.Range(cache.range()), Consistency.SERIALIZABLE);
-            Answer.OfRange answer = answered.answer();
-            SortedTree<StoredObject> tree = SortedTree.empty();
-            List<Key> unreadable = new ArrayList<>();
-            for (KeyValue item : answer.items()) {
-                StoredObject object = values.read(item);
-                if (object == null) {
-                    unreadable.add(item.key());
-                } else {
-                    tree = tree.with(item.key(), object);
-                }
+            ObjectIndex index = cache.beginLoading();
+            try {
+                // Read after the changes began to be kept, so that none falls between the two.
+                Revision at = later(upTo, store.status().revision());
+                new KeyScan(store, cache.range(), at).forEach(item -> load(item, cache.source(), index));
+                cache.loaded(index, at);
+            } catch (StoreException.Compacted e) {
+                cache.reset(); // the caller loads again, at a newer revision
+            } catch (RuntimeException e) {
+                cache.reset();
+                throw e;
             }
-            cache.loaded(attempt, new ResourceCache.State(tree, answered.revision(), unreadable));
         });
+    }
+
+    private static Revision later(Revision one, Revision other) {
+        return one.isBefore(other) ? other : one;
+    }
+
+    private void load(KeyValue item, ObjectSource source, ObjectIndex index) {
+        CachedObject object = source.entry(item);
+        if (object == null) {
+            index.markUnreadable(item.key());
+            return;
+        }
+        if (index.cachedBytes() + object.length() > MIN_CACHED_BYTES
+                && cachedBytes() + object.length() > budget.valueBytes()) {
+            source.evict(object);
+        }
+        index.put(object);
     }
 
     private void dispatch() {
@@ -260,6 +303,7 @@ public final class WatchCache implements AutoCloseable {
             if (batch.isPresent()) {
                 hand(batch.get().events());
                 keepBudget();
+                keepValueBudget();
                 progress(batch.get().upTo());
             }
         }
@@ -283,6 +327,7 @@ public final class WatchCache implements AutoCloseable {
         long most = 0;
         ResourceCache longest = null;
         for (ResourceCache cache : caches.values()) {
+            cache.expirePagedSnapshots();
             long bytes = cache.historyBytes();
             total += bytes;
             if (bytes > most) {
@@ -292,6 +337,19 @@ public final class WatchCache implements AutoCloseable {
         }
         if (longest != null && total > budget.totalBytes()) {
             longest.halveHistory();
+        }
+    }
+
+    /** The resource with the most cached bytes loses values first. */
+    private void keepValueBudget() {
+        for (long excess = cachedBytes() - budget.valueBytes();
+                excess > 0;
+                excess = cachedBytes() - budget.valueBytes()) {
+            Optional<ResourceCache> largest =
+                    caches.values().stream().max(Comparator.comparingLong(ResourceCache::cachedBytes));
+            if (largest.isEmpty() || !largest.get().evict(excess + budget.valueBytes() / 64)) {
+                return;
+            }
         }
     }
 

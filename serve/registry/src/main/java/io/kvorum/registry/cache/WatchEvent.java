@@ -16,11 +16,13 @@ public final class WatchEvent {
     private record FrameKey(Object encoding, Type type) {}
 
     private final Type type;
-    private final StoredObject object;
+    private final int length;
+    private final Supplier<StoredObject> object;
     private final @Nullable Change change;
 
     /** @param change null for an object that was there when the watch began */
-    WatchEvent(Type type, StoredObject object, @Nullable Change change) {
+    WatchEvent(Type type, int length, Supplier<StoredObject> object, @Nullable Change change) {
+        this.length = length;
         this.type = type;
         this.object = object;
         this.change = change;
@@ -30,14 +32,23 @@ public final class WatchEvent {
         return type;
     }
 
-    /** The object after the change; of a deletion its last state, as of the revision of the deletion. */
+    /** Of the object's value; known without reading it. */
+    public int length() {
+        return length;
+    }
+
+    /**
+     * The object after the change; for a deletion its last state, at the revision of the deletion. Each call may read the store.
+     *
+     * @throws io.kvorum.apimachinery.status.ApiException 410 when that value has been compacted, 503 while the store is unavailable
+     */
     public StoredObject object() {
-        return object;
+        return object.get();
     }
 
     /** The same event with the object in another form. */
     public WatchEvent showing(StoredObject other) {
-        return new WatchEvent(type, other, change);
+        return new WatchEvent(type, other.value().length(), () -> other, change);
     }
 
     /** The event's bytes in one encoding, made by the first watcher that needs them and kept for the others. */

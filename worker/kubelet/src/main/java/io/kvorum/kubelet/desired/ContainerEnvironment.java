@@ -1,6 +1,5 @@
 package io.kvorum.kubelet.desired;
 
-import java.util.List;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.ConfigMapKeySelector;
 import io.fabric8.kubernetes.api.model.Container;
@@ -13,6 +12,7 @@ import io.fabric8.kubernetes.api.model.SecretKeySelector;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -45,7 +45,9 @@ public final class ContainerEnvironment {
         for (EnvFromSource source : Optional.ofNullable(container.getEnvFrom()).orElse(List.of())) {
             String prefix = Optional.ofNullable(source.getPrefix()).orElse("");
             for (Map.Entry<String, String> each : whole(source, namespace).entrySet()) {
-                chars += prefix.length() + each.getKey().length() + each.getValue().length();
+                chars += prefix.length()
+                        + each.getKey().length()
+                        + each.getValue().length();
                 VariableExpansion.requireTotal("environment", chars);
                 environment.put(prefix + each.getKey(), each.getValue());
             }

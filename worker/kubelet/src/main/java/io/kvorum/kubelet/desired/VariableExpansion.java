@@ -2,7 +2,6 @@ package io.kvorum.kubelet.desired;
 
 import java.util.ArrayList;
 import java.util.List;
-
 import java.util.Map;
 
 /** Kubernetes' {@code $(NAME)} in commands, arguments and environment: unknown names stay as written, {@code $$} is a dollar. */

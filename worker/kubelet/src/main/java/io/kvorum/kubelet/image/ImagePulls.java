@@ -1,7 +1,5 @@
 package io.kvorum.kubelet.image;
 
-import java.nio.file.Path;
-
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.kvorum.cri.CriClient;
@@ -9,6 +7,7 @@ import io.kvorum.cri.CriException;
 import io.kvorum.cri.runtime.AuthConfig;
 import io.kvorum.cri.runtime.Image;
 import io.kvorum.kubelet.desired.ClusterObjects;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -85,7 +84,8 @@ public final class ImagePulls {
         this.spare = spare;
         this.credentials = new PullCredentials(access.secrets()::secret);
         this.ownCredentials = access.ofNode();
-        this.records = new PullRecords(access.records(), image -> cri.imageStatus(image).map(Image::getId));
+        this.records = new PullRecords(
+                access.records(), image -> cri.imageStatus(image).map(Image::getId));
         this.deadline = deadline;
         this.clock = clock;
     }
@@ -213,10 +213,12 @@ public final class ImagePulls {
             records.begin(image, namespace);
         }
         try {
-            AuthConfig used = bring(image, ofPod.stream().map(Optional::of).toList(), time).orElseThrow();
+            AuthConfig used = bring(image, ofPod.stream().map(Optional::of).toList(), time)
+                    .orElseThrow();
             cri.imageStatus(image)
                     .map(Image::getId)
-                    .ifPresent(id -> records.pulledWith(used, id, namespace, present.map(Image::getId).equals(Optional.of(id))));
+                    .ifPresent(id -> records.pulledWith(
+                            used, id, namespace, present.map(Image::getId).equals(Optional.of(id))));
         } finally {
             records.end(image, namespace);
         }
@@ -226,7 +228,8 @@ public final class ImagePulls {
     private List<Optional<AuthConfig>> nodeAttempts(String image) {
         return Stream.concat(
                         Stream.of(Optional.<AuthConfig>empty()),
-                        ownCredentials.of(CredentialScope.ofImage(image).registry()).stream().map(Optional::of))
+                        ownCredentials.of(CredentialScope.ofImage(image).registry()).stream()
+                                .map(Optional::of))
                 .toList();
     }
 

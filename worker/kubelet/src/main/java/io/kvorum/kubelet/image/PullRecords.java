@@ -1,19 +1,19 @@
 package io.kvorum.kubelet.image;
 
-import java.util.ArrayList;
-import io.kvorum.files.AtomicFile;
 import io.kvorum.cri.runtime.AuthConfig;
-import java.nio.file.Files;
+import io.kvorum.files.AtomicFile;
 import io.kvorum.files.Folders;
-import java.util.function.Function;
-import java.io.IOException;
-import java.util.List;
-import java.nio.file.NoSuchFileException;
-import java.util.Optional;
-import java.nio.file.Path;
 import io.kvorum.model.Sha256;
-import java.util.function.Supplier;
+import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * Records on disk who may use an image that was pulled with a pod's credentials. An image without a record is available to all pods.
@@ -40,7 +40,9 @@ final class PullRecords {
     boolean allows(String imageId, String namespace, Supplier<List<AuthConfig>> credentials) {
         return grants(imageId)
                 .map(lines -> lines.contains(namespaceLine(namespace))
-                        || credentials.get().stream().map(PullRecords::credentialLine).anyMatch(lines::contains))
+                        || credentials.get().stream()
+                                .map(PullRecords::credentialLine)
+                                .anyMatch(lines::contains))
                 .orElse(true);
     }
 

@@ -112,9 +112,7 @@ final class ContainerSpec {
     }
 
     private static List<String> expanded(List<String> words, Map<String, String> environment) {
-        return words == null
-                ? List.of()
-                : VariableExpansion.expand(words, environment);
+        return words == null ? List.of() : VariableExpansion.expand(words, environment);
     }
 
     LinuxContainerResources resources(long machineMemoryBytes) {

@@ -1,10 +1,9 @@
 package io.kvorum.kubelet.pod;
 
-import io.kvorum.kubelet.desired.SetupFailed;
-
 import io.fabric8.kubernetes.api.model.SeccompProfile;
 import io.kvorum.cri.runtime.SecurityProfile;
 import io.kvorum.cri.runtime.SecurityProfile.ProfileType;
+import io.kvorum.kubelet.desired.SetupFailed;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
@@ -28,8 +27,7 @@ record SeccompProfiles(Path folder, boolean byDefault) {
             case "Localhost" ->
                 SecurityProfile.newBuilder()
                         .setProfileType(ProfileType.Localhost)
-                        .setLocalhostRef(
-                                file(wanted.getLocalhostProfile()).toString())
+                        .setLocalhostRef(file(wanted.getLocalhostProfile()).toString())
                         .build();
             default -> profile(ProfileType.Unconfined);
         };

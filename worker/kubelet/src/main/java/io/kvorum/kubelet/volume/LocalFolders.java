@@ -1,8 +1,5 @@
 package io.kvorum.kubelet.volume;
 
-import java.nio.file.attribute.PosixFilePermission;
-import java.util.Set;
-
 import io.kvorum.files.Folders;
 import io.kvorum.kubelet.linux.ProjectQuota;
 import java.io.IOException;
@@ -10,7 +7,9 @@ import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Set;
 
 /** The folders that are persistent volumes of the class {@code local-path}. Any thread; what is asked for twice is fine. */
 public final class LocalFolders {

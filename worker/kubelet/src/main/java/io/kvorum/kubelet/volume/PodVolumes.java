@@ -1,7 +1,5 @@
 package io.kvorum.kubelet.volume;
 
-import java.util.concurrent.Semaphore;
-
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Volume;
 import io.fabric8.kubernetes.client.KubernetesClientException;
@@ -32,6 +30,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
 import java.util.stream.Collectors;
 
 /**
@@ -144,7 +143,8 @@ public final class PodVolumes {
                 reason, "MountVolume.SetUp failed for volume \"%s\" : %s".formatted(volume.getName(), why));
     }
 
-    private PreparedVolume prepareOne(Volume volume, PodFields fields, Stage stage, ProjectionBudget budget) throws IOException {
+    private PreparedVolume prepareOne(Volume volume, PodFields fields, Stage stage, ProjectionBudget budget)
+            throws IOException {
         Pod pod = fields.pod();
         if (ProjectedFiles.isProjected(volume)) {
             return new PreparedVolume(fromApi(volume, fields, stage, budget), true);

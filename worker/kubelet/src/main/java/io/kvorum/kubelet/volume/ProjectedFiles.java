@@ -88,8 +88,7 @@ final class ProjectedFiles {
         return files.byPath();
     }
 
-    private void addProjection(
-            VolumeProjection part, String volume, int mode, PodFields fields, VolumeFiles files) {
+    private void addProjection(VolumeProjection part, String volume, int mode, PodFields fields, VolumeFiles files) {
         String namespace = fields.pod().getMetadata().getNamespace();
         if (part.getConfigMap() != null) {
             var source = part.getConfigMap();
@@ -220,8 +219,7 @@ final class ProjectedFiles {
         }
     }
 
-    private static void addFields(
-            List<DownwardAPIVolumeFile> items, int mode, PodFields fields, VolumeFiles files) {
+    private static void addFields(List<DownwardAPIVolumeFile> items, int mode, PodFields fields, VolumeFiles files) {
         for (DownwardAPIVolumeFile item : items) {
             String text = item.getFieldRef() != null
                     ? fields.field(item.getFieldRef().getFieldPath()).orElse("")

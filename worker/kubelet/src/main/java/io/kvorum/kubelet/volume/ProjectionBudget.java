@@ -1,9 +1,9 @@
 package io.kvorum.kubelet.volume;
 
+import io.kvorum.kubelet.desired.SetupFailed;
 import io.kvorum.model.Bytes;
 import java.time.Duration;
 import java.util.concurrent.Semaphore;
-import io.kvorum.kubelet.desired.SetupFailed;
 import java.util.concurrent.TimeUnit;
 
 /**

@@ -1,22 +1,21 @@
 package io.kvorum.kubelet.desired;
 
-import java.util.ArrayList;
-import java.util.Collections;
-import org.junit.jupiter.params.provider.CsvSource;
-import io.fabric8.kubernetes.api.model.EnvVar;
-import org.junit.jupiter.params.ParameterizedTest;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.ContainerBuilder;
+import io.fabric8.kubernetes.api.model.EnvVar;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.kvorum.kubelet.volume.HeldObjects;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ContainerEnvironmentTest {
     @Test
@@ -57,7 +56,13 @@ class ContainerEnvironmentTest {
         variables.addAll(Collections.nCopies(repeats, new EnvVar("V", value, null)));
         Container container = new Container();
         container.setEnv(variables);
-        Pod pod = new PodBuilder().withNewMetadata().withNamespace("shop").endMetadata().withNewSpec().endSpec().build();
+        Pod pod = new PodBuilder()
+                .withNewMetadata()
+                .withNamespace("shop")
+                .endMetadata()
+                .withNewSpec()
+                .endSpec()
+                .build();
 
         assertThatThrownBy(() -> new ContainerEnvironment(new HeldObjects())
                         .of(container, new PodFields(pod, "192.0.2.1", List.of(), 1000, 1000), _ -> Optional.empty()))

@@ -18,7 +18,11 @@ class ImageMountsTest {
     void aPodThatCannotEndBecauseOfItsImageSaysSo(@TempDir Path folder) {
         try (var cri = new CriClient(folder.resolve("none"))) {
             var pulls = new ImagePulls(
-                    cri, _ -> false, new ImagePulls.Access(new HeldObjects(), _ -> List.of(), folder), Duration.ofSeconds(1), InstantSource.system());
+                    cri,
+                    _ -> false,
+                    new ImagePulls.Access(new HeldObjects(), _ -> List.of(), folder),
+                    Duration.ofSeconds(1),
+                    InstantSource.system());
             var images = new ImageMounts(cri, pulls, new NoMounts(), Duration.ZERO);
 
             assertThatThrownBy(() -> images.release("1234", "models"))

@@ -1,16 +1,18 @@
 package io.kvorum.kubelet.image;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.kvorum.cri.runtime.AuthConfig;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.nio.file.Path;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
+import org.junit.jupiter.api.io.TempDir;
 
 class PullRecordsTest {
     private static final String ID = "sha256:" + "a".repeat(64);
-    private static final AuthConfig SECRET = AuthConfig.newBuilder().setUsername("shop").setPassword("right").build();
+    private static final AuthConfig SECRET =
+            AuthConfig.newBuilder().setUsername("shop").setPassword("right").build();
 
     @TempDir
     Path directory;
@@ -26,7 +28,13 @@ class PullRecordsTest {
         assertThat(records().allows(ID, "a", List::of)).isTrue();
         assertThat(records().allows(ID, "b", () -> List.of(SECRET))).isTrue();
         assertThat(records().allows(ID, "b", List::of)).isFalse();
-        assertThat(records().allows(ID, "b", () -> List.of(SECRET.toBuilder().setPassword("wrong").build()))).isFalse();
+        assertThat(records()
+                        .allows(
+                                ID,
+                                "b",
+                                () -> List.of(
+                                        SECRET.toBuilder().setPassword("wrong").build())))
+                .isFalse();
     }
 
     @Test

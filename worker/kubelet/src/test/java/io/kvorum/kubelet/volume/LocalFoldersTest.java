@@ -120,6 +120,7 @@ class LocalFoldersTest {
 
         LocalFolders.make(LocalFolder.of(folder.toString(), NAME), 0);
 
-        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(folder))).isEqualTo("rwx------");
+        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(folder)))
+                .isEqualTo("rwx------");
     }
 }

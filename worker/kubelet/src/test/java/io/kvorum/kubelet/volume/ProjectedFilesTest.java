@@ -1,19 +1,18 @@
 package io.kvorum.kubelet.volume;
 
-import io.fabric8.kubernetes.api.model.ConfigMap;
-import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
-import java.util.concurrent.Semaphore;
-import org.junit.jupiter.api.Test;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
+import io.fabric8.kubernetes.api.model.ConfigMap;
+import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
 import io.fabric8.kubernetes.api.model.Volume;
 import io.fabric8.kubernetes.api.model.VolumeBuilder;
 import io.kvorum.kubelet.desired.PodRef;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.concurrent.Semaphore;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -52,7 +51,8 @@ class ProjectedFilesTest {
 
     @Test
     void configMapProjectedManyTimesFailsTheVolume() {
-        ConfigMap large = new ConfigMapBuilder().addToData("key", "x".repeat(1 << 20)).build();
+        ConfigMap large =
+                new ConfigMapBuilder().addToData("key", "x".repeat(1 << 20)).build();
         var projected = new ProjectedFiles(
                 new HeldObjects() {
                     @Override
@@ -63,19 +63,30 @@ class ProjectedFilesTest {
                 () -> now);
         var sources = new VolumeBuilder().withName("v").withNewProjected();
         for (int i = 0; i < 300; i++) {
-            sources.addNewSource().withNewConfigMap().withName("large").addNewItem().withKey("key").withPath("copy-" + i).endItem().endConfigMap().endSource();
+            sources.addNewSource()
+                    .withNewConfigMap()
+                    .withName("large")
+                    .addNewItem()
+                    .withKey("key")
+                    .withPath("copy-" + i)
+                    .endItem()
+                    .endConfigMap()
+                    .endSource();
         }
         Volume volume = sources.endProjected().build();
 
         assertThatThrownBy(() -> projected.of(
-                        volume, VolumeFixture.fields(VolumeFixture.pod(volume).build()), new ProjectionBudget(new Semaphore(1))))
+                        volume,
+                        VolumeFixture.fields(VolumeFixture.pod(volume).build()),
+                        new ProjectionBudget(new Semaphore(1))))
                 .hasMessageContaining("hold more than 32 MiB");
     }
 
     private FileContent token(Volume volume) {
         return Optional.ofNullable(files.of(
                                 volume,
-                                VolumeFixture.fields(VolumeFixture.pod(volume).build()), new ProjectionBudget(new Semaphore(1)))
+                                VolumeFixture.fields(VolumeFixture.pod(volume).build()),
+                                new ProjectionBudget(new Semaphore(1)))
                         .get("token"))
                 .orElseThrow();
     }

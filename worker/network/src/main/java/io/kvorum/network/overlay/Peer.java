@@ -1,9 +1,8 @@
 package io.kvorum.network.overlay;
 
+import io.fabric8.kubernetes.api.model.Node;
 import io.kvorum.model.IpNetwork;
 import io.kvorum.network.RuleValues;
-
-import io.fabric8.kubernetes.api.model.Node;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -18,7 +17,6 @@ record Peer(String node, String podCidr, String address, String hardwareAddress)
     private static final Pattern HARDWARE_ADDRESS =
             Pattern.compile("\"VtepMAC\"\\s*:\\s*\"([0-9a-fA-F]{2}(?::[0-9a-fA-F]{2}){5})\"");
 
-
     /** The first address of its pods' range: what stands for the node on the VXLAN device. */
     String gateway() {
         return podCidr.substring(0, podCidr.indexOf('/'));
@@ -28,16 +26,16 @@ record Peer(String node, String podCidr, String address, String hardwareAddress)
     static Optional<Peer> of(Node node, OverlayConfig.Backend backend) {
         Map<String, String> annotations =
                 Optional.ofNullable(node.getMetadata().getAnnotations()).orElse(Map.of());
-        String podCidr = RuleValues.network(node.getSpec() == null ? null : node.getSpec().getPodCIDR()).orElse(null);
+        String podCidr = RuleValues.network(
+                        node.getSpec() == null ? null : node.getSpec().getPodCIDR())
+                .orElse(null);
         String address = Optional.ofNullable(annotations.get(Announcement.PUBLIC_ADDRESS))
                 .flatMap(IpNetwork::address)
                 .filter(IpNetwork::isIpv4)
                 .map(IpNetwork::addressText)
                 .orElse(null);
         boolean speaksOurWay = backend.flannelName().equals(annotations.get(Announcement.BACKEND_TYPE));
-        if (podCidr == null
-                || address == null
-                || !speaksOurWay) {
+        if (podCidr == null || address == null || !speaksOurWay) {
             return Optional.empty();
         }
         String name = node.getMetadata().getName();

@@ -32,14 +32,16 @@ record Allowance(Optional<Ports> ports, List<Peer> peers) {
      *
      * @param allPods have the ports that names of egress rules stand for
      */
-    static List<Allowance> of(NetworkPolicy policy, Direction direction, PolicyPod pod, List<PolicyPod> allPods, RuleBudget budget) {
+    static List<Allowance> of(
+            NetworkPolicy policy, Direction direction, PolicyPod pod, List<PolicyPod> allPods, RuleBudget budget) {
         String namespace = policy.getMetadata().getNamespace();
         List<Allowance> allowances = new ArrayList<>();
         switch (direction) {
             case INGRESS ->
                 policy.getSpec().getIngress().forEach(rule -> {
                     List<Peer> peers = peers(namespace, rule.getFrom());
-                    budget.charge(RuleBudget.entries(peers) * Math.max(1, rule.getPorts().size()));
+                    budget.charge(RuleBudget.entries(peers)
+                            * Math.max(1, rule.getPorts().size()));
                     if (rule.getPorts().isEmpty()) {
                         allowances.add(new Allowance(Optional.empty(), peers));
                     }
@@ -50,14 +52,17 @@ record Allowance(Optional<Ports> ports, List<Peer> peers) {
             case EGRESS ->
                 policy.getSpec().getEgress().forEach(rule -> {
                     List<Peer> peers = peers(namespace, rule.getTo());
-                    budget.charge(RuleBudget.entries(peers) * Math.max(1, rule.getPorts().size()));
+                    budget.charge(RuleBudget.entries(peers)
+                            * Math.max(1, rule.getPorts().size()));
                     if (rule.getPorts().isEmpty()) {
                         allowances.add(new Allowance(Optional.empty(), peers));
                     }
                     rule.getPorts().forEach(port -> allowances.addAll(outwards(port, peers, allPods, budget)));
                 });
         }
-        allowances.removeIf(each -> each.ports().filter(ports -> ports.first() < 0 || ports.last() > Ports.MOST).isPresent());
+        allowances.removeIf(each -> each.ports()
+                .filter(ports -> ports.first() < 0 || ports.last() > Ports.MOST)
+                .isPresent());
         return allowances;
     }
 
@@ -76,7 +81,8 @@ record Allowance(Optional<Ports> ports, List<Peer> peers) {
                         .map(number -> new Ports(name.get().protocol(), number, number));
     }
 
-    private static List<Allowance> outwards(NetworkPolicyPort port, List<Peer> peers, List<PolicyPod> allPods, RuleBudget budget) {
+    private static List<Allowance> outwards(
+            NetworkPolicyPort port, List<Peer> peers, List<PolicyPod> allPods, RuleBudget budget) {
         Optional<PortName> name = name(port);
         if (name.isEmpty()) {
             return List.of(new Allowance(Optional.of(numbered(port)), peers));

@@ -1,16 +1,15 @@
 package io.kvorum.network.policy;
 
-import io.kvorum.network.BudgetWarnings;
-import io.kvorum.client.EventRecorder;
-import io.kvorum.client.ObjectKey;
-
 import io.fabric8.kubernetes.api.model.Namespace;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
 import io.fabric8.kubernetes.client.KubernetesClient;
+import io.kvorum.client.EventRecorder;
 import io.kvorum.client.Informer;
 import io.kvorum.client.Informers;
 import io.kvorum.client.LabelSelectors;
+import io.kvorum.client.ObjectKey;
+import io.kvorum.network.BudgetWarnings;
 import io.kvorum.network.Command;
 import io.kvorum.network.CommandFailed;
 import io.kvorum.network.NftRuleset;

@@ -1,11 +1,10 @@
 package io.kvorum.network.policy;
 
-import io.kvorum.network.RuleValues;
-
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.ContainerPort;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.kvorum.client.PodState;
+import io.kvorum.network.RuleValues;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

@@ -1,8 +1,5 @@
 package io.kvorum.network.policy;
 
-import java.util.function.Consumer;
-import java.util.HashMap;
-
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
 import io.kvorum.client.LabelSelectors;
 import io.kvorum.model.Sha256;
@@ -10,10 +7,12 @@ import io.kvorum.network.NftRuleset;
 import io.kvorum.network.NftRuleset.ElementSet;
 import io.kvorum.network.policy.Allowance.Ports;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
@@ -133,7 +132,8 @@ final class PolicyTable {
             return;
         }
         RuleBudget ofPod = new RuleBudget(RuleBudget.PER_POD);
-        RuleBudget ofNamespace = budgets.computeIfAbsent(pod.namespace(), _ -> new RuleBudget(RuleBudget.PER_NAMESPACE));
+        RuleBudget ofNamespace =
+                budgets.computeIfAbsent(pod.namespace(), _ -> new RuleBudget(RuleBudget.PER_NAMESPACE));
         try {
             List<Allowance> allowances = concerned.stream()
                     .flatMap(policy -> Allowance.of(policy, direction, pod, view.pods(), ofPod).stream())
@@ -155,7 +155,8 @@ final class PolicyTable {
                 List<PortSections.Section> sections = PortSections.of(protocol, allowances, budget);
                 if (!sections.isEmpty()) {
                     lines.add(sections.stream()
-                            .map(section -> range(section.ports()) + " : " + verdict(direction, section.peers(), budget))
+                            .map(section ->
+                                    range(section.ports()) + " : " + verdict(direction, section.peers(), budget))
                             .collect(Collectors.joining(", ", protocol + " dport vmap { ", " }")));
                 }
             }

@@ -42,7 +42,10 @@ final class PortSections {
             for (; next < rules.size() && rules.get(next).ports().first() == first; next++) {
                 open.add(rules.get(next));
             }
-            budget.charge(RuleBudget.entries(everywhere) + open.stream().mapToLong(rule -> RuleBudget.entries(rule.peers())).sum());
+            budget.charge(RuleBudget.entries(everywhere)
+                    + open.stream()
+                            .mapToLong(rule -> RuleBudget.entries(rule.peers()))
+                            .sum());
             add(sections, new Ports(protocol, first, cuts[i + 1] - 1), open, everywhere);
         }
         return sections;

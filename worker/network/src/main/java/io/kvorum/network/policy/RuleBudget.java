@@ -47,6 +47,8 @@ final class RuleBudget {
         return selector == null
                 ? 0
                 : selector.getMatchLabels().size()
-                        + selector.getMatchExpressions().stream().mapToInt(each -> 1 + each.getValues().size()).sum();
+                        + selector.getMatchExpressions().stream()
+                                .mapToInt(each -> 1 + each.getValues().size())
+                                .sum();
     }
 }

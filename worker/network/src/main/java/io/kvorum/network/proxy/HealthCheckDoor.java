@@ -1,16 +1,13 @@
 package io.kvorum.network.proxy;
 
 import java.io.BufferedInputStream;
-import java.time.Duration;
-import java.io.InputStream;
-import java.net.SocketTimeoutException;
-
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStreamReader;
+import java.io.InputStream;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;

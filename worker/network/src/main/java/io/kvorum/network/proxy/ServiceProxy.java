@@ -1,20 +1,19 @@
 package io.kvorum.network.proxy;
 
-import java.util.ArrayList;
-import io.kvorum.network.BudgetWarnings;
-import io.kvorum.client.EventRecorder;
-
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.discovery.v1.Endpoint;
 import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSlice;
+import io.kvorum.client.EventRecorder;
 import io.kvorum.client.Informer;
 import io.kvorum.client.Informers;
 import io.kvorum.client.ObjectKey;
+import io.kvorum.network.BudgetWarnings;
 import io.kvorum.network.Command;
 import io.kvorum.network.KernelSettings;
 import io.kvorum.network.NftTables;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

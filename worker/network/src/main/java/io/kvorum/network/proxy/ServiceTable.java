@@ -1,10 +1,7 @@
 package io.kvorum.network.proxy;
 
-import java.util.function.Consumer;
-import java.util.HashMap;
-import io.kvorum.network.RuleValues;
-
 import static java.util.Objects.requireNonNullElse;
+
 import io.fabric8.kubernetes.api.model.LoadBalancerIngress;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.ServicePort;
@@ -13,18 +10,19 @@ import io.fabric8.kubernetes.api.model.discovery.v1.Endpoint;
 import io.fabric8.kubernetes.api.model.discovery.v1.EndpointPort;
 import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSlice;
 import io.kvorum.client.ObjectKey;
+import io.kvorum.network.RuleValues;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
 
 /** From Services and EndpointSlices to the rules they ask for, in an order that does not change by itself. Pure. */
 final class ServiceTable {
@@ -34,8 +32,8 @@ final class ServiceTable {
     static final int MAX_RULES_PER_NAMESPACE = 100_000;
     private static final int SEARCHED_PORTS_PER_RULE = 100;
     /** A new Service never displaces one that is in use. */
-    private static final Comparator<Service> OLDEST_FIRST = Comparator.comparing(
-                    (Service service) -> requireNonNullElse(service.getMetadata().getCreationTimestamp(), ""))
+    private static final Comparator<Service> OLDEST_FIRST = Comparator.comparing((Service service) ->
+                    requireNonNullElse(service.getMetadata().getCreationTimestamp(), ""))
             .thenComparing(ObjectKey::of);
 
     private final ProxyConfig node;
@@ -95,7 +93,10 @@ final class ServiceTable {
     /** Each port repeats all endpoints and external addresses, and is searched among the ports of each slice. */
     private static long ruleCount(Service service, List<EndpointSlice> slices) {
         ServiceSpec spec = service.getSpec();
-        long perPort = 1L + spec.getExternalIPs().size() + spec.getLoadBalancerSourceRanges().size() + balancers(service).size();
+        long perPort = 1L
+                + spec.getExternalIPs().size()
+                + spec.getLoadBalancerSourceRanges().size()
+                + balancers(service).size();
         for (EndpointSlice slice : slices) {
             perPort += requireNonNullElse(slice.getEndpoints(), List.of()).size()
                     + requireNonNullElse(slice.getPorts(), List.of()).size() / SEARCHED_PORTS_PER_RULE;
@@ -103,7 +104,8 @@ final class ServiceTable {
         return perPort * spec.getPorts().size();
     }
 
-    private Optional<ServicePortRules> rule(String address, Service service, ServicePort port, List<EndpointSlice> slices) {
+    private Optional<ServicePortRules> rule(
+            String address, Service service, ServicePort port, List<EndpointSlice> slices) {
         ServiceSpec spec = service.getSpec();
         return RuleValues.protocol(port.getProtocol())
                 .filter(_ -> RuleValues.isPort(port.getPort()))
@@ -126,7 +128,10 @@ final class ServiceTable {
             balancers.add(node.nodeAddress());
         }
         List<String> written = spec.getLoadBalancerSourceRanges();
-        List<String> ranges = written.stream().flatMap(text -> RuleValues.network(text).stream()).distinct().toList();
+        List<String> ranges = written.stream()
+                .flatMap(text -> RuleValues.network(text).stream())
+                .distinct()
+                .toList();
         // Without its ranges the load balancer would be open to everyone. As in kube-proxy, IPv6 ranges do not apply.
         boolean isClosed = ranges.isEmpty() && written.stream().anyMatch(text -> text == null || !text.contains(":"));
         return new ServicePortRules.Outside(
@@ -191,10 +196,14 @@ final class ServiceTable {
                 var conditions = endpoint.getConditions();
                 boolean isReady = conditions == null || !Boolean.FALSE.equals(conditions.getReady());
                 boolean serves = conditions != null && Boolean.TRUE.equals(conditions.getServing());
-                Optional<String> address = endpoint.getAddresses().stream().findFirst().flatMap(RuleValues::address);
+                Optional<String> address =
+                        endpoint.getAddresses().stream().findFirst().flatMap(RuleValues::address);
                 if (target.isPresent() && address.isPresent() && (isReady || serves)) {
                     (isReady ? ready : ending).add(endpoint);
-                    targets.put(endpoint, new Backend(address.get(), target.get(), node.nodeName().equals(endpoint.getNodeName())));
+                    targets.put(
+                            endpoint,
+                            new Backend(
+                                    address.get(), target.get(), node.nodeName().equals(endpoint.getNodeName())));
                 }
             }
         }

@@ -1,7 +1,5 @@
 package io.kvorum.network.policy;
 
-import java.util.stream.IntStream;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
@@ -18,6 +16,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** The kernel judges: what it holds after a change is what it holds after a new start. */
@@ -61,7 +60,10 @@ class PolicyChangesTest {
             }
         }
         return PolicyTable.of(
-                new PolicyTable.View(policies, Map.of("shop", Map.of()), pods), "node", List.of(PolicyTable.REJECT), _ -> {});
+                new PolicyTable.View(policies, Map.of("shop", Map.of()), pods),
+                "node",
+                List.of(PolicyTable.REJECT),
+                _ -> {});
     }
 
     /** Each chain and set as one text, since their order tells only when each came. */
@@ -105,11 +107,16 @@ class PolicyChangesTest {
         List<NetworkPolicy> overBudget = new ArrayList<>();
 
         String script = PolicyTable.of(
-                        new PolicyTable.View(policies, Map.of(), pods), "node", List.of(PolicyTable.REJECT), overBudget::add)
+                        new PolicyTable.View(policies, Map.of(), pods),
+                        "node",
+                        List.of(PolicyTable.REJECT),
+                        overBudget::add)
                 .whole();
 
         assertThat(overBudget).containsExactly(policies.getFirst());
-        assertThat(script).contains("10.42.0.2 : jump refuse", "10.42.0.3 : jump in-").hasSizeLessThan(10_000);
+        assertThat(script)
+                .contains("10.42.0.2 : jump refuse", "10.42.0.3 : jump in-")
+                .hasSizeLessThan(10_000);
         try (var hosts = new NodeWithPod()) {
             hosts.load("node", script);
         }

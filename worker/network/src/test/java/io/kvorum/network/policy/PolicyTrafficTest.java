@@ -98,7 +98,8 @@ class PolicyTrafficTest {
                 PolicyTable.of(
                                 new PolicyTable.View(policies, NAMESPACES, PODS),
                                 "node",
-                                List.of(PolicyTable.LOG, PolicyTable.REJECT), _ -> {})
+                                List.of(PolicyTable.LOG, PolicyTable.REJECT),
+                                _ -> {})
                         .whole());
     }
 

@@ -1,22 +1,21 @@
 package io.kvorum.network.proxy;
 
-import java.util.ArrayList;
-import java.util.stream.IntStream;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
-
-import io.fabric8.kubernetes.api.model.ServicePortBuilder;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.ServiceBuilder;
+import io.fabric8.kubernetes.api.model.ServicePortBuilder;
 import io.fabric8.kubernetes.api.model.discovery.v1.Endpoint;
 import io.fabric8.kubernetes.api.model.discovery.v1.EndpointBuilder;
 import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSlice;
 import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSliceBuilder;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ServiceTableTest {
     private static final Service WEB = new ServiceBuilder()
@@ -128,10 +127,20 @@ class ServiceTableTest {
     }
 
     private static final ServiceTable TABLE = new ServiceTable(
-            new ProxyConfig("till", "10.0.0.9", List.of(), "10.42.0.0/16", Optional.empty()), Optional.empty(), _ -> true);
+            new ProxyConfig("till", "10.0.0.9", List.of(), "10.42.0.0/16", Optional.empty()),
+            Optional.empty(),
+            _ -> true);
 
     @ParameterizedTest
-    @ValueSource(strings = {"192.0.2.1/33", "192.0.2.1 }\nflush ruleset", "web.example", "127.0.0.1", "0.0.0.0", "169.254.169.254"})
+    @ValueSource(
+            strings = {
+                "192.0.2.1/33",
+                "192.0.2.1 }\nflush ruleset",
+                "web.example",
+                "127.0.0.1",
+                "0.0.0.0",
+                "169.254.169.254"
+            })
     void unusableAddressNeverReachesARule(String text) {
         Service service = new ServiceBuilder(WEB)
                 .editSpec()
@@ -148,19 +157,28 @@ class ServiceTableTest {
 
         assertThat(TABLE.rules(List.of(service), List.of(), _ -> {}).getFirst().addresses())
                 .containsExactly("10.43.0.7", "203.0.113.9");
-        assertThat(backends(pod(text, "till", true), pod("10.42.0.5", "till", true))).containsExactly("10.42.0.5");
+        assertThat(backends(pod(text, "till", true), pod("10.42.0.5", "till", true)))
+                .containsExactly("10.42.0.5");
     }
 
     @Test
     void endpointPortOutOfRangeIsLeftOut() {
-        assertThat(TABLE.rules(List.of(WEB), List.of(slice(70_000, 1)), _ -> {}).getFirst().backends()).isEmpty();
+        assertThat(TABLE.rules(List.of(WEB), List.of(slice(70_000, 1)), _ -> {})
+                        .getFirst()
+                        .backends())
+                .isEmpty();
     }
 
     @Test
     void unreadableSourceRangeClosesTheLoadBalancer() {
-        Service service = new ServiceBuilder(WEB).editSpec().withLoadBalancerSourceRanges("10.0.0.0/8 }").endSpec().build();
+        Service service = new ServiceBuilder(WEB)
+                .editSpec()
+                .withLoadBalancerSourceRanges("10.0.0.0/8 }")
+                .endSpec()
+                .build();
 
-        assertThat(TABLE.rules(List.of(service), List.of(), _ -> {}).getFirst().addresses()).containsExactly("10.43.0.7");
+        assertThat(TABLE.rules(List.of(service), List.of(), _ -> {}).getFirst().addresses())
+                .containsExactly("10.43.0.7");
     }
 
     @Test
@@ -168,11 +186,16 @@ class ServiceTableTest {
         Service huge = new ServiceBuilder(WEB)
                 .editSpec()
                 .withPorts(IntStream.rangeClosed(1, 1000)
-                        .mapToObj(port -> new ServicePortBuilder().withPort(port).build())
+                        .mapToObj(
+                                port -> new ServicePortBuilder().withPort(port).build())
                         .toList())
                 .endSpec()
                 .build();
-        Service other = new ServiceBuilder(WEB).editMetadata().withName("other").endMetadata().build();
+        Service other = new ServiceBuilder(WEB)
+                .editMetadata()
+                .withName("other")
+                .endMetadata()
+                .build();
         List<Service> overBudget = new ArrayList<>();
 
         assertThat(TABLE.rules(List.of(huge, other), List.of(slice(8080, 200)), overBudget::add))
@@ -188,7 +211,9 @@ class ServiceTableTest {
                 .addToLabels("kubernetes.io/service-name", "web")
                 .endMetadata()
                 .withAddressType("IPv4")
-                .withEndpoints(IntStream.rangeClosed(1, endpoints).mapToObj(i -> pod("10.42.0." + i, "till", true)).toList())
+                .withEndpoints(IntStream.rangeClosed(1, endpoints)
+                        .mapToObj(i -> pod("10.42.0." + i, "till", true))
+                        .toList())
                 .addNewPort()
                 .withPort(port)
                 .endPort()

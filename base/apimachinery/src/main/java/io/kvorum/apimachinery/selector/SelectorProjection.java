@@ -1,0 +1,43 @@
+package io.kvorum.apimachinery.selector;
+
+import io.kvorum.apimachinery.codec.JsonText;
+import io.kvorum.apimachinery.codec.ObjectScanner;
+import io.kvorum.apimachinery.tree.Tree;
+import io.kvorum.model.Bytes;
+import java.util.List;
+import java.util.Set;
+import tools.jackson.databind.node.ObjectNode;
+
+/** Reduces an object's JSON to its labels and selectable fields, which a {@link Selection} matches as it would the object. Thread-safe. */
+public final class SelectorProjection {
+    private final Set<String> paths;
+    private final ObjectScanner scanner;
+
+    public SelectorProjection(FieldLabels fields) {
+        this.paths = fields.paths();
+        this.scanner = new ObjectScanner(paths);
+    }
+
+    /** False for a selection by a field that became selectable later, or only in another version of the resource. */
+    public boolean covers(Selection selection) {
+        return paths.containsAll(selection.paths());
+    }
+
+    public Bytes of(Bytes json) {
+        ObjectScanner.Scanned scanned = scanner.scan(json.toByteArray());
+        ObjectNode reduced = Tree.object();
+        scanned.labels()
+                .forEach((key, value) -> reduced.withObjectProperty("metadata")
+                        .withObjectProperty("labels")
+                        .put(key, value));
+        scanned.fields().forEach((path, value) -> {
+            List<String> steps = List.of(path.split("\\."));
+            ObjectNode parent = reduced;
+            for (String step : steps.subList(0, steps.size() - 1)) {
+                parent = parent.withObjectProperty(step);
+            }
+            parent.put(steps.getLast(), value);
+        });
+        return JsonText.stored(reduced);
+    }
+}

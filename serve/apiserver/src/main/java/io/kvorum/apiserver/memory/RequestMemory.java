@@ -1,0 +1,124 @@
+package io.kvorum.apiserver.memory;
+
+import io.kvorum.apimachinery.status.ApiException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.ReentrantLock;
+
+/**
+ * The heap that all large requests in flight may use together. One user gets at most half of it, so that slow clients of one tenant do
+ * not block the others. Thread-safe.
+ */
+public final class RequestMemory {
+    /** Smaller needs are not counted: priority and fairness limits the number of requests. */
+    static final long FREE_BYTES = 256 << 10;
+
+    private final long totalBytes;
+    private final Duration maxWait;
+    private final ReentrantLock lock = new ReentrantLock();
+    private final Condition released = lock.newCondition();
+    private final Map<String, Long> byUser = new HashMap<>();
+    private volatile long usedBytes;
+
+    public RequestMemory(long totalBytes, Duration maxWait) {
+        this.totalBytes = totalBytes;
+        this.maxWait = maxWait;
+    }
+
+    public Reservation open(String user) {
+        return new Reservation(user);
+    }
+
+    long usedBytes() {
+        return usedBytes;
+    }
+
+    /** The share of one request. Used by one thread. */
+    public final class Reservation implements AutoCloseable {
+        private final String user;
+        private long heldBytes;
+
+        private Reservation(String user) {
+            this.user = user;
+        }
+
+        /**
+         * Grows to this size before the memory is allocated.
+         *
+         * @throws ApiException 429 when it is not free in time
+         */
+        public void await(long bytes) {
+            if (!grow(bytes, maxWait)) {
+                throw exhausted();
+            }
+        }
+
+        /**
+         * Grows to this size after the memory has been allocated. It waits only if the reservation covers a good part of it: waiting
+         * requests must not hold much more than is counted.
+         *
+         * @throws ApiException 429 when it is not free
+         */
+        public void require(long bytes) {
+            if (!grow(bytes, heldBytes * 4 >= bytes ? maxWait : Duration.ZERO)) {
+                throw exhausted();
+            }
+        }
+
+        /** As {@link #require}, for a caller that can drop what it has allocated and {@link #await}. */
+        public boolean tryGrow(long bytes) {
+            return grow(bytes, Duration.ZERO);
+        }
+
+        private boolean grow(long bytes, Duration wait) {
+            long more = Math.min(bytes, totalBytes / 2) - heldBytes;
+            if (bytes <= FREE_BYTES || more <= 0) {
+                return true;
+            }
+            lock.lock();
+            try {
+                long nanos = wait.toNanos();
+                while (usedBytes + more > totalBytes || byUser.getOrDefault(user, 0L) + more > totalBytes / 2) {
+                    if (nanos <= 0) {
+                        return false;
+                    }
+                    nanos = released.awaitNanos(nanos);
+                }
+                add(more);
+                return true;
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                return false;
+            } finally {
+                lock.unlock();
+            }
+        }
+
+        private void add(long bytes) {
+            heldBytes += bytes;
+            usedBytes = usedBytes + bytes;
+            byUser.merge(user, bytes, (before, added) -> before + added == 0 ? null : before + added);
+        }
+
+        private static ApiException exhausted() {
+            return ApiException.tooManyRequests("Too many large requests are in flight, please try again later.", 1);
+        }
+
+        /** Releases everything. The reservation can grow again afterwards. */
+        @Override
+        public void close() {
+            if (heldBytes == 0) {
+                return;
+            }
+            lock.lock();
+            try {
+                add(-heldBytes);
+                released.signalAll();
+            } finally {
+                lock.unlock();
+            }
+        }
+    }
+}

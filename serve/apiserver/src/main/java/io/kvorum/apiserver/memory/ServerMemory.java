@@ -1,0 +1,143 @@
+package io.kvorum.apiserver.memory;
+
+import io.kvorum.apimachinery.status.ApiException;
+import io.kvorum.apimachinery.status.ApiStatus;
+import io.kvorum.apimachinery.tree.Tree;
+import io.kvorum.apiserver.cluster.KnownResources;
+import io.kvorum.apiserver.http.RequestInfo;
+import io.kvorum.registry.Registry;
+import io.kvorum.registry.WriteOptions;
+import io.kvorum.registry.cache.ResourceUsage;
+import io.prometheus.metrics.core.metrics.Counter;
+import io.prometheus.metrics.core.metrics.GaugeWithCallback;
+import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.time.temporal.ChronoUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import tools.jackson.databind.node.ObjectNode;
+
+/** Rejects writes that add data under {@link MemoryPressure}, reports that, and shares out {@link RequestMemory}. Thread-safe. */
+public final class ServerMemory {
+    private static final Logger LOG = LoggerFactory.getLogger(ServerMemory.class);
+    private static final Duration REQUEST_WAIT = Duration.ofSeconds(10);
+    private static final Duration BETWEEN_REPORTS = Duration.ofMinutes(5);
+    /** An update may grow an object by so much, as a changed timestamp or field manager does. */
+    private static final int TOLERATED_GROWTH_BYTES = 512;
+    /** Up to this size a status may always be written: nodes and pods must go on reporting. */
+    private static final int TOLERATED_STATUS_BYTES = 64 << 10;
+
+    private final Registry registry;
+    private final Heap heap;
+    private final InstantSource clock;
+    private final MemoryPressure pressure;
+    private final RequestMemory requests;
+    private final Counter rejected;
+    private final AtomicLong nextReportNanos = new AtomicLong(System.nanoTime());
+
+    public ServerMemory(Registry registry, Heap heap, PrometheusRegistry metrics, InstantSource clock) {
+        this.registry = registry;
+        this.heap = heap;
+        this.clock = clock;
+        this.pressure = new MemoryPressure(
+                () -> registry.usage().stream()
+                        .mapToLong(ResourceUsage::heapBytes)
+                        .sum(),
+                heap,
+                System::nanoTime);
+        this.requests = new RequestMemory(heap.limitBytes() / 12, REQUEST_WAIT);
+        this.rejected = Counter.builder()
+                .name("kvorum_memory_rejected_writes_total")
+                .help("Writes rejected because the server is near its heap limit.")
+                .register(metrics);
+        gauge(
+                metrics,
+                "kvorum_memory_pressure",
+                "1 while writes that add data are rejected.",
+                () -> pressure.isHigh() ? 1 : 0);
+        gauge(
+                metrics,
+                "kvorum_memory_objects_bytes",
+                "Estimated heap for all stored objects.",
+                pressure::estimatedBytes);
+        gauge(
+                metrics,
+                "kvorum_memory_objects_limit_bytes",
+                "Estimate above which writes are rejected.",
+                pressure::estimateLimitBytes);
+        gauge(
+                metrics,
+                "kvorum_memory_cached_values_bytes",
+                "Object values held by the watch cache.",
+                registry::cachedBytes);
+        gauge(
+                metrics,
+                "kvorum_memory_requests_bytes",
+                "Heap reserved by large requests in flight.",
+                requests::usedBytes);
+    }
+
+    private static void gauge(PrometheusRegistry metrics, String name, String help, LongSupplier value) {
+        GaugeWithCallback.builder()
+                .name(name)
+                .help(help)
+                .callback(callback -> callback.call((double) value.getAsLong()))
+                .register(metrics);
+    }
+
+    public RequestMemory.Reservation reserve(String user) {
+        return requests.open(user);
+    }
+
+    /**
+     * @param oldBytes 0 for a create
+     * @throws ApiException 507 when the write adds data under memory pressure
+     */
+    public void admit(RequestInfo request, int bytes, int oldBytes) {
+        if (!addsData(request, bytes, oldBytes) || !pressure.isHigh()) {
+            return;
+        }
+        rejected.inc();
+        String message =
+                ("the server is near its heap limit of %d MiB and rejects writes that add data; delete objects or add memory."
+                                + " The largest resources in memory are %s")
+                        .formatted(heap.limitBytes() >> 20, registry.describeLargest(ResourceUsage::heapBytes));
+        long due = nextReportNanos.get();
+        if (System.nanoTime() - due >= 0
+                && nextReportNanos.compareAndSet(due, System.nanoTime() + BETWEEN_REPORTS.toNanos())) {
+            report(message);
+        }
+        throw new ApiException(new ApiStatus(507, "InsufficientStorage", message, null));
+    }
+
+    private static boolean addsData(RequestInfo request, int bytes, int oldBytes) {
+        if (oldBytes == 0) {
+            // Without its lease a node counts as lost.
+            return !request.namespace().equals("kube-node-lease");
+        }
+        boolean isStatus = request.subresource().equals("status") && bytes <= TOLERATED_STATUS_BYTES;
+        return !isStatus && bytes > oldBytes + TOLERATED_GROWTH_BYTES;
+    }
+
+    private void report(String message) {
+        LOG.atError().addKeyValue("reason", message).log("rejecting writes under memory pressure");
+        String now = clock.instant().truncatedTo(ChronoUnit.SECONDS).toString();
+        ObjectNode event = Tree.object().put("apiVersion", "v1").put("kind", "Event");
+        event.putObject("metadata").put("generateName", "memory-pressure-");
+        event.putObject("involvedObject")
+                .put("apiVersion", "v1")
+                .put("kind", "Namespace")
+                .put("name", "kube-system");
+        event.putObject("source").put("component", "kube-apiserver");
+        event.put("type", "Warning").put("reason", "ServerMemoryPressure").put("message", message);
+        event.put("count", 1).put("firstTimestamp", now).put("lastTimestamp", now);
+        try {
+            registry.create(registry.type(KnownResources.EVENTS), "default", event, WriteOptions.PLAIN);
+        } catch (ApiException e) {
+            LOG.atWarn().addKeyValue("reason", e.getMessage()).log("failed to record the memory pressure event");
+        }
+    }
+}

@@ -1,0 +1,109 @@
+package io.kvorum.registry.cache;
+
+import io.kvorum.apimachinery.selector.Selection;
+import io.kvorum.apimachinery.selector.SelectorProjection;
+import io.kvorum.model.Bytes;
+import io.kvorum.model.Key;
+import io.kvorum.model.Revision;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+
+/**
+ * One revision of an object in the watch cache. It holds the value while that fits the cache's budget; afterwards it holds only what
+ * selectors need, and the value is read from the store. Thread-safe.
+ */
+public final class CachedObject {
+    /** The fixed heap cost of an object: its entries in the store's index, in this cache and in the garbage collector. */
+    static final int INDEX_BYTES = 1280;
+
+    private static final int MAX_PROJECTION_BYTES = 1024;
+
+    private final Key key;
+    private final long revision;
+    private final int length;
+    private final int heapBytes;
+    private volatile @Nullable Bytes value;
+    private volatile @Nullable Bytes projection;
+
+    /** @param isDecoded whether built-in components keep decoded copies of the object */
+    CachedObject(StoredObject object, boolean isDecoded) {
+        // The key may be a slice of the record that holds the value.
+        this.key = new Key(Bytes.wrap(object.key().bytes().toByteArray()));
+        this.revision = object.revision().value();
+        this.length = object.value().length();
+        this.heapBytes = INDEX_BYTES + (isDecoded ? decodedBytes(object.value()) : 0);
+        this.value = object.value();
+    }
+
+    /** Estimates the copies in informers: text, an object for each brace and a field for each comma. */
+    private static int decodedBytes(Bytes json) {
+        int bytes = 3 * json.length();
+        for (int i = 0; i < json.length(); i++) {
+            byte next = json.at(i);
+            bytes += next == '{' ? 100 : next == ',' ? 30 : 0;
+        }
+        return bytes;
+    }
+
+    public Key key() {
+        return key;
+    }
+
+    Revision revision() {
+        return new Revision(revision);
+    }
+
+    /** Of the value, wherever that is. */
+    public int length() {
+        return length;
+    }
+
+    /** The estimated heap that the object costs in the whole process, apart from its cached value. */
+    int heapBytes() {
+        return heapBytes;
+    }
+
+    int cachedBytes() {
+        return value == null ? 0 : length;
+    }
+
+    /** Null when the value must be read from the store. */
+    @Nullable
+    StoredObject cached() {
+        Bytes json = value;
+        return json == null ? null : new StoredObject(key, json, revision());
+    }
+
+    /** Empty when only the value in the store can tell. */
+    Optional<Boolean> matches(Selection selection, SelectorProjection projector) {
+        if (selection.isEverything()) {
+            return Optional.of(true);
+        }
+        Bytes json = value;
+        if (json == null && projector.covers(selection)) {
+            json = projection;
+        }
+        return Optional.ofNullable(json).map(selection::matches);
+    }
+
+    /** Drops the value but keeps what selectors need, unless that is large too. */
+    void evict(SelectorProjection projector) {
+        Bytes json = value;
+        if (json == null) {
+            return;
+        }
+        try {
+            Bytes reduced = projector.of(json);
+            projection = reduced.length() <= MAX_PROJECTION_BYTES ? reduced : null;
+        } catch (JacksonException | UnsupportedOperationException e) {
+            projection = null; // another program stored labels that are no strings
+        }
+        value = null;
+    }
+
+    /** Drops the value of a revision that has been replaced. A slow list may still refer to it. */
+    void release() {
+        value = null;
+    }
+}

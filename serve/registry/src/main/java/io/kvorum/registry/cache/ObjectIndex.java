@@ -1,0 +1,88 @@
+package io.kvorum.registry.cache;
+
+import io.kvorum.model.Bytes;
+import io.kvorum.model.Key;
+import io.kvorum.model.Revision;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/** The current objects of one resource, with their sizes. Guarded by its owner; the sizes may be read by any thread. */
+final class ObjectIndex {
+    private final ObjectSource source;
+    private final Set<Key> unreadable = new TreeSet<>();
+    private SortedTree<CachedObject> objects = SortedTree.empty();
+    private volatile ResourceUsage usage;
+    private volatile long cachedBytes;
+    /** Eviction goes round the keys, so that it does not pass the evicted ones again and again. */
+    private Bytes evictionStart = Bytes.EMPTY;
+
+    ObjectIndex(String resource, ObjectSource source) {
+        this.source = source;
+        this.usage = new ResourceUsage(resource, 0, 0, 0);
+    }
+
+    ResourceUsage usage() {
+        return usage;
+    }
+
+    long cachedBytes() {
+        return cachedBytes;
+    }
+
+    ObjectSnapshot snapshot(Revision revision) {
+        return new ObjectSnapshot(source, objects, revision, unreadable);
+    }
+
+    /** Returns the entry that it replaces. */
+    @Nullable
+    CachedObject put(CachedObject object) {
+        CachedObject before = forget(object.key());
+        objects = objects.with(object.key(), object);
+        usage = usage.plus(object, 1);
+        cachedBytes = cachedBytes + object.cachedBytes();
+        return before;
+    }
+
+    @Nullable
+    CachedObject remove(Key key) {
+        CachedObject before = forget(key);
+        objects = objects.without(key);
+        return before;
+    }
+
+    private @Nullable CachedObject forget(Key key) {
+        unreadable.remove(key);
+        CachedObject before = objects.find(key);
+        if (before != null) {
+            usage = usage.plus(before, -1);
+            cachedBytes = cachedBytes - before.cachedBytes();
+        }
+        return before;
+    }
+
+    /** The last readable state stays while it is cached: a deletion that never happened would make controllers clean up after it. */
+    void markUnreadable(Key key) {
+        CachedObject before = objects.find(key);
+        if (before != null && before.cachedBytes() == 0) {
+            remove(key);
+        }
+        unreadable.add(new Key(Bytes.wrap(key.bytes().toByteArray())));
+    }
+
+    /** Evicts values until this many bytes are free, or one round of the keys has ended. */
+    void evict(long bytes) {
+        long target = cachedBytes - bytes;
+        for (CachedObject object : objects.from(evictionStart, null)) {
+            if (cachedBytes <= target) {
+                evictionStart = object.key().bytes();
+                return;
+            }
+            if (!unreadable.contains(object.key())) {
+                cachedBytes = cachedBytes - object.cachedBytes();
+                source.evict(object);
+            }
+        }
+        evictionStart = Bytes.EMPTY;
+    }
+}
