@@ -69,6 +69,7 @@
     <module>proof/house-rules</module>
     <module>proof/conformance</module>
     <module>proof/simulation</module>
+    <module>proof/fuzz</module>
     <module>proof/member</module>
     <module>proof/jetcd</module>
     <module>proof/s3</module>
