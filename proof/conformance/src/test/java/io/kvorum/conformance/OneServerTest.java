@@ -265,6 +265,53 @@ class OneServerTest {
     }
 
     @Test
+    void endlessLineOnAnyListenerDoesNotStopTheServer() {
+        String listing = lab.exec("h1", SOON, "ss", "-Hltnp").expectSuccess();
+        List<String> listeners = listing.lines()
+                .filter(line -> line.contains("\"java\""))
+                .map(line -> line.split("\\s+")[3]
+                        .replace("[::ffff:", "")
+                        .replace("]", "")
+                        .replace("*", "127.0.0.1"))
+                .toList();
+        assertThat(listeners)
+                .as(listing)
+                .anyMatch(address -> address.endsWith(":6443"))
+                .hasSizeGreaterThan(4);
+
+        for (String listener : listeners) {
+            int colon = listener.lastIndexOf(':');
+            // more than the heap of any host that this suite runs on, unless the listener closes the connection
+            String flood = "exec 3>/dev/tcp/%s/%s || exit 0; tr '\\0' x </dev/zero | head -c 64G >&3"
+                    .formatted(listener.substring(0, colon), listener.substring(colon + 1));
+
+            assertThat(lab.exec("h1", SOON, "bash", "-c", flood).exitCode())
+                    .as(listener)
+                    .isNotZero();
+        }
+        assertThat(server.tryKubectl("get", "--raw", "/healthz?" + "x".repeat(100_000))
+                        .exitCode())
+                .isNotZero();
+        assertThat(server.kubectl("get", "--raw", "/healthz")).isEqualTo("ok");
+    }
+
+    @Test
+    void podWhoseVariablesExplodeFailsAlone() {
+        server.apply("""
+                apiVersion: v1
+                kind: Pod
+                metadata: {name: doubling}
+                spec: {containers: [{name: c, image: busybox, env: [{name: V, value: xxxxxxxx}%s]}]}
+                """.formatted(", {name: V, value: \"$(V)$(V)\"}".repeat(40)));
+
+        Await.until(
+                "an event that names the limit",
+                SOON,
+                () -> server.kubectl("describe", "pod", "doubling").contains("longer than 128 KiB"));
+        server.kubectl("delete", "pod", "doubling", "--wait=false");
+    }
+
+    @Test
     void mistakesInAManifestAreNamed() {
         assertThat(server.tryKubectl("run", "Bad_Name", "--image=nginx").expectFailure())
                 .contains("RFC 1123");

@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -21,14 +24,20 @@ class PrivateRegistryTest {
 
     private static OneServer server;
     private static PrivateRegistry registry;
+    private static PrivateRegistry tenantRegistry;
 
     @BeforeAll
     static void start() throws Exception {
         registry = PrivateRegistry.start(
                 folder, Distribution.FOLDER.resolve("images/busybox.tar"), lab.subnet() + ".253", "till:open sesame");
+        Path ofTenant = Files.createDirectory(folder.resolve("tenant"));
+        tenantRegistry = PrivateRegistry.start(
+                ofTenant, Distribution.FOLDER.resolve("images/nginx.tar"), lab.subnet() + ".253", "tenant:secret");
         Path settings = Files.createDirectories(lab.path("h1", "/etc/rancher/k3s"));
         Files.copy(folder.resolve("registry.pem"), settings.resolve("registry.pem"));
-        Files.writeString(settings.resolve("registries.yaml"), """
+        Files.copy(ofTenant.resolve("registry.pem"), settings.resolve("tenant.pem"));
+        Files.writeString(
+                settings.resolve("registries.yaml"), """
             mirrors:
               registry.example.com:
                 endpoint: ["https://%1$s"]
@@ -39,15 +48,15 @@ class PrivateRegistryTest {
               "%1$s":
                 auth: {username: till, password: open sesame}
                 tls: {ca_file: /etc/rancher/k3s/registry.pem}
-            """.formatted(registry.authority()));
+              "%2$s":
+                tls: {ca_file: /etc/rancher/k3s/tenant.pem}
+            """.formatted(registry.authority(), tenantRegistry.authority()));
         server = OneServer.start(lab);
     }
 
     @AfterAll
     static void stop() {
-        if (registry != null) {
-            registry.close();
-        }
+        Stream.of(registry, tenantRegistry).filter(Objects::nonNull).forEach(PrivateRegistry::close);
     }
 
     @Test
@@ -62,6 +71,38 @@ class PrivateRegistryTest {
         server.kubectl("run", "rewritten", "--image=other.example.com/till:1", "--", "sleep", "3600");
         server.kubectl("wait", "--for=condition=Ready", "pod/rewritten", "--timeout=60s");
         assertThat(server.kubectl("describe", "pod", "rewritten")).contains("Successfully pulled image");
+    }
+
+    @Test
+    void imagePulledWithASecretIsNotAvailableToOtherNamespaces() {
+        Duration limit = Duration.ofSeconds(60);
+        Await.until(
+                "the imported copy is removed",
+                limit,
+                () -> lab.exec("h1", limit, Distribution.command("crictl", "rmi", "nginx"))
+                                .exitCode()
+                        == 0);
+        String image = "--image=" + tenantRegistry.authority() + "/shop/till:1";
+        server.kubectl(
+                "create",
+                "secret",
+                "docker-registry",
+                "pull",
+                "--docker-server=" + tenantRegistry.authority(),
+                "--docker-username=tenant",
+                "--docker-password=secret");
+        server.kubectl("run", "owner", image, "--overrides={\"spec\":{\"imagePullSecrets\":[{\"name\":\"pull\"}]}}");
+        server.kubectl("wait", "--for=condition=Ready", "pod/owner", "--timeout=60s");
+
+        server.kubectl("run", "-n", "kube-public", "stranger", image);
+        server.kubectl("run", "neighbour", image, "--image-pull-policy=Never");
+
+        server.kubectl("wait", "--for=condition=Ready", "pod/neighbour", "--timeout=60s");
+        Await.until(
+                "the registry rejects the other namespace",
+                limit,
+                () -> server.kubectl("describe", "-n", "kube-public", "pod", "stranger")
+                        .contains("ErrImagePull"));
     }
 
     @Test

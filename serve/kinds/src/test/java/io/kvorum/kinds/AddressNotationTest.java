@@ -47,7 +47,11 @@ final class AddressNotationTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"2001:DB8:0:0:1::1, 2001:db8::1:0:0:1", "::0, ::", "fd00:0:1:0:0:0:0:2, fd00:0:1::2", "1:0:2:3:4:5:6:7,"
+    @CsvSource({
+        "2001:DB8:0:0:1::1, 2001:db8::1:0:0:1",
+        "2::0, 2::",
+        "fd00:0:1:0:0:0:0:2, fd00:0:1::2",
+        "1:0:2:3:4:5:6:7,"
     })
     void longWindedIpv6IsToldItsShortForm(String address, String best) {
         ObjectNode service = Tree.object();

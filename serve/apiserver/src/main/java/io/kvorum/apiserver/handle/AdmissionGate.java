@@ -25,7 +25,7 @@ final class AdmissionGate implements Gate {
     /** Begins a try, which knows nothing of the one before. */
     @Override
     public void change(@Nullable ObjectNode object, @Nullable ObjectNode old) {
-        call.memory().reserved().require(RequestCosts.ofTrees(object, old));
+        call.memory().work().require(RequestCosts.ofTrees(object, old));
         AdmissionContext fresh = call.admissionContext(isDryRun);
         context = fresh;
         try {

@@ -16,11 +16,14 @@ import io.kvorum.apimachinery.status.ApiStatus.Cause;
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.type.Catalogue;
 import io.kvorum.apiserver.memory.RequestCosts;
+import io.kvorum.apiserver.memory.RequestMemory;
 import io.kvorum.http.BodyTooLarge;
 import io.kvorum.registry.DeleteOptions;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.util.Arrays;
+import java.io.OutputStream;
+import java.io.SequenceInputStream;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
@@ -55,20 +58,24 @@ final class Bodies {
         }
     }
 
-    /** Until there is memory for it, the rest of a large body stays in the client's socket. */
     private static byte[] readRest(Call call, byte[] start, InputStream body) throws IOException {
+        int max = Limits.UPSTREAM.maxBytes() + 1;
         String declared = call.header("Content-Length");
-        long length = declared.matches("\\d{1,9}") ? Long.parseLong(declared) : Limits.UPSTREAM.maxBytes();
-        call.memory().reserved().await(RequestCosts.ofBody(Math.min(length, Limits.UPSTREAM.maxBytes())));
-        byte[] rest = body.readNBytes(Limits.UPSTREAM.maxBytes() + 1 - start.length);
-        byte[] whole = Arrays.copyOf(start, start.length + rest.length);
-        System.arraycopy(rest, 0, whole, start.length, rest.length);
+        if (!call.memory()
+                .body()
+                .tryGrow(declared.matches("\\d{1,9}") ? Math.min(Long.parseLong(declared), max) : max)) {
+            body.transferTo(
+                    OutputStream.nullOutputStream()); // otherwise the client may see a reset instead of the response
+            throw RequestMemory.Reservation.exhausted();
+        }
+        byte[] whole = new SequenceInputStream(new ByteArrayInputStream(start), body).readNBytes(max);
+        call.memory().work().await(RequestCosts.ofBody(whole.length));
         return whole;
     }
 
     /** A short body can decode to a large tree. */
     private static <T extends JsonNode> T reserved(Call call, T tree) {
-        call.memory().reserved().require(RequestCosts.ofTrees(tree, null));
+        call.memory().work().require(RequestCosts.ofTrees(tree, null));
         return tree;
     }
 

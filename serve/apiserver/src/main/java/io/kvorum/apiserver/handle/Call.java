@@ -14,8 +14,7 @@ import io.kvorum.apiserver.admission.AdmissionContext;
 import io.kvorum.apiserver.admission.AdmissionRequest.Operation;
 import io.kvorum.apiserver.authz.Authorized;
 import io.kvorum.apiserver.http.RequestInfo;
-import io.kvorum.apiserver.memory.RequestMemory;
-import io.kvorum.apiserver.memory.ServerMemory;
+import io.kvorum.apiserver.memory.Reservations;
 import io.kvorum.http.Exchange;
 import io.kvorum.kinds.Kind;
 import io.kvorum.registry.ObjectPath;
@@ -25,9 +24,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** One request to one resource, and what can be read off it; used by the request's thread. */
-record Call(Authorized request, Exchange exchange, ResourceType type, Kind kind, Admission admission, Memory memory) {
-    /** The server's memory, and this request's share of it. */
-    record Memory(ServerMemory server, RequestMemory.Reservation reserved) {}
+record Call(
+        Authorized request, Exchange exchange, ResourceType type, Kind kind, Admission admission, Reservations memory) {
 
     /** Carries the term of our own controllers and scheduler. */
     private static final String TERM_HEADER = "Kvorum-Term";

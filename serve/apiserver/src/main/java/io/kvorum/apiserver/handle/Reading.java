@@ -47,9 +47,9 @@ final class Reading {
         LookupResult result = registry.seek(call.path(), call.parameter("resourceVersion"));
         long cost = RequestCosts.ofResponse(
                 result.object().map(object -> object.value().length()).orElse(0));
-        if (!call.memory().reserved().tryGrow(cost)) {
+        if (!call.memory().work().tryGrow(cost)) {
             result = null;
-            call.memory().reserved().await(cost);
+            call.memory().work().await(cost);
         }
         return result != null ? result : registry.seek(call.path(), call.parameter("resourceVersion"));
     }
@@ -59,7 +59,7 @@ final class Reading {
             throw forbidden("sendInitialEvents", "sendInitialEvents is forbidden for list");
         }
         ObjectList list = registry.list(call.type(), options(call));
-        call.memory().reserved().await(RequestCosts.ofResponse(list.items().largestBytes()));
+        call.memory().work().await(RequestCosts.ofResponse(list.items().largestBytes()));
         answers.list(call, list);
     }
 
@@ -95,7 +95,7 @@ final class Reading {
                         seconds == 0 ? Optional.empty() : Optional.of(Duration.ofSeconds(seconds)),
                         wantsBookmarks,
                         wantsBookmarks && initial == InitialEvents.ALWAYS,
-                        call.memory().reserved()));
+                        call.memory().work()));
     }
 
     private static InitialEvents initialEvents(Call call) {

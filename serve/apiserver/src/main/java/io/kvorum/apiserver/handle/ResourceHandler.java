@@ -5,7 +5,7 @@ import io.kvorum.apimachinery.status.ApiStatus;
 import io.kvorum.apimachinery.table.Tables;
 import io.kvorum.apiserver.admission.Admission;
 import io.kvorum.apiserver.authz.Authorized;
-import io.kvorum.apiserver.memory.RequestMemory;
+import io.kvorum.apiserver.memory.Reservations;
 import io.kvorum.apiserver.routing.Route;
 import io.kvorum.apiserver.watch.WatchResponder;
 import io.kvorum.http.Exchange;
@@ -46,20 +46,13 @@ public final class ResourceHandler {
      * @throws ApiException while nothing has been sent yet; the caller answers with its Status
      */
     public void handle(Route.Resource route, Authorized request, Exchange exchange) throws IOException {
-        try (RequestMemory.Reservation reserved =
-                delegates.memory().reserve(request.caller().user())) {
+        try (Reservations reserved = delegates.memory().reserve(request.caller().user())) {
             handle(call(route, request, exchange, reserved));
         }
     }
 
-    private Call call(Route.Resource route, Authorized request, Exchange exchange, RequestMemory.Reservation reserved) {
-        return new Call(
-                request,
-                exchange,
-                route.type(),
-                route.kind(),
-                admission,
-                new Call.Memory(delegates.memory(), reserved));
+    private Call call(Route.Resource route, Authorized request, Exchange exchange, Reservations reserved) {
+        return new Call(request, exchange, route.type(), route.kind(), admission, reserved);
     }
 
     private void handle(Call call) throws IOException {
@@ -81,8 +74,7 @@ public final class ResourceHandler {
      * @throws ApiException when a plugin, policy or webhook rejects it
      */
     public void admitConnection(Route.Resource route, Authorized request, Exchange exchange) {
-        try (RequestMemory.Reservation reserved =
-                delegates.memory().reserve(request.caller().user())) {
+        try (Reservations reserved = delegates.memory().reserve(request.caller().user())) {
             Subresources.admitConnection(call(route, request, exchange, reserved));
         }
     }

@@ -19,7 +19,7 @@ public final class RequestCosts {
     private static final Limits NO_LIMITS = new Limits(Integer.MAX_VALUE, Integer.MAX_VALUE, Integer.MAX_VALUE);
 
     /** A body up to this size needs no reservation. */
-    public static final int FREE_BODY_BYTES = (int) (RequestMemory.FREE_BYTES / BYTES_PER_BODY_BYTE);
+    public static final int FREE_BODY_BYTES = 32 << 10;
 
     private RequestCosts() {}
 

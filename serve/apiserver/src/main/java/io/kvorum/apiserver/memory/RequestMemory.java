@@ -12,22 +12,22 @@ import java.util.concurrent.locks.ReentrantLock;
  * not block the others. Thread-safe.
  */
 public final class RequestMemory {
-    /** Smaller needs are not counted: priority and fairness limits the number of requests. */
-    static final long FREE_BYTES = 256 << 10;
-
     private final long totalBytes;
+    private final long freeBytes;
     private final Duration maxWait;
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition released = lock.newCondition();
     private final Map<String, Long> byUser = new HashMap<>();
     private volatile long usedBytes;
 
-    public RequestMemory(long totalBytes, Duration maxWait) {
+    /** @param freeBytes smaller needs are not counted, since priority and fairness limits the number of requests */
+    RequestMemory(long totalBytes, long freeBytes, Duration maxWait) {
+        this.freeBytes = freeBytes;
         this.totalBytes = totalBytes;
         this.maxWait = maxWait;
     }
 
-    public Reservation open(String user) {
+    Reservation open(String user) {
         return new Reservation(user);
     }
 
@@ -74,7 +74,7 @@ public final class RequestMemory {
 
         private boolean grow(long bytes, Duration wait) {
             long more = Math.min(bytes, totalBytes / 2) - heldBytes;
-            if (bytes <= FREE_BYTES || more <= 0) {
+            if (bytes <= freeBytes || more <= 0) {
                 return true;
             }
             lock.lock();
@@ -102,7 +102,7 @@ public final class RequestMemory {
             byUser.merge(user, bytes, (before, added) -> before + added == 0 ? null : before + added);
         }
 
-        private static ApiException exhausted() {
+        public static ApiException exhausted() {
             return ApiException.tooManyRequests("Too many large requests are in flight, please try again later.", 1);
         }
 

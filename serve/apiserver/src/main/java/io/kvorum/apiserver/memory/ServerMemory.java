@@ -34,6 +34,7 @@ public final class ServerMemory {
     private final Heap heap;
     private final InstantSource clock;
     private final MemoryPressure pressure;
+    private final RequestMemory bodies;
     private final RequestMemory requests;
     private final Counter rejected;
     private final AtomicLong nextReportNanos = new AtomicLong(System.nanoTime());
@@ -48,7 +49,9 @@ public final class ServerMemory {
                         .sum(),
                 heap,
                 System::nanoTime);
-        this.requests = new RequestMemory(heap.limitBytes() / 12, REQUEST_WAIT);
+        this.bodies = new RequestMemory(heap.limitBytes() / 12, RequestCosts.FREE_BODY_BYTES, Duration.ZERO);
+        this.requests = new RequestMemory(
+                heap.limitBytes() / 12, RequestCosts.ofBody(RequestCosts.FREE_BODY_BYTES), REQUEST_WAIT);
         this.rejected = Counter.builder()
                 .name("kvorum_memory_rejected_writes_total")
                 .help("Writes rejected because the server is near its heap limit.")
@@ -77,7 +80,7 @@ public final class ServerMemory {
                 metrics,
                 "kvorum_memory_requests_bytes",
                 "Heap reserved by large requests in flight.",
-                requests::usedBytes);
+                () -> bodies.usedBytes() + requests.usedBytes());
     }
 
     private static void gauge(PrometheusRegistry metrics, String name, String help, LongSupplier value) {
@@ -88,8 +91,8 @@ public final class ServerMemory {
                 .register(metrics);
     }
 
-    public RequestMemory.Reservation reserve(String user) {
-        return requests.open(user);
+    public Reservations reserve(String user) {
+        return new Reservations(this, bodies.open(user), requests.open(user));
     }
 
     /**

@@ -458,7 +458,10 @@ class AdmissionChainTest {
 
     @Test
     void aNodeGetsTokensOnlyForPodsThatRunOnIt() {
-        objects.put(KnownResources.PODS, "{'metadata':{'name':'here','namespace':'web'},'spec':{'nodeName':'h1'}}")
+        objects.put(
+                        KnownResources.PODS,
+                        "{'metadata':{'name':'here','namespace':'web'},'spec':{'nodeName':'h1',"
+                                + "'volumes':[{'projected':{'sources':[{'serviceAccountToken':{}}]}}]}}")
                 .put(KnownResources.PODS, "{'metadata':{'name':'there','namespace':'web'},'spec':{'nodeName':'h2'}}");
         requestToken("'boundObjectRef':{'kind':'Pod','name':'here'}");
         assertThatThrownBy(() -> requestToken("'boundObjectRef':{'kind':'Pod','name':'there'}"))

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 class RequestMemoryTest {
     private static final long MB = 1 << 20;
 
-    private final RequestMemory memory = new RequestMemory(20 * MB, Duration.ofMillis(1));
+    private final RequestMemory memory = new RequestMemory(20 * MB, 1000, Duration.ofMillis(1));
 
     @Test
     void oneUserGetsHalfAndSmallRequestsAreFree() {
@@ -19,7 +19,7 @@ class RequestMemoryTest {
         assertThatThrownBy(() -> memory.open("a").await(MB))
                 .isInstanceOfSatisfying(
                         ApiException.class, e -> assertThat(e.status().code()).isEqualTo(429));
-        assertThat(memory.open("a").tryGrow(RequestMemory.FREE_BYTES)).isTrue();
+        assertThat(memory.open("a").tryGrow(1000)).isTrue();
         assertThat(memory.open("b").tryGrow(10 * MB)).isTrue();
         assertThat(memory.open("c").tryGrow(MB)).isFalse();
     }

@@ -14,8 +14,10 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -209,6 +211,8 @@ public final class ImagePulls {
             return;
         }
         String namespace = pod.getMetadata().getNamespace();
+        // The same image may be on the node under another name.
+        Set<String> before = cri.listImages().stream().map(Image::getId).collect(Collectors.toSet());
         if (present.isEmpty()) {
             records.begin(image, namespace);
         }
@@ -217,8 +221,7 @@ public final class ImagePulls {
                     .orElseThrow();
             cri.imageStatus(image)
                     .map(Image::getId)
-                    .ifPresent(id -> records.pulledWith(
-                            used, id, namespace, present.map(Image::getId).equals(Optional.of(id))));
+                    .ifPresent(id -> records.pulledWith(used, id, namespace, before.contains(id)));
         } finally {
             records.end(image, namespace);
         }
