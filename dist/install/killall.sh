@@ -120,8 +120,10 @@ for socket in /run/containerd/s/* /run/nri/nri.sock; do
   grep -qF "$socket" /proc/net/unix || rm -f "$socket"
 done
 rm -rf /run/containerd/runc/k8s.io
-rm -f /run/systemd/system/cri-containerd-.scope.d/kvorum.conf
-rmdir /run/systemd/system/cri-containerd-.scope.d 2>/dev/null
+for directory in /run/systemd/system/kubepods.slice.d /run/systemd/system/kubepods-.slice.d; do
+  rm -f "$directory/kvorum.conf"
+  rmdir "$directory" 2>/dev/null
+done
 rmdir /run/containerd/s /run/containerd/runc /run/containerd/fifo /run/containerd /run/nri /run/netns 2>/dev/null
 rm -rf /run/k3s /run/flannel /var/lib/cni/networks/cbr0 /var/lib/cni/results/cbr0-*
 exit 0

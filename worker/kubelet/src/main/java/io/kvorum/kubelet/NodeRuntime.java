@@ -175,7 +175,7 @@ public final class NodeRuntime implements AutoCloseable {
     private void prepareSystemd() {
         try {
             if (cgroupDriver == CgroupDriver.SYSTEMD) {
-                SystemdSlices.exemptContainersFromShutdown(Path.of("/run/systemd/system"));
+                new SystemdSlices().exemptFromShutdown(Path.of("/run/systemd/system"));
             }
         } catch (IOException | CommandFailed e) {
             LOG.atWarn().setCause(e).log("failed to configure systemd; at shutdown, pods will stop in any order");

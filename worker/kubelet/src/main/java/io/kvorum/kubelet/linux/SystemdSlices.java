@@ -38,16 +38,25 @@ public final class SystemdSlices {
     }
 
     /**
-     * Keeps systemd from stopping all containers at once at shutdown, as it does with the scopes that runc creates.
+     * Keeps systemd from stopping the slices, and with them all containers at once, at shutdown. This needs drop-ins: systemd adds a
+     * slice's default dependencies when it loads the slice, before it applies the properties of StartTransientUnit.
      *
      * @param units systemd's directory of runtime units
      */
-    public static void exemptContainersFromShutdown(Path units) throws IOException {
-        Path directory = Files.createDirectories(units.resolve("cri-containerd-.scope.d"));
-        Files.writeString(directory.resolve("kvorum.conf"), "[Unit]\nDefaultDependencies=no\n");
-        // Without a reload, systemd does not apply a new drop-in to transient units.
-        Command.of(DEADLINE, "env", "-u", "NOTIFY_SOCKET", "systemctl", "daemon-reload")
-                .runOrThrow();
+    public void exemptFromShutdown(Path units) throws IOException {
+        boolean written = false;
+        for (String directory : List.of("kubepods.slice.d", "kubepods-.slice.d")) {
+            Path file = Files.createDirectories(units.resolve(directory)).resolve("kvorum.conf");
+            if (!Files.exists(file)) {
+                Files.writeString(file, "[Unit]\nDefaultDependencies=no\n");
+                written = true;
+            }
+        }
+        if (written) {
+            // Applies the drop-ins to slices that already exist.
+            Command reload = Command.of(DEADLINE, "env", "-u", "NOTIFY_SOCKET", "systemctl", "daemon-reload");
+            reload.outputOf(runner.apply(reload));
+        }
     }
 
     /**
@@ -58,10 +67,8 @@ public final class SystemdSlices {
     public void apply(String path, CgroupValues values) {
         List<String> properties = properties(values);
         int count = properties.size() / 3;
-        // With the default dependencies, systemd would stop the pods at shutdown before the kubelet does so in order.
         List<String> start =
-                new ArrayList<>(List.of("ssa(sv)a(sa(sv))", unit(path), "replace", Integer.toString(count + 1)));
-        start.addAll(List.of("DefaultDependencies", "b", "false"));
+                new ArrayList<>(List.of("ssa(sv)a(sa(sv))", unit(path), "replace", Integer.toString(count)));
         start.addAll(properties);
         start.add("0");
         if (!runner.apply(call("StartTransientUnit", start)).succeeded()) {

@@ -161,8 +161,7 @@ class PodCgroupsTest {
         assertThat(host.systemdCalls)
                 .map(call -> call.split(" ")[2])
                 .containsExactly("kubepods.slice", "kubepods-burstable.slice", "kubepods-besteffort.slice", SLICE);
-        assertThat(host.systemdCalls.getLast())
-                .contains("DefaultDependencies b false", "CPUWeight t 28", "CPUQuotaPerSecUSec t 710000");
+        assertThat(host.systemdCalls.getLast()).contains("CPUWeight t 28", "CPUQuotaPerSecUSec t 710000");
         assertThat(pods.path(pod)).isEqualTo("/kubepods.slice/kubepods-burstable.slice/" + SLICE);
         assertThat(pods.podUids()).containsExactly("a-1");
 
