@@ -49,21 +49,21 @@ final class AgentCommand implements Callable<Integer> {
     }
 
     private static int run(AgentConfig config) throws InterruptedException {
-        try (var signal = new StopSignal()) {
+        try (var signal = new StopSignal();
+                var heap = new HeapCollector(ProgramPages::release).start()) {
             Optional<Agent> started = signal.start(() -> Agent.start(config, signal.asked()));
             if (started.isPresent()) {
-                serve(started.get());
+                serve(started.get(), heap);
             }
             return 0;
         }
     }
 
-    private static void serve(Agent started) throws InterruptedException {
+    private static void serve(Agent started, HeapCollector heap) throws InterruptedException {
         var manager = ServiceManager.ofEnvironment();
-        try (Agent agent = started;
-                var heap = new HeapCollector(ProgramPages::release)) {
+        try (Agent agent = started) {
             manager.ready();
-            heap.start();
+            heap.nodeIsReady();
             agent.awaitStop();
             manager.stopping();
         }

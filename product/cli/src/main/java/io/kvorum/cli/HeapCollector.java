@@ -5,7 +5,8 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Keeps the heap as small as the load allows. Runs on a virtual thread until closed.
+ * Keeps the heap as small as the load allows. Runs until closed, on a platform thread: busy virtual threads
+ * would delay it.
  *
  * <p>Collects the old generation when it holds half as much again as survived the last time: the serial collector by itself lets it
  * grow to the heap's limit first, and all of that stays resident. Gives a busy process a large young generation, since a small one is
@@ -16,8 +17,10 @@ final class HeapCollector implements AutoCloseable {
     /** A collection that frees less is not worth its pause. */
     private static final long LEAST_GROWTH_BYTES = 24L << 20;
     /** Growth at which a collection does not wait for the next look. */
-    private static final long ALERT_GROWTH_BYTES = 96L << 20;
+    private static final long ALERT_GROWTH_BYTES = 64L << 20;
 
+    /** More than the start of a small cluster puts into the old generation. */
+    private static final long START_BYTES = 128L << 20;
     /** Collections of the young generation between two looks; an idle server has one in 20 s. */
     private static final long BUSY_COLLECTIONS = 10;
     /** The same load collects a young generation of twice the size half as often: with one limit it would change size for ever. */
@@ -46,6 +49,7 @@ final class HeapCollector implements AutoCloseable {
 
     private final Semaphore wakeUps = new Semaphore(0);
     private volatile boolean isClosed;
+    private volatile boolean isReady;
     private final Runnable calm;
     private long youngCollections;
     private int calmLooks;
@@ -56,16 +60,32 @@ final class HeapCollector implements AutoCloseable {
         this.calm = calm;
     }
 
-    /** Does nothing with a collector that returns memory by itself. */
-    void start() {
-        SerialHeap.ofThisProcess()
-                .ifPresent(heap -> Thread.ofVirtual().name("heap-collector").start(() -> run(heap)));
+    /** Begins to react to fast growth, as when a server catches up. Does nothing with a collector that returns memory by itself. */
+    HeapCollector start() {
+        Thread.ofPlatform()
+                .daemon()
+                .name("heap-collector")
+                .start(() -> SerialHeap.ofThisProcess().ifPresent(this::run));
+        return this;
+    }
+
+    /** Begins the regular checks, whose pauses would slow down the start. */
+    void nodeIsReady() {
+        isReady = true;
+        wakeUps.release();
     }
 
     private void run(Heap heap) {
         try {
-            youngCollections = heap.youngCollections();
             heap.onAlert(wakeUps::release);
+            while (!isReady && !isClosed) {
+                heap.alertAt(Math.max(alertBytes(heap), START_BYTES));
+                wakeUps.acquire();
+                if (heap.oldBytes() >= START_BYTES) {
+                    alerted(heap);
+                }
+            }
+            youngCollections = heap.youngCollections();
             long nextLook = System.nanoTime() + LOOK_EVERY.toNanos();
             while (!isClosed) {
                 heap.alertAt(alertBytes(heap));
@@ -83,7 +103,7 @@ final class HeapCollector implements AutoCloseable {
     }
 
     private static long alertBytes(Heap heap) {
-        return heap.survivedBytes() + Math.max(heap.survivedBytes() / 2, ALERT_GROWTH_BYTES);
+        return heap.survivedBytes() + Math.max(heap.survivedBytes() / 4, ALERT_GROWTH_BYTES);
     }
 
     /** Large objects can fill the old generation up to the heap limit between two looks. */

@@ -54,11 +54,12 @@ final class ServerCommand implements Callable<Integer> {
         NodeSettings.startLogging(settings, config.isVerbose(), ServerCommand.class);
         if (config.recovery().isReset()) {
             PrintWriter out = spec.commandLine().getOut();
-            String told = ClusterReset.run(config, InstantSource.system(), note -> {
-                out.println(note);
-                out.flush();
-            });
-            out.println(told);
+            try (var _ = new HeapCollector(() -> {}).start()) {
+                out.println(ClusterReset.run(config, InstantSource.system(), note -> {
+                    out.println(note);
+                    out.flush();
+                }));
+            }
             out.flush();
             return 0;
         }
@@ -66,21 +67,21 @@ final class ServerCommand implements Callable<Integer> {
     }
 
     private static int run(ServerConfig config) throws InterruptedException {
-        try (var signal = new StopSignal()) {
+        try (var signal = new StopSignal();
+                var heap = new HeapCollector(ProgramPages::release).start()) {
             Optional<Server> started = signal.start(() -> Server.start(config));
             if (started.isPresent()) {
-                serve(started.get(), signal);
+                serve(started.get(), signal, heap);
             }
             return 0;
         }
     }
 
-    private static void serve(Server started, StopSignal signal) throws InterruptedException {
+    private static void serve(Server started, StopSignal signal, HeapCollector heap) throws InterruptedException {
         var manager = ServiceManager.ofEnvironment();
-        try (Server server = started;
-                var heap = new HeapCollector(ProgramPages::release)) {
+        try (Server server = started) {
             manager.ready();
-            heap.start();
+            heap.nodeIsReady();
             server.awaitStop(signal.asked());
             manager.stopping();
         }

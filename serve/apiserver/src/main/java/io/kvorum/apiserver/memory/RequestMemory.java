@@ -4,6 +4,7 @@ import io.kvorum.apimachinery.status.ApiException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
@@ -18,7 +19,7 @@ public final class RequestMemory {
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition released = lock.newCondition();
     private final Map<String, Long> byUser = new HashMap<>();
-    private volatile long usedBytes;
+    private final AtomicLong usedBytes = new AtomicLong();
 
     /** @param freeBytes smaller needs are not counted, since priority and fairness limits the number of requests */
     RequestMemory(long totalBytes, long freeBytes, Duration maxWait) {
@@ -32,7 +33,7 @@ public final class RequestMemory {
     }
 
     long usedBytes() {
-        return usedBytes;
+        return usedBytes.get();
     }
 
     /** The share of one request. Used by one thread. */
@@ -80,7 +81,7 @@ public final class RequestMemory {
             lock.lock();
             try {
                 long nanos = wait.toNanos();
-                while (usedBytes + more > totalBytes || byUser.getOrDefault(user, 0L) + more > totalBytes / 2) {
+                while (usedBytes.get() + more > totalBytes || byUser.getOrDefault(user, 0L) + more > totalBytes / 2) {
                     if (nanos <= 0) {
                         return false;
                     }
@@ -98,7 +99,7 @@ public final class RequestMemory {
 
         private void add(long bytes) {
             heldBytes += bytes;
-            usedBytes = usedBytes + bytes;
+            usedBytes.addAndGet(bytes);
             byUser.merge(user, bytes, (before, added) -> before + added == 0 ? null : before + added);
         }
 

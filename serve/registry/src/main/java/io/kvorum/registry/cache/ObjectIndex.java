@@ -5,6 +5,7 @@ import io.kvorum.model.Key;
 import io.kvorum.model.Revision;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /** The current objects of one resource, with their sizes. Guarded by its owner; the sizes may be read by any thread. */
@@ -13,7 +14,7 @@ final class ObjectIndex {
     private final Set<Key> unreadable = new TreeSet<>();
     private SortedTree<CachedObject> objects = SortedTree.empty();
     private volatile ResourceUsage usage;
-    private volatile long cachedBytes;
+    private final AtomicLong cachedBytes = new AtomicLong();
     /** Eviction goes round the keys, so that it does not pass the evicted ones again and again. */
     private Bytes evictionStart = Bytes.EMPTY;
 
@@ -27,7 +28,7 @@ final class ObjectIndex {
     }
 
     long cachedBytes() {
-        return cachedBytes;
+        return cachedBytes.get();
     }
 
     ObjectSnapshot snapshot(Revision revision) {
@@ -40,7 +41,7 @@ final class ObjectIndex {
         CachedObject before = forget(object.key());
         objects = objects.with(object.key(), object);
         usage = usage.plus(object, 1);
-        cachedBytes = cachedBytes + object.cachedBytes();
+        cachedBytes.addAndGet(object.cachedBytes());
         return before;
     }
 
@@ -56,7 +57,7 @@ final class ObjectIndex {
         CachedObject before = objects.find(key);
         if (before != null) {
             usage = usage.plus(before, -1);
-            cachedBytes = cachedBytes - before.cachedBytes();
+            cachedBytes.addAndGet(-before.cachedBytes());
         }
         return before;
     }
@@ -72,14 +73,14 @@ final class ObjectIndex {
 
     /** Evicts values until this many bytes are free, or one round of the keys has ended. */
     void evict(long bytes) {
-        long target = cachedBytes - bytes;
+        long target = cachedBytes.get() - bytes;
         for (CachedObject object : objects.from(evictionStart, null)) {
-            if (cachedBytes <= target) {
+            if (cachedBytes.get() <= target) {
                 evictionStart = object.key().bytes();
                 return;
             }
             if (!unreadable.contains(object.key())) {
-                cachedBytes = cachedBytes - object.cachedBytes();
+                cachedBytes.addAndGet(-object.cachedBytes());
                 source.evict(object);
             }
         }

@@ -14,8 +14,8 @@ import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -39,7 +39,7 @@ public final class ContainerEnvironment {
             Container container, PodFields fields, Function<FileKeySelector, Optional<String>> files) {
         String namespace = fields.pod().getMetadata().getNamespace();
         boolean links = !Boolean.FALSE.equals(fields.pod().getSpec().getEnableServiceLinks());
-        SortedMap<String, String> services = ServiceVariables.of(objects.services(namespace), namespace, links);
+        Map<String, String> services = ServiceVariables.of(objects.services(namespace), namespace, links);
         Map<String, String> environment = new LinkedHashMap<>();
         long chars = 0;
         for (EnvFromSource source : Optional.ofNullable(container.getEnvFrom()).orElse(List.of())) {
@@ -72,8 +72,8 @@ public final class ContainerEnvironment {
         return environment;
     }
 
-    private SortedMap<String, String> whole(EnvFromSource source, String namespace) {
-        SortedMap<String, String> values = new TreeMap<>();
+    private NavigableMap<String, String> whole(EnvFromSource source, String namespace) {
+        NavigableMap<String, String> values = new TreeMap<>();
         if (source.getConfigMapRef() != null) {
             String name = source.getConfigMapRef().getName();
             objects.configMap(namespace, name)

@@ -30,7 +30,7 @@ final class ProjectionBudget {
 
     /** @throws SetupFailed when the pod is over its budget, or other large volumes take too long */
     void charge(String path, Bytes content) {
-        long bytes = FILE_OVERHEAD_BYTES + path.length() + content.length();
+        long bytes = (long) FILE_OVERHEAD_BYTES + path.length() + content.length();
         podBytes += bytes;
         volumeBytes += bytes;
         if (podBytes > MAX_POD_BYTES) {
