@@ -1,22 +1,16 @@
 package io.kvorum.client;
 
 import io.fabric8.kubernetes.client.KubernetesClient;
-import io.fabric8.kubernetes.client.http.HttpRequest;
-import io.fabric8.kubernetes.client.http.HttpResponse;
 import java.io.IOException;
 import java.io.InputStream;
-import java.net.URI;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,7 +21,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class MetadataWatch implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MetadataWatch.class);
-    private static final Duration ANSWER = Duration.ofSeconds(60);
     private static final Duration BRIEF = Duration.ofSeconds(1);
     private static final int PAGE = 500;
     /** Metadata alone, or whole objects from a server that has nothing else. */
@@ -140,7 +133,7 @@ public final class MetadataWatch implements AutoCloseable {
         do {
             String path = resource.path() + "?limit=" + PAGE
                     + (next.isEmpty() ? "" : "&continue=" + URLEncoder.encode(next, StandardCharsets.UTF_8));
-            try (InputStream body = get(path, LIST_TYPES)) {
+            try (InputStream body = StreamedGet.open(client, path, LIST_TYPES)) {
                 MetadataReader.Page page = MetadataReader.readList(body, object -> {
                     found.put(object.uid(), object.key());
                     listener.present(resource, object);
@@ -162,7 +155,7 @@ public final class MetadataWatch implements AutoCloseable {
     private boolean watch() throws Exception {
         boolean[] continuing = {true};
         String path = resource.path() + "?watch=true&allowWatchBookmarks=true&resourceVersion=" + resumeAt;
-        try (InputStream body = get(path, WATCH_TYPES)) {
+        try (InputStream body = StreamedGet.open(client, path, WATCH_TYPES)) {
             open = body;
             MetadataReader.readWatch(body, (type, object) -> {
                 switch (type) {
@@ -185,31 +178,6 @@ public final class MetadataWatch implements AutoCloseable {
             open = null;
         }
         return continuing[0];
-    }
-
-    private InputStream get(String path, String accept)
-            throws IOException, InterruptedException, ExecutionException, TimeoutException {
-        URI uri = URI.create(client.getMasterUrl().toString().replaceAll("/+$", "") + path);
-        HttpRequest request = client.getHttpClient()
-                .newHttpRequestBuilder()
-                .uri(uri)
-                .header("Accept", accept)
-                .forStreaming()
-                .build();
-        CompletableFuture<HttpResponse<InputStream>> sent =
-                client.getHttpClient().sendAsync(request, InputStream.class);
-        HttpResponse<InputStream> response;
-        try {
-            response = sent.get(ANSWER.toSeconds(), TimeUnit.SECONDS);
-        } catch (InterruptedException | TimeoutException e) {
-            sent.cancel(true);
-            throw e;
-        }
-        if (response.code() != 200) {
-            response.body().close();
-            throw new IOException("GET %s was answered %d".formatted(path, response.code()));
-        }
-        return response.body();
     }
 
     private static ObjectMetadata bare(String uid, ObjectKey key) {

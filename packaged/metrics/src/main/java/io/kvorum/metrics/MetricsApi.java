@@ -4,10 +4,12 @@ import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.KubernetesClient;
+import io.kvorum.client.StreamedGet;
 import io.kvorum.http.Endpoint;
 import io.kvorum.http.Exchange;
 import io.kvorum.metrics.NodeReadings.Measured;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
@@ -41,6 +43,8 @@ public final class MetricsApi implements Endpoint {
     private static final Logger LOG = LoggerFactory.getLogger(MetricsApi.class);
     private static final String ROOT = "/apis/" + GROUP + "/" + VERSION;
     private static final int DEADLINE_SECONDS = 8;
+    /** Enough for some 5,000 containers. */
+    private static final int MAX_PAGE_BYTES = 4 << 20;
 
     private final KubernetesClient client;
     private final InstantSource clock;
@@ -163,14 +167,18 @@ public final class MetricsApi implements Endpoint {
     }
 
     private NodeReadings readingsOf(String node) {
-        return readings.computeIfAbsent(
-                node,
-                name -> new NodeReadings(
-                        at -> Reading.parse(
-                                at,
-                                Optional.ofNullable(client.raw("/api/v1/nodes/" + name + "/proxy/metrics/resource"))
-                                        .orElseThrow(() -> new IllegalStateException("no such node: " + name))),
-                        clock));
+        return readings.computeIfAbsent(node, name -> new NodeReadings(at -> Reading.parse(at, page(name)), clock));
+    }
+
+    private String page(String node) {
+        try {
+            return StreamedGet.text(client, "/api/v1/nodes/" + node + "/proxy/metrics/resource", MAX_PAGE_BYTES);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IllegalStateException("interrupted while reading the metrics of " + node, e);
+        }
     }
 
     private static Optional<ObjectNode> ofNode(HasMetadata node, Map<String, Measured> measured) {

@@ -34,6 +34,8 @@ class MetricsApiTest {
     /** Moves by 10 s whenever it is looked at. */
     private final AtomicLong seconds = new AtomicLong();
 
+    private volatile String padding = "";
+
     private final KubernetesClient client = Clients.inProcess(this::answer, List.of());
     private final MetricsApi metrics = new MetricsApi(client, () -> BEGIN.plusSeconds(seconds.addAndGet(10)));
 
@@ -41,14 +43,15 @@ class MetricsApiTest {
     private void answer(Exchange exchange) throws IOException {
         if (exchange.path().endsWith("/proxy/metrics/resource")) {
             long now = seconds.get();
-            exchange.respond(
-                    200, "text/plain", """
+            exchange.respond(200, "text/plain", """
                     # TYPE node_cpu_usage_seconds_total counter
                     node_cpu_usage_seconds_total %s
                     node_memory_working_set_bytes 1.048576E9
                     container_cpu_usage_seconds_total{container="main",namespace="shop",pod="web"} %s
                     container_memory_working_set_bytes{container="main",namespace="shop",pod="web"} 2097152
-                    """.formatted(now * 0.25, now * 0.1).getBytes(StandardCharsets.UTF_8));
+                    """.formatted(now * 0.25, now * 0.1)
+                    .concat(padding)
+                    .getBytes(StandardCharsets.UTF_8));
         } else {
             server.handle(exchange);
         }
@@ -103,6 +106,16 @@ class MetricsApiTest {
         assertThat(pod.path("kind").asString("")).isEqualTo("PodMetrics");
         assertThat(pod.path("containers").toString())
                 .isEqualTo("[{\"name\":\"main\",\"usage\":{\"cpu\":\"100000000n\",\"memory\":\"2048Ki\"}}]");
+    }
+
+    @Test
+    void nodeWithAnOversizedPageIsOmitted() throws IOException {
+        padding = "#\n".repeat(3 << 20);
+
+        JsonNode list = get("/nodes");
+
+        assertThat(list.path("kind").asString("")).isEqualTo("NodeMetricsList");
+        assertThat(list.path("items").size()).isZero();
     }
 
     @Test

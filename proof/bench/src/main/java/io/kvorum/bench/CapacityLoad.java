@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.Base64;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -100,9 +101,9 @@ public final class CapacityLoad {
                 .toList();
         var next = new AtomicInteger();
         var created = new AtomicInteger();
-        var rejection = new AtomicReference<String>("");
+        var rejection = new AtomicReference<String>();
         Callable<Boolean> client = () -> {
-            for (int i = next.getAndIncrement(); i < count && rejection.get().isEmpty(); i = next.getAndIncrement()) {
+            for (int i = next.getAndIncrement(); i < count && rejection.get() == null; i = next.getAndIncrement()) {
                 Shape shape = cycle.get(i % cycle.size());
                 String response = create(
                         "%s/namespaces/bench-%d/%s"
@@ -122,7 +123,7 @@ public final class CapacityLoad {
                 each.get();
             }
         }
-        System.out.println(created + " " + rejection.get());
+        System.out.println(created + " " + Objects.requireNonNullElse(rejection.get(), ""));
     }
 
     private void prepare() throws IOException, InterruptedException {

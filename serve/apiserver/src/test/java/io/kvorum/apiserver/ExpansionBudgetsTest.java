@@ -129,4 +129,19 @@ class ExpansionBudgetsTest implements Heap {
         heapLimit = 1L << 30;
         assertThat(admin.post(MAPS, configMap("b", 1)).code()).isEqualTo(201);
     }
+
+    @Test
+    void finalizersCountTowardsTheHeapLimitButDataDoesNot() throws Exception {
+        String finalizers =
+                IntStream.range(0, 50_000).mapToObj(i -> "'a.io/f" + i + "'").collect(Collectors.joining(","));
+        heapLimit = 12 << 20;
+
+        assertThat(admin.post(MAPS, configMap("data", 900_000)).code()).isEqualTo(201);
+        assertThat(admin.post(MAPS, "{'metadata':{'name':'a','finalizers':[" + finalizers + "]}}")
+                        .code())
+                .isEqualTo(201);
+        admin.get(MAPS); // waits for the cache
+
+        assertThat(admin.post(MAPS, configMap("b", 1)).code()).isEqualTo(507);
+    }
 }

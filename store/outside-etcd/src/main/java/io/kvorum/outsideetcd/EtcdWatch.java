@@ -40,6 +40,8 @@ final class EtcdWatch implements WatchStream {
 
     /** The reader's own: all up to here was seen. */
     private Revision upTo;
+    /** The reader's own: events of a revision that may continue in the next fragment. */
+    private final List<Event> incomplete = new ArrayList<>();
 
     /**
      * @param upTo what happened up to here is not wanted
@@ -120,7 +122,7 @@ final class EtcdWatch implements WatchStream {
         }
     }
 
-    /** An answer of etcd holds whole revisions. Empty when nothing in it is of this range. */
+    /** A batch holds whole revisions. Empty when none of them has an event in this range. */
     private Optional<WatchBatch> batch(WatchResponse said, WatchCall from) throws InterruptedException {
         if (said.getCompactRevision() > 0) {
             Revision compacted = new Revision(said.getCompactRevision());
@@ -134,10 +136,12 @@ final class EtcdWatch implements WatchStream {
             leave(from, System.nanoTime() + PAUSE.toNanos());
             return Optional.empty();
         }
+        if (said.getEventsCount() == 0) {
+            return Optional.empty();
+        }
         Revision seen = upTo;
         List<Event> events = new ArrayList<>(said.getEventsCount());
-        for (io.etcd.jetcd.api.Event each : said.getEventsList()) {
-            Event event = Answers.event(each);
+        for (Event event : completeRevisions(said)) {
             // a member that lags behind may tell again what another one has told
             if (seen.isBefore(event.now().modified())) {
                 upTo = event.now().modified();
@@ -149,9 +153,27 @@ final class EtcdWatch implements WatchStream {
         return events.isEmpty() ? Optional.empty() : Optional.of(new WatchBatch(upTo, events));
     }
 
+    private List<Event> completeRevisions(WatchResponse said) {
+        said.getEventsList().forEach(event -> incomplete.add(Answers.event(event)));
+        int end = incomplete.size();
+        while (WatchCall.isFragment(said)
+                && end > 0
+                && incomplete
+                        .get(end - 1)
+                        .now()
+                        .modified()
+                        .equals(incomplete.getLast().now().modified())) {
+            end--;
+        }
+        List<Event> complete = List.copyOf(incomplete.subList(0, end));
+        incomplete.subList(0, end).clear();
+        return complete;
+    }
+
     /** Goes to the next member, after a pause that ends early when the watch is closed. */
     private void leave(WatchCall broken, long deadline) throws InterruptedException {
         broken.close();
+        incomplete.clear();
         members.leave(broken.member());
         lock.lock();
         try {

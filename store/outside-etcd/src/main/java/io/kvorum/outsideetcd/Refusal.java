@@ -67,7 +67,7 @@ final class Refusal {
             return new StoreException.DiskFull(
                     "the outside etcd has used up its space quota; compact and defragment it, then disarm its alarm");
         }
-        if (says("exceeds maximum size")) {
+        if (says("exceeds maximum size") || says("the request reads more than")) { // from gRPC, or from Kvorum's etcd
             return new StoreException.ResponseTooLarge("the response of the external etcd is too large: " + text());
         }
         return says("larger than max") ? new StoreException.TooLarge(text()) : new StoreException.Busy();

@@ -14,9 +14,6 @@ import tools.jackson.core.JacksonException;
  * selectors need, and the value is read from the store. Thread-safe.
  */
 public final class CachedObject {
-    /** The fixed heap cost of an object: its entries in the store's index, in this cache and in the garbage collector. */
-    static final int INDEX_BYTES = 1280;
-
     private static final int MAX_PROJECTION_BYTES = 1024;
 
     private final Key key;
@@ -32,18 +29,8 @@ public final class CachedObject {
         this.key = new Key(Bytes.wrap(object.key().bytes().toByteArray()));
         this.revision = object.revision().value();
         this.length = object.value().length();
-        this.heapBytes = INDEX_BYTES + (isDecoded ? decodedBytes(object.value()) : 0);
+        this.heapBytes = HeapEstimate.of(object.value(), isDecoded);
         this.value = object.value();
-    }
-
-    /** Estimates the copies in informers: text, an object for each brace and a field for each comma. */
-    private static int decodedBytes(Bytes json) {
-        int bytes = 3 * json.length();
-        for (int i = 0; i < json.length(); i++) {
-            byte next = json.at(i);
-            bytes += next == '{' ? 100 : next == ',' ? 30 : 0;
-        }
-        return bytes;
     }
 
     public Key key() {

@@ -39,7 +39,7 @@ final class Change {
         if (object == null) {
             return 0;
         }
-        return object.length() > MAX_KEPT_BYTES ? CachedObject.INDEX_BYTES : object.length();
+        return object.length() > MAX_KEPT_BYTES ? HeapEstimate.INDEX_BYTES : object.length();
     }
 
     Key key() {
