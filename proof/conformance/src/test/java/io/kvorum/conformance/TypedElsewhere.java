@@ -24,6 +24,7 @@ final class TypedElsewhere {
                 "./dev clients",
                 "./dev helm",
                 "./dev torture",
+                "./dev fuzz",
                 "./dev vm",
                 "./dev arm64",
                 "./dev lock",

@@ -11,9 +11,11 @@ import java.net.Socket;
 import java.net.StandardSocketOptions;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -132,23 +134,45 @@ final class DnsServer implements AutoCloseable {
             socket.setSoTimeout(IDLE_MILLIS);
             socket.setTcpNoDelay(true);
             var in = new DataInputStream(socket.getInputStream());
-            while (true) {
-                byte[] question = new byte[in.readUnsignedShort()];
-                in.readFully(question);
-                byte[] answer = responder.respond(question, Transport.TCP).orElse(new byte[0]);
-                if (answer.length == 0) {
-                    return;
-                }
+            boolean isOpen = true;
+            while (isOpen) {
+                int length = in.readUnsignedShort();
+                isOpen = length <= LARGEST_QUESTION && exchangeInTime(socket, in, length);
+            }
+        } catch (IOException ended) {
+            // The caller is done, or was silent for too long.
+            LOG.atTrace().log("connection ended");
+        }
+    }
+
+    /** The deadline covers a client that sends slowly or never reads; it would otherwise hold one of the connections for ever. */
+    private boolean exchangeInTime(Socket socket, DataInputStream in, int length) throws IOException {
+        var done = new CompletableFuture<Boolean>();
+        var _ = done.orTimeout(IDLE_MILLIS, TimeUnit.MILLISECONDS).exceptionally(_ -> abort(socket));
+        try {
+            byte[] question = new byte[length];
+            in.readFully(question);
+            byte[] answer = responder.respond(question, Transport.TCP).orElse(new byte[0]);
+            if (answer.length > 0) {
                 socket.getOutputStream()
                         .write(ByteBuffer.allocate(answer.length + 2)
                                 .putShort((short) answer.length)
                                 .put(answer)
                                 .array());
             }
-        } catch (IOException ended) {
-            // The caller is done, or was silent for too long.
-            LOG.atTrace().log("connection ended");
+            return answer.length > 0;
+        } finally {
+            done.complete(true);
         }
+    }
+
+    private static boolean abort(Socket socket) {
+        try {
+            socket.close();
+        } catch (IOException failure) {
+            LOG.atDebug().setCause(failure).log("failed to close a DNS connection");
+        }
+        return false;
     }
 
     @Override

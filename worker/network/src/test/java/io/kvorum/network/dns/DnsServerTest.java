@@ -1,7 +1,9 @@
 package io.kvorum.network.dns;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 
+import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -18,6 +20,7 @@ import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.xbill.DNS.DClass;
 import org.xbill.DNS.Flags;
 import org.xbill.DNS.Message;
@@ -177,6 +180,35 @@ class DnsServerTest {
 
     private Message udp(Message query) throws IOException {
         return new Message(exchange(query.toWire()));
+    }
+
+    @Test
+    void oversizedQueryClosesTheConnection() throws IOException {
+        try (var socket = new Socket()) {
+            socket.connect(server.address(), 5000);
+            socket.setSoTimeout(5000);
+            new DataOutputStream(socket.getOutputStream()).writeShort(30_000);
+
+            assertThat(socket.getInputStream().read()).isEqualTo(-1);
+        }
+    }
+
+    @Test
+    @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void clientThatNeverReadsIsDisconnected() throws IOException {
+        byte[] query = query("kubernetes.default.svc.cluster.local.", Type.A).toWire();
+        try (var socket = new Socket()) {
+            socket.setReceiveBufferSize(1024);
+            socket.connect(server.address(), 5000);
+            var out = new DataOutputStream(new BufferedOutputStream(socket.getOutputStream()));
+
+            assertThatIOException().isThrownBy(() -> {
+                while (true) {
+                    out.writeShort(query.length);
+                    out.write(query);
+                }
+            });
+        }
     }
 
     private byte[] exchange(byte[] bytes) throws IOException {
