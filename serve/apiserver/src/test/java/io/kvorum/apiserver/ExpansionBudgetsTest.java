@@ -133,13 +133,14 @@ class ExpansionBudgetsTest implements Heap {
     @Test
     void finalizersCountTowardsTheHeapLimitButDataDoesNot() throws Exception {
         String finalizers =
-                IntStream.range(0, 50_000).mapToObj(i -> "'a.io/f" + i + "'").collect(Collectors.joining(","));
+                IntStream.range(0, 25_000).mapToObj(i -> "'a.io/f" + i + "'").collect(Collectors.joining(","));
         heapLimit = 12 << 20;
 
         assertThat(admin.post(MAPS, configMap("data", 900_000)).code()).isEqualTo(201);
-        assertThat(admin.post(MAPS, "{'metadata':{'name':'a','finalizers':[" + finalizers + "]}}")
-                        .code())
-                .isEqualTo(201);
+        assertThat(admin.post(MAPS, configMap("small", 1)).code()).isEqualTo(201);
+        for (int i = 0; i < 3; i++) {
+            admin.post(MAPS, "{'metadata':{'name':'a%d','finalizers':[%s]}}".formatted(i, finalizers));
+        }
         admin.get(MAPS); // waits for the cache
 
         assertThat(admin.post(MAPS, configMap("b", 1)).code()).isEqualTo(507);

@@ -156,13 +156,10 @@ final class EtcdWatch implements WatchStream {
     private List<Event> completeRevisions(WatchResponse said) {
         said.getEventsList().forEach(event -> incomplete.add(Answers.event(event)));
         int end = incomplete.size();
-        while (WatchCall.isFragment(said)
+        Revision last = incomplete.getLast().now().modified();
+        while (said.getFragment()
                 && end > 0
-                && incomplete
-                        .get(end - 1)
-                        .now()
-                        .modified()
-                        .equals(incomplete.getLast().now().modified())) {
+                && incomplete.get(end - 1).now().modified().equals(last)) {
             end--;
         }
         List<Event> complete = List.copyOf(incomplete.subList(0, end));

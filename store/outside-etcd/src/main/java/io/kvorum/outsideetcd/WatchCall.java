@@ -1,7 +1,6 @@
 package io.kvorum.outsideetcd;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.UnknownFieldSet;
 import io.etcd.jetcd.api.WatchCreateRequest;
 import io.etcd.jetcd.api.WatchGrpc;
 import io.etcd.jetcd.api.WatchRequest;
@@ -24,16 +23,6 @@ final class WatchCall extends ClientCall.Listener<WatchResponse> implements Auto
     private static final int MOST_WAITING = 4;
     /** The first key there can be; as an end it means the last one. */
     private static final ByteString ZERO = ByteString.copyFrom(new byte[] {0});
-
-    /** The fields named {@code fragment}, which jetcd's messages lack. Unfragmented, one response can hold 1000 revisions. */
-    private static final int REQUEST_FRAGMENT_FIELD = 8;
-
-    private static final int RESPONSE_FRAGMENT_FIELD = 7;
-    private static final UnknownFieldSet ALLOW_FRAGMENTS = UnknownFieldSet.newBuilder()
-            .addField(
-                    REQUEST_FRAGMENT_FIELD,
-                    UnknownFieldSet.Field.newBuilder().addVarint(1).build())
-            .build();
 
     private final Members.Member member;
     private final ClientCall<WatchRequest, WatchResponse> call;
@@ -63,7 +52,7 @@ final class WatchCall extends ClientCall.Listener<WatchResponse> implements Auto
                         .setRangeEnd(ZERO)
                         .setStartRevision(firstRevision)
                         .setPrevKv(wantsPrevious)
-                        .setUnknownFields(ALLOW_FRAGMENTS)
+                        .setFragment(true) // otherwise one response can hold 1000 revisions
                         .build());
     }
 
@@ -72,14 +61,6 @@ final class WatchCall extends ClientCall.Listener<WatchResponse> implements Auto
         return new WatchCall(
                 member,
                 WatchCreateRequest.newBuilder().setKey(ZERO).setStartRevision(1).build());
-    }
-
-    /** True if the response's last revision may continue in the next response. */
-    static boolean isFragment(WatchResponse response) {
-        return response.getUnknownFields()
-                .getField(RESPONSE_FRAGMENT_FIELD)
-                .getVarintList()
-                .contains(1L);
     }
 
     /** What a reader gets. */
