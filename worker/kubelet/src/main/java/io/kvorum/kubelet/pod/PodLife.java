@@ -57,7 +57,8 @@ final class PodLife {
     private final BlockingQueue<News> inbox = new ArrayBlockingQueue<>(256);
 
     private final Map<String, ContainerNote> notes = new HashMap<>();
-    private final CountDownLatch stoppedForShutdown = new CountDownLatch(1);
+    private final PodShutdown.Stopping stopping =
+            new PodShutdown.Stopping(new CountDownLatch(1), new CountDownLatch(1));
     private volatile Pod desired;
     private volatile boolean stopped;
     private Instant refreshed = Instant.EPOCH;
@@ -110,11 +111,11 @@ final class PodLife {
         return desired;
     }
 
-    /** Stops the pod because the host shuts down; the latch opens when nothing of it runs. */
-    CountDownLatch shutDown(Duration grace, boolean failsPod) {
+    /** Stops the pod because the host shuts down. */
+    PodShutdown.Stopping shutDown(Duration grace, boolean failsPod) {
         intent.shutDown(grace, environment.clock().instant(), failsPod);
         poke();
-        return stoppedForShutdown;
+        return stopping;
     }
 
     /** The object is gone from the API. */
@@ -143,7 +144,8 @@ final class PodLife {
                     publisher.forget(ref.uid());
                     resize.release();
                     probes.close();
-                    stoppedForShutdown.countDown();
+                    stopping.containers().countDown();
+                    stopping.sandbox().countDown();
                     return true;
                 }
             } catch (CriException failure) {
@@ -192,6 +194,7 @@ final class PodLife {
     /** Observes, reports, plans and acts until there is nothing to do at this moment; when to look again. */
     private Optional<Instant> step() {
         for (int round = 0; round < MOST_ROUNDS && !stopped; round++) {
+            boolean isShuttingDown = intent.isShuttingDown();
             Pod pod = resize.allocate(desired);
             PodObservation observed = runtime.observe(ref.uid());
             adopt(pod, observed);
@@ -199,10 +202,13 @@ final class PodLife {
             report(situation);
             maintainCgroups(situation);
             refreshVolumes(situation);
+            if (isShuttingDown && observed.containers().stream().noneMatch(ObservedContainer::mayRun)) {
+                stopping.containers().countDown();
+            }
             PodPlan plan = PodPlan.of(situation);
             if (concluded || plan.actions().isEmpty()) {
-                if (intent.isShuttingDown() && observed.isStopped()) {
-                    stoppedForShutdown.countDown();
+                if (isShuttingDown && observed.isStopped()) {
+                    stopping.sandbox().countDown();
                 }
                 letGoOfVolumes(situation);
                 return plan.wakeAt();

@@ -1,38 +1,43 @@
 package io.kvorum.kubelet.pod;
 
-import static java.util.Objects.requireNonNull;
-
 import io.fabric8.kubernetes.api.model.Pod;
-import io.kvorum.cri.CriClient;
-import io.kvorum.cri.CriException;
-import io.kvorum.cri.runtime.PodSandboxState;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Stops all pods in priority order when the host shuts down. Used once, by one thread. */
 final class PodShutdown {
     private static final Logger LOG = LoggerFactory.getLogger(PodShutdown.class);
-    /** The extra time of each period, for a slow runtime to deliver signals, kill containers and stop sandboxes. */
+    /** The extra time of each period, for a slow runtime to deliver signals and kill containers. */
     private static final Duration KILL_TIME = Duration.ofSeconds(15);
 
-    private final ShutdownOrder order;
-    private final Map<String, PodLife> livesByUid;
-    private final CriClient cri;
+    /** The time for the sandboxes that are still stopping after the last container. */
+    private static final Duration SANDBOX_TIME = Duration.ofSeconds(30);
 
-    PodShutdown(ShutdownOrder order, Map<String, PodLife> livesByUid, CriClient cri) {
-        this.order = order;
-        this.livesByUid = livesByUid;
-        this.cri = cri;
+    /** The progress of one pod. */
+    record Stopping(CountDownLatch containers, CountDownLatch sandbox) {}
+
+    interface Stopper {
+        Stopping stop(Pod pod, Duration grace, boolean failsPod);
     }
 
-    void run() throws InterruptedException {
-        for (ShutdownOrder.Period period :
-                order.of(livesByUid.values().stream().map(PodLife::pod).toList())) {
+    private final ShutdownOrder order;
+    private final Stopper stopper;
+    private final List<Stopping> stopping = new ArrayList<>();
+
+    PodShutdown(ShutdownOrder order, Stopper stopper) {
+        this.order = order;
+        this.stopper = stopper;
+    }
+
+    /** A phase waits only for its containers: removing a pod's network can take longer than stopping it. */
+    void run(List<Pod> pods) throws InterruptedException {
+        for (ShutdownOrder.Period period : order.of(pods)) {
             long timeLeft = period.time().toNanos();
             long deadline = System.nanoTime() + timeLeft + KILL_TIME.toNanos();
             int phasesLeft = period.phases().size();
@@ -41,38 +46,30 @@ final class PodShutdown {
                 long grace = timeLeft / phasesLeft--;
                 long start = System.nanoTime();
                 timeLeft -= grace;
-                await(stop(phase, Duration.ofNanos(grace)), deadline - timeLeft);
+                await(stop(phase, Duration.ofNanos(grace)), Stopping::containers, deadline - timeLeft);
                 timeLeft += Math.max(0, grace - (System.nanoTime() - start));
             }
         }
-        killRemaining();
+        LOG.atInfo().log("waiting for pod sandboxes to stop");
+        await(stopping, Stopping::sandbox, System.nanoTime() + SANDBOX_TIME.toNanos());
     }
 
-    private List<CountDownLatch> stop(List<Pod> pods, Duration grace) {
+    private List<Stopping> stop(List<Pod> pods, Duration grace) {
         LOG.atInfo()
                 .addKeyValue("pods", pods.size())
                 .addKeyValue("graceMillis", grace.toMillis())
                 .log("stopping pods for node shutdown");
-        return pods.stream()
-                .map(pod -> requireNonNull(livesByUid.get(pod.getMetadata().getUid()))
-                        .shutDown(grace, order.fails(pod)))
+        List<Stopping> phase = pods.stream()
+                .map(pod -> stopper.stop(pod, grace, order.fails(pod)))
                 .toList();
+        stopping.addAll(phase);
+        return phase;
     }
 
-    private static void await(List<CountDownLatch> latches, long deadline) throws InterruptedException {
-        for (CountDownLatch latch : latches) {
-            var _ = latch.await(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
-        }
-    }
-
-    /** Covers pods that the kubelet does not know yet. systemd would wait 90 s for any shim that is left. */
-    private void killRemaining() {
-        try {
-            cri.listPodSandboxes(Map.of()).stream()
-                    .filter(sandbox -> sandbox.getState() == PodSandboxState.SANDBOX_READY)
-                    .forEach(sandbox -> cri.stopPodSandbox(sandbox.getId()));
-        } catch (CriException failure) {
-            LOG.atWarn().addKeyValue("why", failure.getMessage()).log("failed to stop the remaining pods");
+    private static void await(List<Stopping> pods, Function<Stopping, CountDownLatch> step, long deadline)
+            throws InterruptedException {
+        for (Stopping pod : pods) {
+            var _ = step.apply(pod).await(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
         }
     }
 }

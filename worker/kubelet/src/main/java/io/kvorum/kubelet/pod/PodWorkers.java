@@ -1,5 +1,7 @@
 package io.kvorum.kubelet.pod;
 
+import static java.util.Objects.requireNonNull;
+
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.kvorum.client.PodClaims;
@@ -7,6 +9,7 @@ import io.kvorum.cri.CriClient;
 import io.kvorum.cri.CriException;
 import io.kvorum.cri.TaskNotice;
 import io.kvorum.cri.runtime.ContainerStatus;
+import io.kvorum.cri.runtime.PodSandboxState;
 import io.kvorum.cri.runtime.PodSandboxStatus;
 import io.kvorum.kubelet.config.ShutdownSettings;
 import io.kvorum.kubelet.desired.PodRef;
@@ -94,8 +97,23 @@ public final class PodWorkers implements AutoCloseable {
         isShuttingDown = true;
         Map<String, PodLife> lives = new TreeMap<>();
         workers.forEach((uid, worker) -> lives.put(uid, worker.life()));
-        new PodShutdown(new ShutdownOrder(settings), lives, environment.cri()).run();
+        PodShutdown.Stopper stopper = (pod, grace, failsPod) ->
+                requireNonNull(lives.get(pod.getMetadata().getUid())).shutDown(grace, failsPod);
+        new PodShutdown(new ShutdownOrder(settings), stopper)
+                .run(lives.values().stream().map(PodLife::pod).toList());
+        stopRemainingSandboxes();
         publisher.flush(LAST_STATUS_LIMIT);
+    }
+
+    /** Covers pods that the kubelet does not know yet. systemd would wait 90 s for any shim that is left. */
+    private void stopRemainingSandboxes() {
+        try {
+            environment.cri().listPodSandboxes(Map.of()).stream()
+                    .filter(sandbox -> sandbox.getState() == PodSandboxState.SANDBOX_READY)
+                    .forEach(sandbox -> environment.cri().stopPodSandbox(sandbox.getId()));
+        } catch (CriException failure) {
+            LOG.atWarn().addKeyValue("why", failure.getMessage()).log("failed to stop the remaining pods");
+        }
     }
 
     /** By pod's uid and container's name, how many bytes each container wrote to its own root. */
