@@ -177,7 +177,7 @@ public final class NodeRuntime implements AutoCloseable {
             if (cgroupDriver == CgroupDriver.SYSTEMD) {
                 new SystemdSlices().exemptFromShutdown(Path.of("/run/systemd/system"));
             }
-        } catch (IOException | CommandFailed e) {
+        } catch (IOException | UncheckedIOException | CommandFailed e) {
             LOG.atWarn().setCause(e).log("failed to configure systemd; at shutdown, pods will stop in any order");
         }
     }

@@ -1,5 +1,6 @@
 package io.kvorum.kubelet.linux;
 
+import io.kvorum.files.AtomicFile;
 import io.kvorum.network.Command;
 import io.kvorum.network.CommandFailed;
 import java.io.IOException;
@@ -48,7 +49,7 @@ public final class SystemdSlices {
         for (String directory : List.of("kubepods.slice.d", "kubepods-.slice.d")) {
             Path file = Files.createDirectories(units.resolve(directory)).resolve("kvorum.conf");
             if (!Files.exists(file)) {
-                Files.writeString(file, "[Unit]\nDefaultDependencies=no\n");
+                AtomicFile.write(file, "[Unit]\nDefaultDependencies=no\n", "rw-r--r--");
                 written = true;
             }
         }
