@@ -99,9 +99,8 @@ public final class MetadataWatch implements AutoCloseable {
                 if (brief && !pause(backoff.after(failures))) {
                     return;
                 }
-            } catch (InterruptedException e) {
-                return;
-            } catch (Exception e) { // the top of this thread: whatever broke, start over after a while
+            } catch (IOException
+                    | RuntimeException e) { // the top of this thread: whatever broke, start over after a while
                 if (closed) {
                     return;
                 }
@@ -127,7 +126,7 @@ public final class MetadataWatch implements AutoCloseable {
         }
     }
 
-    private void list() throws Exception {
+    private void list() throws IOException {
         Map<String, ObjectKey> found = new LinkedHashMap<>();
         String next = "";
         do {
@@ -152,7 +151,7 @@ public final class MetadataWatch implements AutoCloseable {
     }
 
     /** Follows events until the stream ends; false when history was lost and the list must be read again. */
-    private boolean watch() throws Exception {
+    private boolean watch() throws IOException {
         boolean[] continuing = {true};
         String path = resource.path() + "?watch=true&allowWatchBookmarks=true&resourceVersion=" + resumeAt;
         try (InputStream body = StreamedGet.open(client, path, WATCH_TYPES)) {

@@ -65,7 +65,7 @@ final class RawRequest {
         }
     }
 
-    private static HttpRequest.Builder request(KubernetesClient client) {
+    static HttpRequest.Builder request(KubernetesClient client) {
         return client.getHttpClient().newHttpRequestBuilder();
     }
 
@@ -82,7 +82,7 @@ final class RawRequest {
         return Optional.of(response.body());
     }
 
-    private static URI uri(KubernetesClient client, String path) {
+    static URI uri(KubernetesClient client, String path) {
         return URI.create(client.getMasterUrl().toString().replaceAll("/+$", "") + path);
     }
 
@@ -90,8 +90,7 @@ final class RawRequest {
         return new KubernetesClientException("%s was answered %d: %s".formatted(what, code, body), code, null);
     }
 
-    private static <T> HttpResponse<T> send(
-            KubernetesClient client, String what, HttpRequest.Builder request, Class<T> body) {
+    static <T> HttpResponse<T> send(KubernetesClient client, String what, HttpRequest.Builder request, Class<T> body) {
         var sent = client.getHttpClient().sendAsync(request.build(), body);
         try {
             return sent.get(ANSWER.toSeconds(), TimeUnit.SECONDS);

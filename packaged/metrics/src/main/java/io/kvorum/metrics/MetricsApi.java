@@ -175,9 +175,6 @@ public final class MetricsApi implements Endpoint {
             return StreamedGet.text(client, "/api/v1/nodes/" + node + "/proxy/metrics/resource", MAX_PAGE_BYTES);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IllegalStateException("interrupted while reading the metrics of " + node, e);
         }
     }
 
