@@ -114,7 +114,7 @@ public record IpNetwork(BigInteger address, int prefix, int bits) {
         return Reserved.LINK_LOCAL_MULTICAST.stream().anyMatch(range -> range.contains(this));
     }
 
-    /** Whether the address is none of unspecified, loopback, link-local and link-local multicast. */
+    /** True unless the address is unspecified, loopback, link-local or link-local multicast. */
     public boolean isUnicastBeyondHost() {
         return !isUnspecified() && !isLoopback() && !isLinkLocal() && !isLinkLocalMulticast();
     }

@@ -30,12 +30,15 @@ class PrivateRegistryTest {
     static void start() throws Exception {
         registry = PrivateRegistry.start(
                 folder, Distribution.FOLDER.resolve("images/busybox.tar"), lab.subnet() + ".253", "till:open sesame");
-        Path ofTenant = Files.createDirectory(folder.resolve("tenant"));
+        Path tenantDirectory = Files.createDirectory(folder.resolve("tenant"));
         tenantRegistry = PrivateRegistry.start(
-                ofTenant, Distribution.FOLDER.resolve("images/nginx.tar"), lab.subnet() + ".253", "tenant:secret");
+                tenantDirectory,
+                Distribution.FOLDER.resolve("images/nginx.tar"),
+                lab.subnet() + ".253",
+                "tenant:secret");
         Path settings = Files.createDirectories(lab.path("h1", "/etc/rancher/k3s"));
         Files.copy(folder.resolve("registry.pem"), settings.resolve("registry.pem"));
-        Files.copy(ofTenant.resolve("registry.pem"), settings.resolve("tenant.pem"));
+        Files.copy(tenantDirectory.resolve("registry.pem"), settings.resolve("tenant.pem"));
         Files.writeString(
                 settings.resolve("registries.yaml"), """
             mirrors:

@@ -16,7 +16,7 @@ public final class Selection {
         return range.limit() == 0 || !takesFirst(range) ? Long.MAX_VALUE : range.limit();
     }
 
-    /** Whether the items that {@link #of} is given must have their values. */
+    /** True if the items that {@link #of} is given must have their values. */
     public static boolean needsValues(Operation.Range range) {
         return !range.keysOnly() || range.target() == Operation.SortTarget.VALUE;
     }

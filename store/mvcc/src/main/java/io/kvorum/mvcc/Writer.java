@@ -73,7 +73,7 @@ final class Writer {
         });
     }
 
-    /** Whether parts of the response were left out. */
+    /** True if parts of the response were left out. */
     boolean isResponseTooLarge() {
         return budget.isExceeded();
     }

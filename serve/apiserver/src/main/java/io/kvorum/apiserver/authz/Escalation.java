@@ -16,7 +16,7 @@ public final class Escalation {
 
     private Escalation() {}
 
-    /** Whether {@link #notCovered} can compare these rules within its budget. */
+    /** True if {@link #notCovered} can compare these rules within its budget. */
     public static boolean isCheckable(List<PolicyRule> own, List<PolicyRule> wanted) {
         double permissions = wanted.stream().mapToDouble(PolicyRule::atomCount).sum();
         double held = own.stream().mapToDouble(PolicyRule::size).sum();

@@ -10,10 +10,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Seccomp profiles in the runtime's terms.
  *
- * @param folder where profiles of this machine lie
+ * @param directory where profiles of this machine lie
  * @param byDefault whether the runtime's own applies where none is named; otherwise none does
  */
-record SeccompProfiles(Path folder, boolean byDefault) {
+record SeccompProfiles(Path directory, boolean byDefault) {
     static SecurityProfile runtimeDefault() {
         return profile(ProfileType.RuntimeDefault);
     }
@@ -35,11 +35,11 @@ record SeccompProfiles(Path folder, boolean byDefault) {
 
     /** The API rejects such paths too, but static pods and pods from earlier releases did not pass that check. */
     private Path file(String name) {
-        Path file = folder.resolve(name).normalize();
-        if (name.startsWith("/") || !file.startsWith(folder.normalize())) {
+        Path file = directory.resolve(name).normalize();
+        if (name.startsWith("/") || !file.startsWith(directory.normalize())) {
             throw new SetupFailed(
                     "CreateContainerConfigError",
-                    "seccomp localhostProfile \"%s\" must be a relative path below %s".formatted(name, folder));
+                    "seccomp localhostProfile \"%s\" must be a relative path below %s".formatted(name, directory));
         }
         return file;
     }
