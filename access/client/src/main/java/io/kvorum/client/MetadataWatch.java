@@ -6,9 +6,8 @@ import java.io.InputStream;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Map;
+import java.util.HashSet;
+import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -34,19 +33,20 @@ public final class MetadataWatch implements AutoCloseable {
     public interface Listener {
         void present(ApiResource resource, ObjectMetadata object);
 
-        void gone(ApiResource resource, ObjectMetadata object);
+        void gone(String uid);
     }
 
     private final KubernetesClient client;
     private final ApiResource resource;
     private final Listener listener;
     private final Backoff backoff = new Backoff(Duration.ofMillis(200), Duration.ofSeconds(30));
-    private final Map<String, ObjectKey> known = new LinkedHashMap<>();
+
     private final CountDownLatch listed = new CountDownLatch(1);
     private final Thread thread;
     private volatile boolean closed;
     private volatile @Nullable InputStream open;
     private String resumeAt = "";
+    private final Set<String> knownUids = new HashSet<>();
 
     public MetadataWatch(KubernetesClient client, ApiResource resource, Listener listener) {
         this.client = client;
@@ -99,8 +99,7 @@ public final class MetadataWatch implements AutoCloseable {
                 if (brief && !pause(backoff.after(failures))) {
                     return;
                 }
-            } catch (IOException
-                    | RuntimeException e) { // the top of this thread: whatever broke, start over after a while
+            } catch (IOException | RuntimeException e) { // top of the thread: retry after a backoff
                 if (closed) {
                     return;
                 }
@@ -127,27 +126,23 @@ public final class MetadataWatch implements AutoCloseable {
     }
 
     private void list() throws IOException {
-        Map<String, ObjectKey> found = new LinkedHashMap<>();
+        Set<String> found = new HashSet<>();
         String next = "";
         do {
             String path = resource.path() + "?limit=" + PAGE
                     + (next.isEmpty() ? "" : "&continue=" + URLEncoder.encode(next, StandardCharsets.UTF_8));
             try (InputStream body = StreamedGet.open(client, path, LIST_TYPES)) {
                 MetadataReader.Page page = MetadataReader.readList(body, object -> {
-                    found.put(object.uid(), object.key());
+                    found.add(object.uid());
+                    knownUids.add(object.uid()); // in case the list fails before its end
                     listener.present(resource, object);
                 });
                 resumeAt = page.resourceVersion();
                 next = page.next();
             }
         } while (!next.isEmpty());
-        known.forEach((uid, key) -> {
-            if (!found.containsKey(uid)) {
-                listener.gone(resource, bare(uid, key));
-            }
-        });
-        known.clear();
-        known.putAll(found);
+        knownUids.stream().filter(uid -> !found.contains(uid)).forEach(listener::gone);
+        knownUids.retainAll(found);
     }
 
     /** Follows events until the stream ends; false when history was lost and the list must be read again. */
@@ -159,12 +154,12 @@ public final class MetadataWatch implements AutoCloseable {
             MetadataReader.readWatch(body, (type, object) -> {
                 switch (type) {
                     case "ADDED", "MODIFIED" -> {
-                        known.put(object.uid(), object.key());
+                        knownUids.add(object.uid());
                         listener.present(resource, object);
                     }
                     case "DELETED" -> {
-                        known.remove(object.uid());
-                        listener.gone(resource, object);
+                        knownUids.remove(object.uid());
+                        listener.gone(object.uid());
                     }
                     case "BOOKMARK" -> {}
                     default -> continuing[0] = false;
@@ -177,9 +172,5 @@ public final class MetadataWatch implements AutoCloseable {
             open = null;
         }
         return continuing[0];
-    }
-
-    private static ObjectMetadata bare(String uid, ObjectKey key) {
-        return new ObjectMetadata(key, uid, "", false, List.of(), List.of());
     }
 }

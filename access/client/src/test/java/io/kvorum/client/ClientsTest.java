@@ -148,8 +148,8 @@ class ClientsTest {
             }
 
             @Override
-            public void gone(ApiResource resource, ObjectMetadata object) {
-                seen.add("-" + object.key().name());
+            public void gone(String uid) {
+                seen.add("-" + uid);
             }
         })) {
             watch.start();
@@ -162,7 +162,8 @@ class ClientsTest {
             String owner = created.getMetadata().getOwnerReferences().getFirst().getUid();
             eventually(() -> assertThat(seen).containsExactly("+a[]", "+b[" + owner + "]"));
             api.delete(created, ObjectApi.Dependents.BACKGROUND);
-            eventually(() -> assertThat(seen).endsWith("-b"));
+            eventually(
+                    () -> assertThat(seen).endsWith("-" + created.getMetadata().getUid()));
         }
     }
 

@@ -166,11 +166,7 @@ public final class GarbageCollector implements Controller {
             boolean ownersChanged =
                     before.isEmpty() || !before.get().object().owners().equals(object.owners());
             if (!object.owners().isEmpty() && ownersChanged) {
-                boolean allKnown = object.owners().stream()
-                        .map(owner -> graph.find(owner.uid()))
-                        .allMatch(owner -> owner.filter(node -> !node.isWaitingForDependents())
-                                .isPresent());
-                if (!allKnown) {
+                if (!object.owners().stream().allMatch(owner -> graph.isSolid(owner.uid()))) {
                     queue.addAfter(object.uid(), SETTLE); // the owner's own event may be on its way
                 }
             }
@@ -186,9 +182,9 @@ public final class GarbageCollector implements Controller {
         }
 
         @Override
-        public void gone(ApiResource resource, ObjectMetadata object) {
-            Optional<OwnerGraph.Node> before = graph.remove(object.uid());
-            graph.dependentsOf(object.uid())
+        public void gone(String uid) {
+            Optional<OwnerGraph.Node> before = graph.remove(uid);
+            graph.dependentsOf(uid)
                     .forEach(dependent -> queue.add(dependent.object().uid()));
             before.ifPresent(node -> node.object().owners().forEach(owner -> queueIfWaiting(owner.uid())));
         }
@@ -301,9 +297,11 @@ public final class GarbageCollector implements Controller {
 
     private Standing standing(OwnerGraph.Node dependent, JsonNode reference) {
         String uid = reference.path("uid").asString();
-        Optional<OwnerGraph.Node> known = graph.find(uid);
-        if (known.isPresent()) {
-            return known.get().isWaitingForDependents() ? Standing.WAITING : Standing.SOLID;
+        if (graph.isSolid(uid)) {
+            return Standing.SOLID;
+        }
+        if (graph.find(uid).filter(OwnerGraph.Node::isWaitingForDependents).isPresent()) {
+            return Standing.WAITING;
         }
         String apiVersion = reference.path("apiVersion").asString();
         int slash = apiVersion.indexOf('/');

@@ -3,13 +3,17 @@ package io.kvorum.controllers.garbagecollector;
 import io.kvorum.client.ApiResource;
 import io.kvorum.client.ObjectMetadata;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** Who owns whom, as far as the watches have told. A small lock, never held across I/O; any thread. */
+/**
+ * The owner references that the watches have reported. Of an object that has no owner and is not being deleted it keeps only the UID.
+ * Thread-safe.
+ */
 final class OwnerGraph {
     /** An object and the resource it is found under. */
     record Node(ApiResource resource, ObjectMetadata object) {
@@ -23,10 +27,16 @@ final class OwnerGraph {
     }
 
     private final Map<String, Node> nodes = new HashMap<>();
+    private final Set<String> roots = new HashSet<>();
     private final Map<String, Set<String>> dependents = new HashMap<>();
 
-    /** Puts the object's newest state in and gives the state before. */
+    /** Returns the previous node, if the object had one. */
     synchronized Optional<Node> put(ApiResource resource, ObjectMetadata object) {
+        if (object.owners().isEmpty() && !object.deleting()) {
+            roots.add(object.uid());
+            return removeNode(object.uid());
+        }
+        roots.remove(object.uid());
         Node before = nodes.put(object.uid(), new Node(resource, object));
         if (before != null) {
             unlink(before.object);
@@ -40,6 +50,11 @@ final class OwnerGraph {
     }
 
     synchronized Optional<Node> remove(String uid) {
+        roots.remove(uid);
+        return removeNode(uid);
+    }
+
+    private Optional<Node> removeNode(String uid) {
         Node before = nodes.remove(uid);
         if (before != null) {
             unlink(before.object);
@@ -59,6 +74,13 @@ final class OwnerGraph {
         }
     }
 
+    /** True if the object is known and does not wait for the deletion of its dependents. */
+    synchronized boolean isSolid(String uid) {
+        return roots.contains(uid)
+                || find(uid).filter(node -> !node.isWaitingForDependents()).isPresent();
+    }
+
+    /** Empty for an object that has no owner and is not being deleted. */
     synchronized Optional<Node> find(String uid) {
         return Optional.ofNullable(nodes.get(uid));
     }
@@ -68,9 +90,5 @@ final class OwnerGraph {
                 .map(nodes::get)
                 .filter(node -> node != null)
                 .toList();
-    }
-
-    synchronized int size() {
-        return nodes.size();
     }
 }
