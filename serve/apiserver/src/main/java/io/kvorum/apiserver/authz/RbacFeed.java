@@ -1,5 +1,6 @@
 package io.kvorum.apiserver.authz;
 
+import io.kvorum.apiserver.authz.RbacPolicy.RoleKey;
 import io.kvorum.apiserver.cluster.ClusterObjects;
 import io.kvorum.apiserver.cluster.ClusterObjects.Following;
 import io.kvorum.apiserver.cluster.Fields;
@@ -9,26 +10,46 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
+import java.util.NavigableMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Keeps the current {@link RbacPolicy} by following the four kinds it is made of; the policy may be read by any thread. */
+/**
+ * Keeps the {@link RbacPolicy} current by watching roles and bindings. A change costs one map update; only a changed ClusterRole has the
+ * rules of all ClusterRoles aggregated again. Thread-safe.
+ */
 final class RbacFeed implements AutoCloseable {
-    private final Map<RbacPolicy.RoleKey, ObjectNode> roles = new TreeMap<>(RbacFeed::compare);
-    private final Map<RbacPolicy.RoleKey, ObjectNode> clusterRoles = new TreeMap<>(RbacFeed::compare);
-    private final Map<RbacPolicy.RoleKey, ObjectNode> bindings = new TreeMap<>(RbacFeed::compare);
-    private final Map<RbacPolicy.RoleKey, ObjectNode> clusterBindings = new TreeMap<>(RbacFeed::compare);
+    private static final Logger LOG = LoggerFactory.getLogger(RbacFeed.class);
+
+    private final Map<RoleKey, List<PolicyRule>> roles = new ConcurrentHashMap<>();
+    private final Map<RoleKey, ObjectNode> clusterRoles = new ConcurrentSkipListMap<>();
+    private final NavigableMap<RoleKey, RoleBinding> bindings = new ConcurrentSkipListMap<>();
+    private final Map<RoleKey, RoleBinding> clusterBindings = new ConcurrentSkipListMap<>();
     private final List<Following> followings = new ArrayList<>();
-    private volatile RbacPolicy policy = RbacPolicy.EMPTY;
-    /** Since the last change: a start makes a hundred roles and bindings, and few requests come between them. */
+    private volatile RbacPolicy policy = build();
+
+    /** Aggregation waits for the next request: a start creates many ClusterRoles, and few requests come between them. */
     private volatile boolean isStale;
 
     void start(ClusterObjects objects) {
-        followings.add(objects.follow(KnownResources.ROLES, new Keeper(roles)));
-        followings.add(objects.follow(KnownResources.CLUSTER_ROLES, new Keeper(clusterRoles)));
-        followings.add(objects.follow(KnownResources.ROLE_BINDINGS, new Keeper(bindings)));
-        followings.add(objects.follow(KnownResources.CLUSTER_ROLE_BINDINGS, new Keeper(clusterBindings)));
+        followings.add(objects.follow(
+                KnownResources.ROLES, new Keeper<>(roles, role -> PolicyRule.list(role.path("rules")), () -> {})));
+        followings.add(objects.follow(
+                KnownResources.CLUSTER_ROLES, new Keeper<>(clusterRoles, role -> role, this::markStale)));
+        followings.add(objects.follow(KnownResources.ROLE_BINDINGS, new Keeper<>(bindings, RoleBinding::of, () -> {})));
+        followings.add(objects.follow(
+                KnownResources.CLUSTER_ROLE_BINDINGS, new Keeper<>(clusterBindings, RoleBinding::of, () -> {})));
+    }
+
+    private synchronized void markStale() {
+        isStale = true;
     }
 
     boolean isSynced() {
@@ -56,17 +77,9 @@ final class RbacFeed implements AutoCloseable {
     }
 
     private RbacPolicy build() {
-        Map<RbacPolicy.RoleKey, List<PolicyRule>> namespaced = new HashMap<>();
-        roles.forEach((key, role) -> namespaced.put(key, PolicyRule.list(role.path("rules"))));
-        Map<String, List<PolicyRule>> clusterWide = new HashMap<>();
-        clusterRoles.forEach((key, role) -> clusterWide.put(key.name(), rules(role)));
-        Map<String, List<RoleBinding>> byNamespace = new HashMap<>();
-        bindings.forEach((key, binding) -> byNamespace
-                .computeIfAbsent(key.namespace(), any -> new ArrayList<>())
-                .add(RoleBinding.of(binding)));
-        List<RoleBinding> everywhere =
-                clusterBindings.values().stream().map(RoleBinding::of).toList();
-        return new RbacPolicy(namespaced, clusterWide, everywhere, byNamespace);
+        Map<String, List<PolicyRule>> aggregated = new HashMap<>();
+        clusterRoles.forEach((key, role) -> aggregated.put(key.name(), rules(role)));
+        return new RbacPolicy(roles, aggregated, clusterBindings.values(), bindings);
     }
 
     /** A role that aggregates others has their rules too, whether or not a controller has written them down already. */
@@ -90,17 +103,16 @@ final class RbacFeed implements AutoCloseable {
         }
     }
 
-    private static int compare(RbacPolicy.RoleKey one, RbacPolicy.RoleKey other) {
-        int byNamespace = one.namespace().compareTo(other.namespace());
-        return byNamespace != 0 ? byNamespace : one.name().compareTo(other.name());
-    }
+    /** Keeps one kind in a map. Called by the thread of that kind's watch. */
+    private static final class Keeper<T> implements ClusterObjects.Listener {
+        private final Map<RoleKey, T> target;
+        private final Function<ObjectNode, T> parser;
+        private final Runnable afterChange;
 
-    /** Each kind has its own thread that calls here; all share the feed's lock. */
-    private final class Keeper implements ClusterObjects.Listener {
-        private final Map<RbacPolicy.RoleKey, ObjectNode> target;
-
-        Keeper(Map<RbacPolicy.RoleKey, ObjectNode> target) {
+        Keeper(Map<RoleKey, T> target, Function<ObjectNode, T> parser, Runnable afterChange) {
             this.target = target;
+            this.parser = parser;
+            this.afterChange = afterChange;
         }
 
         @Override
@@ -111,32 +123,36 @@ final class RbacFeed implements AutoCloseable {
 
         @Override
         public void replaced(List<ObjectNode> listed) {
-            List<ObjectNode> all = List.copyOf(listed); // reading the store may fail, and must not hold the lock
-            synchronized (RbacFeed.this) {
-                target.clear();
-                all.forEach(object -> target.put(key(object), object));
-                isStale = true;
-            }
+            List<ObjectNode> all = List.copyOf(listed);
+            target.keySet().retainAll(all.stream().map(Keeper::key).collect(Collectors.toSet()));
+            all.forEach(this::put);
+            afterChange.run();
         }
 
         @Override
         public void changed(ObjectNode object) {
-            synchronized (RbacFeed.this) {
-                target.put(key(object), object);
-                isStale = true;
-            }
+            put(object);
+            afterChange.run();
         }
 
         @Override
         public void removed(ObjectNode object) {
-            synchronized (RbacFeed.this) {
-                target.remove(key(object));
-                isStale = true;
+            target.remove(key(object));
+            afterChange.run();
+        }
+
+        private void put(ObjectNode object) {
+            RoleKey key = key(object);
+            try {
+                target.put(key, parser.apply(object));
+            } catch (JacksonException e) {
+                target.remove(key);
+                LOG.atWarn().addKeyValue("object", key).setCause(e).log("ignoring a malformed role or binding");
             }
         }
 
-        private static RbacPolicy.RoleKey key(ObjectNode object) {
-            return new RbacPolicy.RoleKey(Fields.namespace(object), Fields.name(object));
+        private static RoleKey key(ObjectNode object) {
+            return new RoleKey(Fields.namespace(object), Fields.name(object));
         }
     }
 }

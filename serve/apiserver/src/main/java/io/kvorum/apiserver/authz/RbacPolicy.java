@@ -6,33 +6,39 @@ import io.kvorum.apiserver.authz.Access.ToResource;
 import io.kvorum.apiserver.authz.Decision.Allowed;
 import io.kvorum.apiserver.authz.Decision.Refused;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
 
-/** All roles and bindings as of one moment; immutable, any thread. */
+/** Evaluates roles and bindings. It reads the maps of {@link RbacFeed} as they change. Thread-safe. */
 final class RbacPolicy {
-    static final RbacPolicy EMPTY = new RbacPolicy(Map.of(), Map.of(), List.of(), Map.of());
-
-    /** A namespaced role's key. */
-    record RoleKey(String namespace, String name) {}
+    /** The key of a role or binding. The namespace is empty for cluster-scoped ones. */
+    record RoleKey(String namespace, String name) implements Comparable<RoleKey> {
+        @Override
+        public int compareTo(RoleKey other) {
+            int byNamespace = namespace.compareTo(other.namespace);
+            return byNamespace != 0 ? byNamespace : name.compareTo(other.name);
+        }
+    }
 
     private final Map<RoleKey, List<PolicyRule>> roles;
     private final Map<String, List<PolicyRule>> clusterRoles;
-    private final List<RoleBinding> clusterBindings;
-    private final Map<String, List<RoleBinding>> bindingsByNamespace;
+    private final Collection<RoleBinding> clusterBindings;
+    private final NavigableMap<RoleKey, RoleBinding> bindings;
 
     RbacPolicy(
             Map<RoleKey, List<PolicyRule>> roles,
             Map<String, List<PolicyRule>> clusterRoles,
-            List<RoleBinding> clusterBindings,
-            Map<String, List<RoleBinding>> bindingsByNamespace) {
+            Collection<RoleBinding> clusterBindings,
+            NavigableMap<RoleKey, RoleBinding> bindings) {
         this.roles = roles;
         this.clusterRoles = clusterRoles;
         this.clusterBindings = clusterBindings;
-        this.bindingsByNamespace = bindingsByNamespace;
+        this.bindings = bindings;
     }
 
     Decision decide(Caller caller, Access access) {
@@ -69,14 +75,13 @@ final class RbacPolicy {
                         : roles.get(new RoleKey(binding.namespace(), binding.role())));
     }
 
-    private List<RoleBinding> bindings(String namespace) {
-        List<RoleBinding> inNamespace =
-                namespace.isEmpty() ? List.of() : bindingsByNamespace.getOrDefault(namespace, List.of());
-        if (inNamespace.isEmpty()) {
+    private Collection<RoleBinding> bindings(String namespace) {
+        if (namespace.isEmpty()) {
             return clusterBindings;
         }
         List<RoleBinding> all = new ArrayList<>(clusterBindings);
-        all.addAll(inNamespace);
+        all.addAll(bindings.subMap(new RoleKey(namespace, ""), new RoleKey(namespace + '\0', ""))
+                .values());
         return all;
     }
 
