@@ -5,12 +5,14 @@ public final class ReadBudget {
     /** Leaves room in the JVM's 64 MiB of direct memory, where a gRPC response is buffered whole. */
     public static final long MAX_BYTES = 48 << 20;
 
+    /** The start of the error message, by which clients recognise it. */
+    public static final String EXCEEDED = "the request reads more than";
+
     private static final int ITEM_OVERHEAD_BYTES = 64;
 
     public static final class Exceeded extends RuntimeException {
         private Exceeded() {
-            super("the request reads more than %d MiB; use a limit, a smaller range or --keys-only"
-                    .formatted(MAX_BYTES >> 20));
+            super("%s %d MiB; use a limit, a smaller range or --keys-only".formatted(EXCEEDED, MAX_BYTES >> 20));
         }
     }
 

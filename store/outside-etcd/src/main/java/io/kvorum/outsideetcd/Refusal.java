@@ -3,6 +3,7 @@ package io.kvorum.outsideetcd;
 import io.grpc.Status;
 import io.kvorum.model.Revision;
 import io.kvorum.mvcc.AuthProblem;
+import io.kvorum.mvcc.ReadBudget;
 import io.kvorum.store.StoreException;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -67,7 +68,7 @@ final class Refusal {
             return new StoreException.DiskFull(
                     "the outside etcd has used up its space quota; compact and defragment it, then disarm its alarm");
         }
-        if (says("exceeds maximum size") || says("the request reads more than")) { // from gRPC, or from Kvorum's etcd
+        if (says("exceeds maximum size") || says(ReadBudget.EXCEEDED)) { // from gRPC, or from Kvorum's etcd
             return new StoreException.ResponseTooLarge("the response of the external etcd is too large: " + text());
         }
         return says("larger than max") ? new StoreException.TooLarge(text()) : new StoreException.Busy();
