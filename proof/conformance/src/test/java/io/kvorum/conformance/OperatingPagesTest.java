@@ -13,6 +13,7 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -21,7 +22,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * Every command of the pages for operators, as it stands there, on machines that boot systemd: a server, one that joins it
  * (h2), and an agent that becomes a new machine for a migration (h3). The steps build on each other.
  */
-@Order(2)
+@Tag("pages")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class OperatingPagesTest {
     private static final String TIMINGS = "etcd-arg: [heartbeat-interval=300, election-timeout=3000]\n";

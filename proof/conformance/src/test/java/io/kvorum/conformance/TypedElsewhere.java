@@ -21,6 +21,7 @@ final class TypedElsewhere {
                 "./dev simulate SEED",
                 "./dev ha",
                 "./dev runbook",
+                "./dev pages",
                 "./dev clients",
                 "./dev helm",
                 "./dev torture",
