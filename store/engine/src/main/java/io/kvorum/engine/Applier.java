@@ -171,6 +171,11 @@ final class Applier implements StateMachine {
     }
 
     @Override
+    public long stateBytes() {
+        return currentReplica.get().sizeInUseBytes();
+    }
+
+    @Override
     public LogPosition saveSnapshot(Path folder) {
         parts.committer().flush();
         return currentReplica.save(folder);

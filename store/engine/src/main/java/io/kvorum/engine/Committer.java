@@ -35,7 +35,7 @@ final class Committer implements AutoCloseable {
     private final BiConsumer<String, Throwable> failed;
     private final AtomicBoolean isDue = new AtomicBoolean();
     private final AtomicBoolean isPlenty = new AtomicBoolean();
-    private final AtomicBoolean isHampered = new AtomicBoolean();
+    private boolean isHampered;
 
     /** @param failed is told when the disk is broken for good */
     Committer(
@@ -121,10 +121,7 @@ final class Committer implements AutoCloseable {
         while (true) {
             try {
                 act.run();
-                if (isHampered.compareAndSet(true, false)) {
-                    health.recovered();
-                    log.atInfo().log("the store has room again");
-                }
+                noteRecovered();
                 return;
             } catch (BackendException.NoSpace e) {
                 hamper(String.valueOf(e.getMessage()));
@@ -132,11 +129,24 @@ final class Committer implements AutoCloseable {
         }
     }
 
-    private void hamper(String reason) {
-        if (isHampered.compareAndSet(false, true)) {
+    private synchronized void noteRecovered() {
+        if (isHampered) {
+            isHampered = false;
+            health.recovered();
+            log.atInfo().log("the store has room again");
+        }
+    }
+
+    private synchronized void noteHampered(String reason) {
+        if (!isHampered) {
+            isHampered = true;
             log.atError().addKeyValue("reason", reason).log("the store has no room and waits for some");
         }
         health.hampered(reason);
+    }
+
+    private void hamper(String reason) {
+        noteHampered(reason);
         waiters.loseAll(reason);
         try {
             if (health.awaitStop(RETRY_PAUSE)) {

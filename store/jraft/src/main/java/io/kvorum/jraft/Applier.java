@@ -12,6 +12,7 @@ import com.alipay.sofa.jraft.error.RaftException;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotReader;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotWriter;
 import io.kvorum.files.Folders;
+import io.kvorum.jraft.transfer.StateFiles;
 import io.kvorum.jraft.wire.PeerName;
 import io.kvorum.model.Bytes;
 import io.kvorum.model.Invariant;
@@ -21,12 +22,11 @@ import io.kvorum.raft.Member;
 import io.kvorum.raft.MemberId;
 import io.kvorum.raft.StateMachine;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -64,6 +64,7 @@ final class Applier extends StateMachineAdapter {
 
     private final AtomicBoolean failed = new AtomicBoolean();
     private volatile LogPosition applied;
+    private final AtomicLong passedBytes = new AtomicLong();
     private List<Member> members = List.of();
     private long lastTerm;
 
@@ -83,6 +84,11 @@ final class Applier extends StateMachineAdapter {
 
     LogPosition applied() {
         return applied;
+    }
+
+    /** The bytes of all entries since the start, including those that the state already had. */
+    long passedBytes() {
+        return passedBytes.get();
     }
 
     @Override
@@ -119,6 +125,7 @@ final class Applier extends StateMachineAdapter {
 
         void add(Iterator entries) {
             var position = new LogPosition(entries.getTerm(), entries.getIndex());
+            passedBytes.addAndGet(entries.getData().remaining());
             if (entries.done() != null) {
                 waiting.add(entries.done());
             }
@@ -217,8 +224,8 @@ final class Applier extends StateMachineAdapter {
         try {
             long persisted = machine.persist().index();
             Invariant.check(persisted >= index, "the machine persisted %d of %d entries", persisted, index);
-            Files.writeString(Path.of(writer.getPath(), SnapshotFolder.MARK), "the state machine keeps the state\n");
-            writer.addFile(SnapshotFolder.MARK);
+            StateFiles.writeMark(Path.of(writer.getPath()));
+            writer.addFile(StateFiles.MARK);
             return Status.OK();
         } catch (IOException | RuntimeException e) {
             // Not EIO, which is the end of this member: the log only stays longer.
@@ -248,17 +255,17 @@ final class Applier extends StateMachineAdapter {
     }
 
     private void load(Path folder, SnapshotMeta meta) throws IOException {
-        if (!SnapshotFolder.hasState(folder)) {
+        if (!StateFiles.hasState(folder)) {
             throw new LogUnusable(
                     ("the log begins behind entry %d, but the state machine holds entries up to %d only: its data was lost"
                                     + " or replaced by an older copy. Remove this member from the cluster and join it again with"
                                     + " an empty data folder, or restore a snapshot.")
                             .formatted(meta.getLastIncludedIndex(), applied.index()));
         }
-        LogPosition position = SnapshotFolder.position(folder);
-        machine.loadSnapshot(SnapshotFolder.state(folder));
+        LogPosition position = StateFiles.position(folder);
+        machine.loadSnapshot(StateFiles.state(folder));
         applied = position;
-        Folders.delete(SnapshotFolder.state(folder));
+        Folders.delete(StateFiles.state(folder));
         LOG.atInfo().addKeyValue("position", position).log("loaded the state from another member");
     }
 
@@ -280,15 +287,6 @@ final class Applier extends StateMachineAdapter {
         if (failed.compareAndSet(false, true)) {
             listener.broken(reason + ": " + cause.getMessage());
             machine.failed(reason, cause);
-        }
-    }
-
-    /** The state copied for another member; called beside {@link #onApply}. */
-    LogPosition copyTo(Path folder) {
-        try {
-            return machine.saveSnapshot(folder);
-        } catch (RuntimeException e) {
-            throw new UncheckedIOException("could not copy the state into " + folder, new IOException(e));
         }
     }
 }

@@ -2,6 +2,7 @@ package io.kvorum.jraft;
 
 import io.kvorum.jraft.log.RoomWatch;
 import java.io.IOException;
+import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -23,6 +24,7 @@ final class DiskRoom implements RoomWatch {
     private static final Logger LOG = LoggerFactory.getLogger(DiskRoom.class);
     private static final Duration PAUSE = Duration.ofMillis(200);
     private static final Duration RETRY = Duration.ofSeconds(1);
+    private static final Duration STATE_WAIT = Duration.ofMinutes(1);
     private static final int RESERVE_BYTES = 1 << 20;
     private static final long ENOUGH_BYTES = 3L << 20;
     private static final long SNAPSHOT_BYTES = 4L << 20;
@@ -33,6 +35,7 @@ final class DiskRoom implements RoomWatch {
     private final CountDownLatch closed = new CountDownLatch(1);
     private final Runnable onShortage;
     private final ScheduledExecutorService timers;
+    private volatile @Nullable FileStore disk;
     private volatile @Nullable String shortage;
     private volatile @Nullable String voteTrouble;
     private volatile @Nullable String stateTrouble;
@@ -103,16 +106,11 @@ final class DiskRoom implements RoomWatch {
 
     @Override
     public boolean waitForRoom(IOException failure) {
-        if (shortage == null) {
-            shortage = "the disk under %s is full; free some space and this member goes on by itself".formatted(folder);
-            LOG.atError()
-                    .addKeyValue("folder", folder)
-                    .addKeyValue("reason", failure.getMessage())
-                    .log("the log has no room and waits for some");
-        }
+        reportShortage(failure);
         onShortage.run();
         try {
             do {
+                reportShortage(failure);
                 if (closed.await(PAUSE.toMillis(), TimeUnit.MILLISECONDS)) {
                     return false;
                 }
@@ -121,6 +119,16 @@ final class DiskRoom implements RoomWatch {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return false;
+        }
+    }
+
+    private void reportShortage(IOException failure) {
+        if (shortage == null) {
+            shortage = "the disk under %s is full; free some space and this member goes on by itself".formatted(folder);
+            LOG.atError()
+                    .addKeyValue("folder", folder)
+                    .addKeyValue("reason", failure.getMessage())
+                    .log("the log has no room and waits for some");
         }
     }
 
@@ -136,8 +144,15 @@ final class DiskRoom implements RoomWatch {
     }
 
     /** Before the leader's state is received: waits until it fits beside this member's own; whether it did in time. */
-    boolean awaitRoomForState(long bytes, Duration patience) throws InterruptedException {
-        var end = Deadline.in(patience);
+    boolean awaitRoomForState(long bytes) throws InterruptedException {
+        try {
+            return awaitFreeSpace(bytes, Deadline.in(STATE_WAIT));
+        } finally {
+            stateTrouble = null; // the leader may not offer its state again
+        }
+    }
+
+    private boolean awaitFreeSpace(long bytes, Deadline end) throws InterruptedException {
         while (usable() < bytes + SNAPSHOT_BYTES) {
             if (stateTrouble == null) {
                 LOG.atError()
@@ -153,7 +168,6 @@ final class DiskRoom implements RoomWatch {
                 return false;
             }
         }
-        stateTrouble = null;
         return true;
     }
 
@@ -168,9 +182,14 @@ final class DiskRoom implements RoomWatch {
         }
     }
 
-    private long usable() {
+    long usable() {
         try {
-            return Files.getFileStore(folder).getUsableSpace();
+            FileStore known = disk;
+            if (known == null) {
+                known = Files.getFileStore(folder); // parses the mount table
+                disk = known;
+            }
+            return known.getUsableSpace();
         } catch (IOException e) {
             return Long.MAX_VALUE; // whoever writes will see
         }

@@ -55,7 +55,7 @@ final class EntryCodec {
     }
 
     static LogEntry entry(StoredEntry stored) {
-        var entry = new LogEntry(
+        var entry = new VerifiedEntry(
                 switch (stored.kind()) {
                     case NO_OPERATION -> EntryType.ENTRY_TYPE_NO_OP;
                     case DATA -> EntryType.ENTRY_TYPE_DATA;
@@ -74,6 +74,28 @@ final class EntryCodec {
             }
         }
         return entry;
+    }
+
+    /** An entry that has passed the log's own checksum. The library's checksum is computed only if the entry is sent. */
+    private static final class VerifiedEntry extends LogEntry {
+        VerifiedEntry(EntryType type) {
+            super(type);
+        }
+
+        @Override
+        public boolean hasChecksum() {
+            return true;
+        }
+
+        @Override
+        public long getChecksum() {
+            return checksum();
+        }
+
+        @Override
+        public boolean isCorrupted() {
+            return false;
+        }
     }
 
     private static Map<String, List<PeerId>> lines(Bytes payload) {

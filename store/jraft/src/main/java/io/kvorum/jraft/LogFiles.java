@@ -18,6 +18,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -32,7 +34,11 @@ final class LogFiles implements LogStorage {
     /** As etcd has it; elections begin after less. */
     private static final Duration SLOW = Duration.ofSeconds(1);
 
+    /** The library reads an entry after releasing the lock under which it checked the index, and stops if the entry is gone. */
+    private static final Duration TRUNCATION_DELAY = Duration.ofSeconds(5);
+
     private final Path folder;
+    private final ScheduledExecutorService timers;
     private final MembershipHistory memberships;
     private final Runnable membersSeen;
     private final Consumer<RuntimeException> failed;
@@ -49,7 +55,9 @@ final class LogFiles implements LogStorage {
             MembershipHistory memberships,
             Runnable membersSeen,
             Consumer<RuntimeException> failed,
-            RoomWatch watch) {
+            RoomWatch watch,
+            ScheduledExecutorService timers) {
+        this.timers = timers;
         this.watch = watch;
         this.folder = folder;
         this.memberships = memberships;
@@ -173,7 +181,13 @@ final class LogFiles implements LogStorage {
     @Override
     public boolean truncatePrefix(long firstIndexKept) {
         memberships.forgetBefore(firstIndexKept);
-        return changed(() -> log().truncatePrefix(firstIndexKept));
+        if (firstIndexKept > log().lastIndex()) {
+            return changed(() -> log().truncatePrefix(firstIndexKept));
+        }
+        Runnable drop = () -> changed(() -> log().dropBefore(firstIndexKept));
+        var _ = timers.schedule(
+                () -> Thread.startVirtualThread(drop), TRUNCATION_DELAY.toMillis(), TimeUnit.MILLISECONDS);
+        return true;
     }
 
     @Override

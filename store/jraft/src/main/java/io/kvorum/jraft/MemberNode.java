@@ -1,9 +1,14 @@
 package io.kvorum.jraft;
 
 import com.alipay.sofa.jraft.ReplicatorGroup;
+import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.core.ReplicatorType;
 import com.alipay.sofa.jraft.entity.PeerId;
+import com.alipay.sofa.jraft.error.RaftError;
+import com.alipay.sofa.jraft.rpc.RpcRequests.ReadIndexRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.ReadIndexResponse;
+import com.alipay.sofa.jraft.rpc.RpcResponseClosure;
 import com.alipay.sofa.jraft.rpc.impl.AbstractClientService;
 import io.kvorum.jraft.wire.PeerClient;
 import java.util.List;
@@ -17,6 +22,21 @@ final class MemberNode extends NodeImpl {
     /** Made while the node starts. */
     PeerClient client() {
         return (PeerClient) ((AbstractClientService) getRpcService()).getRpcClient();
+    }
+
+    /** The library would forward a peer's request in that peer's name, which the leader rejects by closing the connection. */
+    @Override
+    public void handleReadIndexRequest(ReadIndexRequest request, RpcResponseClosure<ReadIndexResponse> done) {
+        readLock.lock();
+        try {
+            if (isLeader(false) || request.getServerId().equals(getServerId().toString())) {
+                super.handleReadIndexRequest(request, done);
+            } else {
+                done.run(new Status(RaftError.EPERM, "this member is not the leader"));
+            }
+        } finally {
+            readLock.unlock();
+        }
     }
 
     /**

@@ -7,6 +7,7 @@ import io.kvorum.jraft.wire.PeerName;
 import io.kvorum.jraft.wire.PeerNetwork;
 import io.kvorum.raft.Member;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 
 /** The library's options for one member, and by them its own network: the library hands them to {@link PeerRpcFactory}. */
@@ -32,6 +33,8 @@ final class MemberOptions extends NodeOptions {
         // Pings are answered under the library's lock: a peer that leads nowhere must not delay an election.
         setRpcConnectTimeoutMs(150);
         setRpcDefaultTimeout((int) Math.max(1000, 4 * election));
+        // Covers the whole transfer. Each of its requests has a short timeout, and a broken connection ends it.
+        setRpcInstallSnapshotTimeout((int) Duration.ofHours(24).toMillis());
         setRpcProcessorThreadPoolSize(6);
         setRaftOptions(raftOptions(config));
     }
@@ -59,6 +62,7 @@ final class MemberOptions extends NodeOptions {
         options.setMaxReplicatorInflightMsgs(64);
         options.setReplicatorPipeline(false); // the order of what arrives is kept by the stream it arrives on
         options.setMaxByteCountPerRpc(512 << 10);
+        options.setEnableLogEntryChecksum(true);
         options.setSync(true);
         options.setSyncMeta(true);
         options.setOpenStatistics(false);

@@ -10,7 +10,7 @@ import com.alipay.sofa.jraft.storage.RaftMetaStorage;
 import com.alipay.sofa.jraft.storage.SnapshotStorage;
 
 /** The storage of one member: its own log and snapshots, and its file for term and vote. */
-record MemberServices(LogFiles log, SnapshotFolder.Source snapshots, DiskRoom room) implements JRaftServiceFactory {
+record MemberServices(LogFiles log, SnapshotFolder.Transfers transfers, DiskRoom room) implements JRaftServiceFactory {
     @Override
     public LogStorage createLogStorage(String uri, RaftOptions options) {
         return log;
@@ -18,7 +18,7 @@ record MemberServices(LogFiles log, SnapshotFolder.Source snapshots, DiskRoom ro
 
     @Override
     public SnapshotStorage createSnapshotStorage(NodeOptions options) {
-        return new SnapshotFolder(options.getSnapshotUri(), options.getRaftOptions(), snapshots, room);
+        return new SnapshotFolder(options.getSnapshotUri(), options.getRaftOptions(), room, transfers);
     }
 
     @Override

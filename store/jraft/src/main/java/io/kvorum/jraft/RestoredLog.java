@@ -6,6 +6,7 @@ import com.alipay.sofa.jraft.option.RaftOptions;
 import com.alipay.sofa.jraft.storage.snapshot.Snapshot;
 import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotMetaTable;
 import io.kvorum.files.Folders;
+import io.kvorum.jraft.transfer.StateFiles;
 import io.kvorum.jraft.wire.PeerName;
 import io.kvorum.raft.LogPosition;
 import io.kvorum.raft.Member;
@@ -32,15 +33,15 @@ public final class RestoredLog {
         Path snapshot = snapshots.resolve(Snapshot.JRAFT_SNAPSHOT_PREFIX + position.index());
         try {
             Files.createDirectories(snapshot);
-            Path mark = snapshot.resolve(SnapshotFolder.MARK);
-            Files.writeString(mark, "the state machine keeps the state\n");
+            Path mark = snapshot.resolve(StateFiles.MARK);
+            StateFiles.writeMark(snapshot);
             var table = new LocalSnapshotMetaTable(new RaftOptions());
             table.setMeta(SnapshotMeta.newBuilder()
                     .setLastIncludedIndex(position.index())
                     .setLastIncludedTerm(position.term())
                     .addPeers(PeerName.of(only).toString())
                     .build());
-            table.addFile(SnapshotFolder.MARK, LocalFileMeta.getDefaultInstance());
+            table.addFile(StateFiles.MARK, LocalFileMeta.getDefaultInstance());
             Path meta = snapshot.resolve(Snapshot.JRAFT_SNAPSHOT_META_FILE);
             if (!table.saveToFile(meta.toString())) {
                 throw new IOException("the description of the log's beginning was not written");

@@ -6,8 +6,11 @@ import com.alipay.sofa.jraft.conf.Configuration;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
 import com.alipay.sofa.jraft.rpc.RaftRpcServerFactory;
+import io.kvorum.jraft.transfer.IncomingState;
+import io.kvorum.jraft.transfer.OutgoingState;
 import io.kvorum.jraft.wire.AddressBook;
 import io.kvorum.jraft.wire.ClusterName;
+import io.kvorum.jraft.wire.FollowerReport;
 import io.kvorum.jraft.wire.PeerClient;
 import io.kvorum.jraft.wire.PeerName;
 import io.kvorum.jraft.wire.PeerNetwork;
@@ -21,7 +24,6 @@ import io.kvorum.jraft.wire.proto.ProgressResponse;
 import io.kvorum.model.Bytes;
 import io.kvorum.raft.Durations;
 import io.kvorum.raft.Leadership;
-import io.kvorum.raft.LogPosition;
 import io.kvorum.raft.LogUnavailable;
 import io.kvorum.raft.Member;
 import io.kvorum.raft.MemberId;
@@ -32,7 +34,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -50,15 +51,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** A started member: the library's node and all that hangs on it. Any thread. */
-final class RunningMember implements Applier.Listener, SnapshotFolder.Source {
+final class RunningMember implements Applier.Listener {
     private static final Logger LOG = LoggerFactory.getLogger(RunningMember.class);
     /** A file that says that this member was removed. */
     private static final String REMOVED = "removed";
 
     private static final Duration STOP_DEADLINE = Duration.ofSeconds(5);
     private static final Duration HAND_OVER_DEADLINE = Duration.ofSeconds(1);
-    /** What the log may grow by, at most, for members that are sent the state. */
-    private static final int MOST_HELD_ENTRIES = 500_000;
 
     private final JRaftLogConfig config;
     private final MembershipHistory memberships = new MembershipHistory();
@@ -79,12 +78,12 @@ final class RunningMember implements Applier.Listener, SnapshotFolder.Source {
     private final AtomicBoolean isRemoved = new AtomicBoolean();
     private final AtomicBoolean handingOn = new AtomicBoolean();
     private final AtomicBoolean takingSnapshot = new AtomicBoolean();
-    private final LogHold hold = new LogHold(System::nanoTime);
+    private final LogRetention retention;
+    private final SnapshotFolder.Transfers transfers;
     private final AtomicReference<@Nullable RuntimeException> whatFailed = new AtomicReference<>();
     private volatile Leadership leadership = new Leadership(0, null, false);
     private volatile @Nullable PeerId leader;
     private volatile @Nullable String broken;
-    private volatile long lastSnapshot;
     private volatile boolean closing;
     private volatile @Nullable PeerClient client;
     /** Set once the node runs, since its client is made while it starts. */
@@ -102,13 +101,19 @@ final class RunningMember implements Applier.Listener, SnapshotFolder.Source {
         Files.createDirectories(config.folder());
         this.room = new DiskRoom(config.folder(), this::noRoom, timers);
         room.keepReserve();
-        this.files = new LogFiles(config.folder().resolve("log"), memberships, this::membersSeen, this::failed, room);
+        this.retention = new LogRetention(config.snapshotEntries(), this::followers, room::usable);
+        this.files = new LogFiles(
+                config.folder().resolve("log"), memberships, this::membersSeen, this::failed, room, timers);
         files.open();
         this.addresses = new AddressBook(config.folder().resolve("addresses"), config.self(), config.advertised());
         this.cluster = new ClusterName(config.folder().resolve("cluster"), config.clusterId(), config.initialMembers());
         this.network = new PeerNetwork(config.self(), config.bind(), config.security(), timers, addresses, cluster);
         this.server = new PeerServer(network);
         this.name = ownName();
+        this.transfers = new SnapshotFolder.Transfers(
+                name.getEndpoint(),
+                new OutgoingState(config.folder().resolve("outgoing"), machine, timers),
+                new IncomingState(config.folder().resolve("incoming"), room::awaitRoomForState, timers));
         this.node = new MemberNode(PeerRpcFactory.GROUP, name);
         this.peerDiscovery = new PeerDiscovery(
                 node,
@@ -161,7 +166,7 @@ final class RunningMember implements Applier.Listener, SnapshotFolder.Source {
     }
 
     private void noteMembers(SnapshotMeta meta) {
-        lastSnapshot = meta.getLastIncludedIndex();
+        retention.marked(meta.getLastIncludedIndex(), 0);
         boolean isNewest = memberships.at(meta.getLastIncludedIndex()).isEmpty();
         if (isNewest && meta.getOldPeersCount() == 0) {
             memberships.note(
@@ -177,7 +182,7 @@ final class RunningMember implements Applier.Listener, SnapshotFolder.Source {
     private void run() {
         var options = new MemberOptions(config, network);
         options.setFsm(applier);
-        options.setServiceFactory(new MemberServices(files, this, room));
+        options.setServiceFactory(new MemberServices(files, transfers, room));
         RaftRpcServerFactory.addRaftRequestProcessors(server, network.workers(), network.workers());
         server.registerProcessor(new PeerQuestions<>(
                 ForwardRequest.class,
@@ -466,37 +471,27 @@ final class RunningMember implements Applier.Listener, SnapshotFolder.Source {
             return;
         }
         long upTo = applier.applied().index();
+        long bytes = applier.passedBytes();
         // Not on this thread: the library's queue for it may be full, and its reader may be who asks. Nor on those of
         // the network, which refuse when they have too much to do: that would end the applying of entries for good.
         Thread.ofVirtual()
                 .name("snapshot-request")
                 .start(() -> node.snapshot(status -> {
                     if (status.isOk()) {
-                        lastSnapshot = Math.max(lastSnapshot, upTo);
+                        retention.marked(upTo, bytes);
                     }
                     takingSnapshot.set(false);
                 }));
     }
 
-    @Override
-    public boolean isLeading() {
-        return node.isLeader(false);
+    private List<FollowerReport> followers() {
+        PeerClient via = client;
+        return via != null && leadership.isSelf() ? via.followers() : List.of();
     }
 
-    @Override
-    public LogPosition saveSnapshot(Path folder) {
-        return applier.copyTo(folder);
-    }
-
-    @Override
-    public void failed(RuntimeException cause) {
+    private void failed(RuntimeException cause) {
         whatFailed.compareAndSet(null, cause);
         LOG.atError().setCause(cause).log("the log's storage failed");
-    }
-
-    @Override
-    public Runnable holdLog() {
-        return hold.begin();
     }
 
     // What the applier tells
@@ -527,9 +522,7 @@ final class RunningMember implements Applier.Listener, SnapshotFolder.Source {
     @Override
     public void appliedUpTo(long index) {
         commits.tell();
-        long behind = index - lastSnapshot;
-        boolean isDue = behind >= config.snapshotEntries() && !closing;
-        if (isDue && (behind >= MOST_HELD_ENTRIES || !hold.isHeld())) {
+        if (!closing && retention.isMarkDue(index, applier.passedBytes())) {
             requestSnapshot();
         }
     }

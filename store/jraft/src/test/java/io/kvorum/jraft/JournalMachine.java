@@ -39,6 +39,7 @@ final class JournalMachine implements StateMachine {
     final List<String> failures = new CopyOnWriteArrayList<>();
     volatile List<Member> members = List.of();
     volatile boolean loaded;
+    volatile Runnable beforeCopy = () -> {};
 
     JournalMachine(Path folder) {
         try {
@@ -171,7 +172,12 @@ final class JournalMachine implements StateMachine {
     }
 
     @Override
-    public synchronized LogPosition saveSnapshot(Path folder) {
+    public LogPosition saveSnapshot(Path folder) {
+        beforeCopy.run();
+        return copyTo(folder);
+    }
+
+    private synchronized LogPosition copyTo(Path folder) {
         try {
             persist();
             Files.copy(file, folder.resolve("journal"));

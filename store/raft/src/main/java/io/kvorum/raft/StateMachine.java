@@ -29,6 +29,11 @@ public interface StateMachine {
     /** The committed membership changed. Must not block. */
     void membersChanged(List<Member> members);
 
+    /** The disk space that {@link #saveSnapshot} needs; 0 if unknown. Called on any thread. */
+    default long stateBytes() {
+        return 0;
+    }
+
     /** Writes a copy of the state into the (existing, empty) folder; runs beside apply, on a thread of its own. */
     LogPosition saveSnapshot(Path folder);
 

@@ -11,7 +11,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.TreeMap;
+import java.util.NavigableMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -29,7 +31,12 @@ public final class SegmentedLog implements Closeable {
     /** Guards the index of segments and entries; never held across I/O. */
     private final ReentrantReadWriteLock lock = new ReentrantReadWriteLock();
 
-    private final TreeMap<Long, Segment> segments = new TreeMap<>();
+    private final NavigableMap<Long, Segment> segments = new ConcurrentSkipListMap<>();
+
+    /** Keeps {@link #dropBefore} from deleting files after {@link #close}, when another instance may have opened them. */
+    private final ReentrantLock dropping = new ReentrantLock();
+
+    private boolean isClosed;
     private long firstIndex;
     private long lastBatch;
     private ByteBuffer buffer = ByteBuffer.allocateDirect(64 << 10);
@@ -228,16 +235,27 @@ public final class SegmentedLog implements Closeable {
             reset(firstKept);
             return;
         }
-        changing("cut the beginning of", () -> {
+        changing("cut the beginning of", () -> dropBefore(firstKept));
+    }
+
+    /** Like {@link #truncatePrefix} for an index that is in the log, but any thread may call it beside the writer. */
+    public void dropBefore(long firstKept) {
+        dropping.lock();
+        try {
             var gone = new ArrayList<Segment>();
             locked(() -> {
+                if (isClosed || firstKept > lastIndex()) {
+                    return;
+                }
                 firstIndex = Math.max(firstIndex, firstKept);
                 while (segments.size() > 1 && segments.firstEntry().getValue().lastIndex() < firstKept) {
                     gone.add(segments.pollFirstEntry().getValue());
                 }
             });
             gone.forEach(Segment::delete);
-        });
+        } finally {
+            dropping.unlock();
+        }
     }
 
     /** Takes the entries after {@code lastKept} back; returns when they cannot come to life again. */
@@ -321,6 +339,12 @@ public final class SegmentedLog implements Closeable {
 
     @Override
     public void close() {
+        dropping.lock();
+        try {
+            isClosed = true;
+        } finally {
+            dropping.unlock();
+        }
         for (Segment segment : segments.values()) {
             try {
                 segment.close();

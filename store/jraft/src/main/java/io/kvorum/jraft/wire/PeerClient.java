@@ -9,6 +9,7 @@ import com.alipay.sofa.jraft.rpc.InvokeCallback;
 import com.alipay.sofa.jraft.rpc.InvokeContext;
 import com.alipay.sofa.jraft.rpc.RpcClient;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesResponse;
 import com.alipay.sofa.jraft.util.Endpoint;
 import com.google.protobuf.Message;
 import io.kvorum.raft.MemberId;
@@ -147,9 +148,14 @@ public final class PeerClient implements RpcClient {
         Message message = request instanceof AppendEntriesRequest append && append.getEntriesCount() > 0
                 ? beforeEntries.apply(append)
                 : (Message) request;
-        ask(endpoint, message, Duration.ofMillis(timeoutMs), new Answer() {
+        PeerLink link = link(endpoint);
+        ask(link, message, Duration.ofMillis(timeoutMs), new Answer() {
             @Override
             public void arrived(Message answer) {
+                if (message instanceof AppendEntriesRequest append
+                        && answer instanceof AppendEntriesResponse appended) {
+                    link.responded(append, appended);
+                }
                 executor.execute(() -> callback.complete(answer, null));
             }
 
@@ -171,7 +177,7 @@ public final class PeerClient implements RpcClient {
     /** Asks a peer one of this product's own questions; the answer or an {@link AskFailed} ends the future. */
     public CompletableFuture<Message> ask(PeerId peer, Message request, Duration timeout) {
         var answered = new CompletableFuture<Message>();
-        ask(peer.getEndpoint(), request, timeout, new Answer() {
+        ask(link(peer.getEndpoint()), request, timeout, new Answer() {
             @Override
             public void arrived(Message answer) {
                 surely(() -> answered.complete(answer));
@@ -223,14 +229,19 @@ public final class PeerClient implements RpcClient {
         });
     }
 
+    /** The peers that have responded to entries or heartbeats of this member. */
+    public List<FollowerReport> followers() {
+        return links.values().stream().flatMap(link -> link.report().stream()).toList();
+    }
+
     /** Whether the peer can be reached and no entries are on their way to it. */
     public boolean isQuiet(PeerId peer) {
         PeerLink link = link(peer.getEndpoint());
         return link.isReady() && !link.hasAppendsUnderWay();
     }
 
-    private void ask(Endpoint endpoint, Message request, Duration timeout, Answer answer) {
-        link(endpoint).ask(request, System.nanoTime() + timeout.toNanos(), answer);
+    private void ask(PeerLink link, Message request, Duration timeout, Answer answer) {
+        link.ask(request, System.nanoTime() + timeout.toNanos(), answer);
         sweepSoon();
     }
 

@@ -9,8 +9,11 @@ import io.grpc.Metadata;
 import io.kvorum.raft.MemberId;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
@@ -19,7 +22,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The connection to one peer: both streams or none. It is made on demand and anew after it broke. Any thread; nothing
+ * The link to one peer: a TCP connection with one stream for each lane, both or none. It is made on demand and anew after it broke. Any thread; nothing
  * here blocks but {@link #awaitFirst}.
  */
 final class PeerLink {
@@ -33,6 +36,11 @@ final class PeerLink {
     /** After this many requests without any sign of life a new connection is tried: the old one may lead nowhere. */
     private static final int SILENT_TIMEOUTS = 4;
 
+    /** Entries in flight can fill the queues of a slow link and delay heartbeats for this long. */
+    private static final long CONGESTED_SILENCE_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+    private record Response(long lastIndex, long atNanos) {}
+
     private final PeerNetwork network;
     private final PeerId name;
     private final MemberId peer;
@@ -45,6 +53,7 @@ final class PeerLink {
     private volatile long lastAttemptNanos = System.nanoTime() - RETRY_NANOS;
     private volatile String lastFailure = "not connected yet";
     private volatile boolean closed;
+    private volatile @Nullable Response lastResponse;
 
     /** @param patience how long an attempt may take to get through to a member that answers */
     PeerLink(PeerNetwork network, PeerId name, Duration patience, Runnable onReady, Runnable onQuiet) {
@@ -104,6 +113,21 @@ final class PeerLink {
                 : request;
     }
 
+    /** Records how far the peer's log goes, according to its response. */
+    void responded(RpcRequests.AppendEntriesRequest request, RpcRequests.AppendEntriesResponse response) {
+        if (response.hasLastLogIndex()) {
+            lastResponse = new Response(response.getLastLogIndex(), System.nanoTime());
+        } else if (response.getSuccess()) {
+            lastResponse = new Response(request.getPrevLogIndex() + request.getEntriesCount(), System.nanoTime());
+        }
+    }
+
+    Optional<FollowerReport> report() {
+        return Optional.ofNullable(lastResponse)
+                .map(last -> new FollowerReport(
+                        last.lastIndex(), Duration.ofNanos(System.nanoTime() - last.atNanos()), isReady()));
+    }
+
     /** Whether entries are on their way to the peer and not answered yet. */
     boolean hasAppendsUnderWay() {
         Attempt attempt = current.get();
@@ -142,14 +166,12 @@ final class PeerLink {
     /** One connection, from the first try to its end. */
     private final class Attempt {
         private final InetSocketAddress address = network.addresses().toDial(name);
-        private volatile @Nullable ManagedChannel channel;
+        private final List<ManagedChannel> channels = new CopyOnWriteArrayList<>();
         private volatile @Nullable Map<Lane, PeerStream> streams;
         private volatile boolean wasReady;
 
         void start() {
-            ManagedChannel made = network.channelTo(address);
-            channel = made;
-            streams = Map.of(Lane.CONTROL, open(made, Lane.CONTROL), Lane.BULK, open(made, Lane.BULK));
+            streams = Map.of(Lane.CONTROL, open(Lane.CONTROL), Lane.BULK, open(Lane.BULK));
             if (current.get() != this) {
                 hangUp("given up before it began");
             } else if (isReady()) {
@@ -166,7 +188,9 @@ final class PeerLink {
             }
         }
 
-        private PeerStream open(ManagedChannel channel, Lane lane) {
+        private PeerStream open(Lane lane) {
+            ManagedChannel channel = network.channelTo(address);
+            channels.add(channel);
             var headers = new Metadata();
             headers.put(MEMBER, "%016x".formatted(network.self().value()));
             headers.put(CLUSTER, "%016x".formatted(network.cluster().id()));
@@ -239,10 +263,19 @@ final class PeerLink {
             for (PeerStream stream : both.values()) {
                 more |= stream.expire(nowNanos);
             }
-            if (both.values().stream().anyMatch(stream -> stream.silentTimeouts() >= SILENT_TIMEOUTS)) {
+            if (isSilent(nowNanos)) {
                 end("the peer gave no sign of life");
             }
             return more;
+        }
+
+        private boolean isSilent(long nowNanos) {
+            PeerStream control = stream(Lane.CONTROL);
+            PeerStream bulk = stream(Lane.BULK);
+            boolean mayBeCongested =
+                    bulk.hasAppendsUnderWay() && nowNanos - control.lastMessageNanos() < CONGESTED_SILENCE_NANOS;
+            return bulk.silentTimeouts() >= SILENT_TIMEOUTS
+                    || (control.silentTimeouts() >= SILENT_TIMEOUTS && !mayBeCongested);
         }
 
         void end(String reason) {
@@ -263,10 +296,7 @@ final class PeerLink {
         }
 
         private void hangUp(String reason) {
-            ManagedChannel made = channel;
-            if (made != null) {
-                made.shutdownNow();
-            }
+            channels.forEach(ManagedChannel::shutdownNow);
             var both = streams;
             if (both != null) {
                 both.values().forEach(stream -> stream.close(reason));

@@ -1,7 +1,9 @@
 package io.kvorum.jraft.wire;
 
 import com.alipay.sofa.jraft.rpc.RpcRequests;
+import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
+import com.google.protobuf.UnsafeByteOperations;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
@@ -9,8 +11,9 @@ import io.grpc.Metadata;
 import io.grpc.Status;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.Iterator;
 import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
@@ -26,6 +29,9 @@ import org.jspecify.annotations.Nullable;
 final class PeerStream {
     /** Requests that the connection does not take yet wait here; beyond this many bytes they fail at once. */
     private static final long WAITING_BYTES = 32L << 20;
+
+    /** The slowest link on which entries still arrive in time: 128 kbit/s. */
+    private static final long NANOS_PER_BYTE = 1_000_000_000 / 16_000;
 
     private enum Phase {
         OPENING,
@@ -49,14 +55,16 @@ final class PeerStream {
         void quiet();
     }
 
-    private record Pending(Answer answer, long askedNanos, long deadlineNanos, boolean isAppend) {}
+    private record Pending(Answer answer, long askedNanos, long timeoutNanos, boolean isAppend) {}
 
     private final ClientCall<Frame, Frame> call;
     private final TrafficCounter traffic;
     private final Listener listener;
     private final AtomicLong ids = new AtomicLong();
     private final AtomicInteger appends = new AtomicInteger();
-    private final Map<Long, Pending> pending = new ConcurrentHashMap<>();
+    private final Lane lane;
+    private final Map<Long, Pending> pending = new ConcurrentSkipListMap<>();
+    private volatile long lastMessageNanos = System.nanoTime();
     /** Guards the call, which takes one thread at a time, and what waits for it. */
     private final ReentrantLock lock = new ReentrantLock();
 
@@ -67,6 +75,7 @@ final class PeerStream {
 
     PeerStream(ManagedChannel channel, Lane lane, Metadata headers, TrafficCounter traffic, Listener listener) {
         this.call = channel.newCall(lane.method(), CallOptions.DEFAULT.withStreamTracerFactory(traffic.ofAsking()));
+        this.lane = lane;
         this.traffic = traffic;
         this.listener = listener;
         call.start(new Inbound(), headers);
@@ -82,13 +91,19 @@ final class PeerStream {
         return silentTimeouts.get();
     }
 
+    long lastMessageNanos() {
+        return lastMessageNanos;
+    }
+
     void ask(Message request, long deadlineNanos, Answer answer) {
         long id = ids.incrementAndGet();
         if (request instanceof RpcRequests.AppendEntriesRequest) {
             appends.incrementAndGet();
         }
         boolean isAppend = request instanceof RpcRequests.AppendEntriesRequest;
-        pending.put(id, new Pending(answer, System.nanoTime(), deadlineNanos, isAppend));
+        long now = System.nanoTime();
+        long transferNanos = isAppend ? request.getSerializedSize() * NANOS_PER_BYTE : 0;
+        pending.put(id, new Pending(answer, now, deadlineNanos - now + transferNanos, isAppend));
         String refused = send(new Frame(id, request));
         if (refused != null) {
             fail(id, AskFailed.Reach.NOT_SENT, refused);
@@ -124,8 +139,33 @@ final class PeerStream {
                 return "%d bytes wait for the peer to take them".formatted(waitingBytes);
             }
             waitingBytes += size;
-            waiting.add(frame);
+            waiting.add(detached(frame));
             return null;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** The library may reuse the buffer of a request as soon as the request has failed. */
+    private static Frame detached(Frame frame) {
+        if (frame.message() instanceof RpcRequests.AppendEntriesRequest append && append.hasData()) {
+            ByteString copy = UnsafeByteOperations.unsafeWrap(append.getData().toByteArray());
+            return new Frame(frame.id(), append.toBuilder().setData(copy).build());
+        }
+        return frame;
+    }
+
+    private void dropWaiting(long id) {
+        lock.lock();
+        try {
+            for (Iterator<Frame> frames = waiting.iterator(); frames.hasNext(); ) {
+                Frame frame = frames.next();
+                if (frame.id() == id) {
+                    waitingBytes -= frame.message().getSerializedSize();
+                    frames.remove();
+                    return;
+                }
+            }
         } finally {
             lock.unlock();
         }
@@ -144,12 +184,25 @@ final class PeerStream {
         }
     }
 
-    /** Ends the wait of requests whose time is over; true when more are waiting. */
+    /**
+     * Fails the requests that have timed out, and returns true if others remain. Batches of entries are sent in order, so the time of a
+     * batch starts with the response to the previous one.
+     */
     boolean expire(long nowNanos) {
+        boolean isBehindBatch = false;
         for (Map.Entry<Long, Pending> next : pending.entrySet()) {
-            if (next.getValue().deadlineNanos() - nowNanos <= 0 && take(next.getKey()) != null) {
+            Pending request = next.getValue();
+            boolean isBatch = lane == Lane.BULK && request.isAppend();
+            long waited = nowNanos - request.askedNanos();
+            if (isBatch) {
+                waited = Math.min(waited, nowNanos - lastMessageNanos);
+            }
+            if (waited < request.timeoutNanos() || (isBatch && isBehindBatch)) {
+                isBehindBatch |= isBatch;
+            } else if (take(next.getKey()) != null) {
+                dropWaiting(next.getKey());
                 silentTimeouts.incrementAndGet();
-                next.getValue().answer().failed(new AskFailed(AskFailed.Reach.TIMED_OUT, "no answer in time"));
+                request.answer().failed(new AskFailed(AskFailed.Reach.TIMED_OUT, "no answer in time"));
             }
         }
         return !pending.isEmpty();
@@ -221,6 +274,7 @@ final class PeerStream {
         public void onMessage(Frame frame) {
             call.request(1);
             silentTimeouts.set(0);
+            lastMessageNanos = System.nanoTime();
             Pending asked = phase == Phase.OPENING ? null : take(frame.id());
             if (asked != null) {
                 listener.answered(System.nanoTime() - asked.askedNanos());

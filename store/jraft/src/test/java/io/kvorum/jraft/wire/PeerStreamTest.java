@@ -2,8 +2,10 @@ package io.kvorum.jraft.wire;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.PingRequest;
 import com.google.protobuf.Message;
+import com.google.protobuf.UnsafeByteOperations;
 import io.grpc.Attributes;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
@@ -34,8 +36,57 @@ class PeerStreamTest {
         assertThat(traffic.traffic().failures()).isOne();
     }
 
+    private PeerStream blockedStream(OneCallChannel channel) {
+        var stream = new PeerStream(channel, Lane.BULK, new Metadata(), new TrafficCounter(), new Indifferent());
+        channel.call.answer();
+        channel.call.isReady = false;
+        return stream;
+    }
+
+    private static AppendEntriesRequest append(byte[] data) {
+        return AppendEntriesRequest.newBuilder()
+                .setGroupId("g")
+                .setServerId("a")
+                .setPeerId("b")
+                .setTerm(1)
+                .setPrevLogTerm(0)
+                .setPrevLogIndex(0)
+                .setCommittedIndex(0)
+                .setData(UnsafeByteOperations.unsafeWrap(data))
+                .build();
+    }
+
+    @Test
+    void queuedEntriesDoNotShareTheBufferOfTheLibrary() {
+        var channel = new OneCallChannel();
+        byte[] pooled = {1, 2, 3};
+        ask(blockedStream(channel), append(pooled));
+
+        pooled[0] = 9;
+        channel.call.becomeReady();
+
+        assertThat(channel.call.sent).containsExactly(append(new byte[] {1, 2, 3}));
+    }
+
+    @Test
+    void requestThatTimedOutInTheQueueIsNotSent() {
+        var channel = new OneCallChannel();
+        PeerStream stream = blockedStream(channel);
+        ask(stream, append(new byte[1]));
+
+        stream.expire(System.nanoTime() + 1_000_000_000);
+        channel.call.becomeReady();
+
+        assertThat(outcomes).containsExactly("TIMED_OUT");
+        assertThat(channel.call.sent).isEmpty();
+    }
+
     private void ask(PeerStream stream) {
-        stream.ask(PingRequest.getDefaultInstance(), System.nanoTime(), new Answer() {
+        ask(stream, PingRequest.getDefaultInstance());
+    }
+
+    private void ask(PeerStream stream, Message request) {
+        stream.ask(request, System.nanoTime(), new Answer() {
             @Override
             public void arrived(Message answer) {
                 outcomes.add("answered");
@@ -73,6 +124,21 @@ class PeerStreamTest {
         private boolean isCancelled;
         private Runnable onCancel = () -> {};
 
+        private final List<Message> sent = new ArrayList<>();
+        private boolean isReady = true;
+
+        void becomeReady() {
+            isReady = true;
+            if (listener != null) {
+                listener.onReady();
+            }
+        }
+
+        @Override
+        public boolean isReady() {
+            return isReady;
+        }
+
         void answer() {
             if (listener != null) {
                 listener.onHeaders(new Metadata());
@@ -101,6 +167,7 @@ class PeerStreamTest {
             if (isCancelled) {
                 throw new IllegalStateException("call was cancelled");
             }
+            sent.add(message.message());
         }
     }
 

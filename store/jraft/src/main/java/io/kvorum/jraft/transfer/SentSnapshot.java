@@ -1,20 +1,28 @@
-package io.kvorum.jraft;
+package io.kvorum.jraft.transfer;
 
 import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
+import com.alipay.sofa.jraft.storage.FileService;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotReader;
+import com.alipay.sofa.jraft.util.Endpoint;
 import com.google.protobuf.Message;
 import java.io.IOException;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** A snapshot on its way to a member; the library closes it when the member has it, or when that failed. */
-final class SentSnapshot extends SnapshotReader {
+/**
+ * An open snapshot that can be sent. Only a sender asks for its URI, with the library's locks held, so that must not block. The library
+ * closes it when the transfer has ended. Used by one thread at a time.
+ */
+public final class SentSnapshot extends SnapshotReader {
     private final SnapshotReader files;
-    private final Runnable onClose;
+    private final OutgoingState outgoing;
+    private final Endpoint self;
+    private Runnable onClose = () -> {};
 
-    SentSnapshot(SnapshotReader files, Runnable onClose) {
+    public SentSnapshot(SnapshotReader files, OutgoingState outgoing, Endpoint self) {
         this.files = files;
-        this.onClose = onClose;
+        this.outgoing = outgoing;
+        this.self = self;
     }
 
     @Override
@@ -23,8 +31,14 @@ final class SentSnapshot extends SnapshotReader {
     }
 
     @Override
-    public @Nullable String generateURIForCopy() {
-        return files.generateURIForCopy();
+    public String generateURIForCopy() {
+        var served = new ServedFiles(outgoing, files.load());
+        long id = FileService.getInstance().addReader(served);
+        onClose = () -> {
+            FileService.getInstance().removeReader(id);
+            served.close();
+        };
+        return REMOTE_SNAPSHOT_URI_SCHEME + self + "/" + id;
     }
 
     @Override

@@ -1,0 +1,144 @@
+package io.kvorum.jraft.transfer;
+
+import com.alipay.sofa.jraft.entity.LocalFileMetaOutter.LocalFileMeta;
+import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotMetaTable;
+import io.kvorum.files.Folders;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Downloads the files of the leader's state and verifies them. What has arrived is kept for a while after a failure, and the next
+ * download continues with it if the leader offers the same content. Thread-safe; one download runs at a time.
+ */
+public final class IncomingState {
+    private static final Logger LOG = LoggerFactory.getLogger(IncomingState.class);
+    private static final Duration KEPT_FOR_RESUMPTION = Duration.ofMinutes(5);
+
+    /** One large sync at the end would hold up the other writers of the disk. */
+    private static final long SYNC_EVERY_BYTES = 16 << 20;
+
+    /** Waits for disk space. */
+    public interface Space {
+        /** Returns false if the space did not become free in time. */
+        boolean await(long bytes) throws InterruptedException;
+    }
+
+    private final Path directory;
+    private final Space space;
+    private final ScheduledExecutorService timers;
+    private final ReentrantLock downloading = new ReentrantLock();
+    private long downloads;
+
+    /** Deletes what an earlier process left in the directory. */
+    public IncomingState(Path directory, Space space, ScheduledExecutorService timers) throws IOException {
+        this.directory = directory;
+        this.space = space;
+        this.timers = timers;
+        Folders.delete(directory);
+    }
+
+    /** Returns the complete, synced files by their names in the listing. The caller moves them. */
+    Map<String, Path> download(RemoteFiles remote, LocalSnapshotMetaTable listing)
+            throws IOException, InterruptedException {
+        downloading.lockInterruptibly();
+        long download = ++downloads;
+        try {
+            Map<String, Path> files = prepare(listing);
+            long missing = 0;
+            for (Map.Entry<String, Path> file : files.entrySet()) {
+                missing += StateFiles.length(listing.getFileMeta(file.getKey()))
+                        - file.getValue().toFile().length();
+            }
+            if (!space.await(missing)) {
+                throw new IOException("this member has no space for the state; free space on its disk");
+            }
+            for (Map.Entry<String, Path> file : files.entrySet()) {
+                fetch(remote, file.getKey(), file.getValue());
+                verify(file.getKey(), file.getValue(), listing.getFileMeta(file.getKey()));
+            }
+            return files;
+        } finally {
+            downloading.unlock();
+            Runnable discard = () -> Thread.startVirtualThread(() -> discardAfter(download));
+            var _ = timers.schedule(discard, KEPT_FOR_RESUMPTION.toSeconds(), TimeUnit.SECONDS);
+        }
+    }
+
+    /** Names each file by its content and deletes all others. Earlier releases send no checksum, so their files never match. */
+    private Map<String, Path> prepare(LocalSnapshotMetaTable listing) throws IOException {
+        Files.createDirectories(directory);
+        Map<String, Path> files = new TreeMap<>();
+        for (String name : listing.listFiles().stream().sorted().toList()) {
+            LocalFileMeta file = listing.getFileMeta(name);
+            String content = file.hasChecksum()
+                    ? "%08x".formatted(Long.parseLong(file.getChecksum(), 16))
+                    : "unchecked" + downloads;
+            files.put(name, directory.resolve(files.size() + "-" + StateFiles.length(file) + "-" + content));
+        }
+        for (String name : Folders.names(directory)) {
+            if (!files.containsValue(directory.resolve(name))) {
+                Files.delete(directory.resolve(name));
+            }
+        }
+        return files;
+    }
+
+    private static void fetch(RemoteFiles remote, String name, Path file) throws IOException, InterruptedException {
+        var chunkSize = new ChunkSize();
+        try (var out = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.APPEND)) {
+            long synced = out.size();
+            boolean isLast = false;
+            while (!isLast) {
+                long start = System.nanoTime();
+                RemoteFiles.Chunk chunk = remote.read(name, out.size(), chunkSize.bytes());
+                chunkSize.record(System.nanoTime() - start);
+                for (ByteBuffer bytes = chunk.bytes().asReadOnlyByteBuffer(); bytes.hasRemaining(); ) {
+                    out.write(bytes);
+                }
+                isLast = chunk.isLast();
+                if (isLast || out.size() - synced >= SYNC_EVERY_BYTES) {
+                    out.force(false);
+                    synced = out.size();
+                }
+            }
+        }
+    }
+
+    private static void verify(String name, Path file, LocalFileMeta expected) throws IOException {
+        long length = StateFiles.length(expected);
+        boolean isIntact = expected.hasChecksum()
+                ? StateFiles.describe(file).equals(expected)
+                : length == 0 || length == Files.size(file);
+        if (!isIntact) {
+            Files.delete(file);
+            throw new IOException("%s arrived with the wrong length or checksum".formatted(name));
+        }
+    }
+
+    private void discardAfter(long download) {
+        if (!downloading.tryLock()) {
+            return;
+        }
+        try {
+            if (download == downloads) {
+                Folders.delete(directory);
+            }
+        } catch (IOException e) {
+            LOG.atWarn().addKeyValue("directory", directory).setCause(e).log("failed to delete an unfinished download");
+        } finally {
+            downloading.unlock();
+        }
+    }
+}

@@ -1,0 +1,12 @@
+package io.kvorum.jraft.transfer;
+
+import com.google.protobuf.ByteString;
+import java.io.IOException;
+
+/** The files that the leader offers for one transfer. */
+public interface RemoteFiles {
+    record Chunk(ByteString bytes, boolean isLast) {}
+
+    /** Waits while the leader is still copying its state. */
+    Chunk read(String name, long offset, int maxBytes) throws IOException, InterruptedException;
+}

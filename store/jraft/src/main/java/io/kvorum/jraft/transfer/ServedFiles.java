@@ -1,0 +1,95 @@
+package io.kvorum.jraft.transfer;
+
+import com.alipay.sofa.jraft.entity.LocalFileMetaOutter.LocalFileMeta;
+import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
+import com.alipay.sofa.jraft.error.RetryAgainException;
+import com.alipay.sofa.jraft.option.RaftOptions;
+import com.alipay.sofa.jraft.storage.io.FileReader;
+import com.alipay.sofa.jraft.storage.io.LocalDirReader;
+import com.alipay.sofa.jraft.storage.snapshot.Snapshot;
+import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotMetaTable;
+import com.alipay.sofa.jraft.util.ByteBufferCollector;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Answers one receiver's requests for files, and tells it to retry while the state is being copied. Thread-safe. */
+final class ServedFiles implements FileReader {
+    private static final long MAX_CHUNK_BYTES = 512 << 10;
+
+    private final OutgoingState outgoing;
+    private final SnapshotMeta snapshot;
+    private final Set<String> delivered = new HashSet<>();
+    private OutgoingState.@Nullable Copy copy;
+    private boolean isDelivered;
+    private boolean isClosed;
+
+    ServedFiles(OutgoingState outgoing, SnapshotMeta snapshot) {
+        this.outgoing = outgoing;
+        this.snapshot = snapshot;
+    }
+
+    @Override
+    public String getPath() {
+        return "the state for snapshot " + snapshot.getLastIncludedIndex();
+    }
+
+    @Override
+    public int readFile(ByteBufferCollector target, String name, long offset, long maxCount)
+            throws IOException, RetryAgainException {
+        OutgoingState.Copy source = copy();
+        Map<String, LocalFileMeta> files = switch (source.files().state()) {
+            case SUCCESS -> source.files().resultNow();
+            case RUNNING -> throw new RetryAgainException("the state is being copied");
+            case FAILED, CANCELLED -> throw new IOException("the state could not be copied");
+        };
+        if (name.equals(Snapshot.JRAFT_SNAPSHOT_META_FILE)) {
+            target.setBuffer(listing(files));
+            return EOF;
+        }
+        if (!files.containsKey(name)) {
+            throw new IOException("the state has no such file");
+        }
+        int read = new LocalDirReader(source.path().toString())
+                .readFile(target, name, offset, Math.min(maxCount, MAX_CHUNK_BYTES));
+        if (read == EOF) {
+            noteDelivered(name, files.size());
+        }
+        return read;
+    }
+
+    /** The first request starts the copy: a member that already has this snapshot makes none. */
+    private synchronized OutgoingState.Copy copy() throws IOException {
+        if (isClosed) {
+            throw new IOException("the transfer has ended");
+        }
+        if (copy == null) {
+            copy = outgoing.acquire(snapshot.getLastIncludedIndex());
+        }
+        return copy;
+    }
+
+    /** The position is at the end, because the library flips the buffer. */
+    private ByteBuffer listing(Map<String, LocalFileMeta> files) {
+        var table = new LocalSnapshotMetaTable(new RaftOptions());
+        table.setMeta(snapshot);
+        files.forEach(table::addFile);
+        ByteBuffer bytes = table.saveToByteBufferAsRemote();
+        return bytes.position(bytes.limit());
+    }
+
+    private synchronized void noteDelivered(String name, int fileCount) {
+        delivered.add(name);
+        isDelivered = delivered.size() == fileCount;
+    }
+
+    synchronized void close() {
+        if (!isClosed && copy != null) {
+            copy.release(isDelivered);
+        }
+        isClosed = true;
+    }
+}

@@ -1,0 +1,103 @@
+package io.kvorum.jraft.transfer;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.alipay.sofa.jraft.entity.LocalFileMetaOutter.LocalFileMeta;
+import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
+import com.alipay.sofa.jraft.error.RaftError;
+import com.alipay.sofa.jraft.option.RaftOptions;
+import com.alipay.sofa.jraft.storage.snapshot.Snapshot;
+import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotMetaTable;
+import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotStorage;
+import com.google.protobuf.ByteString;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class SnapshotDownloadTest {
+    @TempDir
+    Path directory;
+
+    private final ScheduledExecutorService timers = Executors.newSingleThreadScheduledExecutor();
+    private final LocalSnapshotMetaTable listing = new LocalSnapshotMetaTable(new RaftOptions());
+    private final Map<String, String> contents = new HashMap<>();
+    private LocalSnapshotStorage storage;
+
+    @BeforeEach
+    void offerAState() throws IOException {
+        storage = new LocalSnapshotStorage(directory.resolve("snapshot").toString(), "", new RaftOptions());
+        storage.init(null);
+        listing.setMeta(SnapshotMeta.newBuilder()
+                .setLastIncludedIndex(7)
+                .setLastIncludedTerm(2)
+                .build());
+        offer("position", "2 9");
+        offer("state/data", "content");
+    }
+
+    @AfterEach
+    void stopTimers() {
+        timers.shutdownNow();
+    }
+
+    private void offer(String name, String content) throws IOException {
+        contents.put(name, content);
+        listing.addFile(name, StateFiles.describe(Files.writeString(directory.resolve("offered"), content)));
+    }
+
+    private SnapshotDownload download() throws Exception {
+        RemoteFiles remote = (name, offset, _) -> new RemoteFiles.Chunk(
+                name.equals(Snapshot.JRAFT_SNAPSHOT_META_FILE)
+                        ? ByteString.copyFrom(listing.saveToByteBufferAsRemote())
+                        : ByteString.copyFromUtf8(contents.get(name).substring((int) offset)),
+                true);
+        var download = new SnapshotDownload(
+                remote, new IncomingState(directory.resolve("incoming"), _ -> true, timers), storage);
+        download.start();
+        download.join();
+        return download;
+    }
+
+    private void assertRejected(String reason) throws Exception {
+        SnapshotDownload download = download();
+        assertThat(download.getRaftError()).isEqualTo(RaftError.EBUSY);
+        assertThat(download.getErrorMsg()).contains(reason);
+        assertThat(storage.getLastSnapshotIndex()).isZero();
+    }
+
+    @Test
+    void filesOfTheFirstReleaseNeedNoLengthOrChecksum() throws Exception {
+        listing.removeFile("state/data");
+        listing.addFile("state/data", LocalFileMeta.getDefaultInstance());
+
+        assertThat(Path.of(download().getReader().getPath(), "state/data")).hasContent("content");
+        assertThat(storage.getLastSnapshotIndex()).isEqualTo(7);
+    }
+
+    @Test
+    void snapshotWithoutAStateIsRejected() throws Exception {
+        listing.removeFile("position");
+        assertRejected("without its state");
+    }
+
+    @Test
+    void changedFileIsRejected() throws Exception {
+        contents.put("state/data", "c0ntent");
+        assertRejected("wrong length or checksum");
+    }
+
+    @Test
+    void fileOutsideTheSnapshotIsRejected() throws Exception {
+        offer("../../vote", "1");
+        assertRejected("outside the snapshot");
+        assertThat(directory.resolve("vote")).doesNotExist();
+    }
+}
