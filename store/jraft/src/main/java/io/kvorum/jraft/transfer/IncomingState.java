@@ -19,12 +19,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Downloads the files of the leader's state and verifies them. What has arrived is kept for a while after a failure, and the next
+ * Downloads the files of the leader's state and verifies them. What has arrived is kept for a while after a failure or a restart, and the next
  * download continues with it if the leader offers the same content. Thread-safe; one download runs at a time.
  */
 public final class IncomingState {
     private static final Logger LOG = LoggerFactory.getLogger(IncomingState.class);
     private static final Duration KEPT_FOR_RESUMPTION = Duration.ofMinutes(5);
+
+    private static final String UNCHECKED = "unchecked";
 
     /** One large sync at the end would hold up the other writers of the disk. */
     private static final long SYNC_EVERY_BYTES = 16 << 20;
@@ -41,12 +43,13 @@ public final class IncomingState {
     private final ReentrantLock downloading = new ReentrantLock();
     private long downloads;
 
-    /** Deletes what an earlier process left in the directory. */
-    public IncomingState(Path directory, Space space, ScheduledExecutorService timers) throws IOException {
+    public IncomingState(Path directory, Space space, ScheduledExecutorService timers) {
         this.directory = directory;
         this.space = space;
         this.timers = timers;
-        Folders.delete(directory);
+        if (Files.exists(directory)) {
+            scheduleDiscard(0);
+        }
     }
 
     /** Returns the complete, synced files by their names in the listing. The caller moves them. */
@@ -71,24 +74,21 @@ public final class IncomingState {
             return files;
         } finally {
             downloading.unlock();
-            Runnable discard = () -> Thread.startVirtualThread(() -> discardAfter(download));
-            var _ = timers.schedule(discard, KEPT_FOR_RESUMPTION.toSeconds(), TimeUnit.SECONDS);
+            scheduleDiscard(download);
         }
     }
 
-    /** Names each file by its content and deletes all others. Earlier releases send no checksum, so their files never match. */
+    /** Names each file by its content and deletes all others. Earlier releases send no checksum, so their files are never resumed. */
     private Map<String, Path> prepare(LocalSnapshotMetaTable listing) throws IOException {
         Files.createDirectories(directory);
         Map<String, Path> files = new TreeMap<>();
         for (String name : listing.listFiles().stream().sorted().toList()) {
             LocalFileMeta file = listing.getFileMeta(name);
-            String content = file.hasChecksum()
-                    ? "%08x".formatted(Long.parseLong(file.getChecksum(), 16))
-                    : "unchecked" + downloads;
+            String content = file.hasChecksum() ? "%08x".formatted(Long.parseLong(file.getChecksum(), 16)) : UNCHECKED;
             files.put(name, directory.resolve(files.size() + "-" + StateFiles.length(file) + "-" + content));
         }
         for (String name : Folders.names(directory)) {
-            if (!files.containsValue(directory.resolve(name))) {
+            if (name.endsWith(UNCHECKED) || !files.containsValue(directory.resolve(name))) {
                 Files.delete(directory.resolve(name));
             }
         }
@@ -125,6 +125,11 @@ public final class IncomingState {
             Files.delete(file);
             throw new IOException("%s arrived with the wrong length or checksum".formatted(name));
         }
+    }
+
+    private void scheduleDiscard(long download) {
+        Runnable discard = () -> Thread.startVirtualThread(() -> discardAfter(download));
+        var _ = timers.schedule(discard, KEPT_FOR_RESUMPTION.toSeconds(), TimeUnit.SECONDS);
     }
 
     private void discardAfter(long download) {
