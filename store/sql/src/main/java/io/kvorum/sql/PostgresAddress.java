@@ -6,7 +6,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What {@code postgres://user:password@host:port/database?parameter=value} says, with K3s's defaults for what it leaves out.
@@ -42,13 +44,25 @@ record PostgresAddress(String hosts, String user, String password, String databa
         String[] account = at < 0 ? new String[0] : authority.substring(0, at).split(":", 2);
         boolean isBare = text.isEmpty();
         return new PostgresAddress(
-                hosts.isEmpty() ? host.isEmpty() ? "localhost" : host : hosts,
+                withPort(hosts.isEmpty() ? host.isEmpty() ? "localhost" : host : hosts, parameters.get("port")),
                 account.length > 0 ? decoded(account[0]) : parameters.getOrDefault("user", "postgres"),
                 account.length > 1
                         ? decoded(account[1])
                         : parameters.getOrDefault("password", isBare ? "postgres" : ""),
                 database.isEmpty() ? parameters.getOrDefault("dbname", DEFAULT_DATABASE) : database,
                 parameters);
+    }
+
+    private static String withPort(String hosts, @Nullable String port) {
+        if (port == null) {
+            return hosts;
+        }
+        if (!port.matches("\\d{1,5}")) {
+            throw new OperatorError("--datastore-endpoint: the parameter port must be one number; the form is " + FORM);
+        }
+        return Stream.of(hosts.split(","))
+                .map(host -> host.matches(".*:\\d+") ? host : host + ":" + port)
+                .collect(Collectors.joining(","));
     }
 
     /** A password with a slash in it would pass for a host's port and a database, which are printed. */

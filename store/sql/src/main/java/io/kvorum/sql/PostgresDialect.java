@@ -1,6 +1,5 @@
 package io.kvorum.sql;
 
-import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -8,16 +7,22 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
+import java.util.Locale;
 import java.util.Properties;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import org.postgresql.Driver;
 import org.postgresql.PGConnection;
 import org.postgresql.PGNotification;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** PostgreSQL 12 and later: an advisory lock for whoever writes, and a notification for whoever waits for changes. */
 final class PostgresDialect implements Dialect {
+    private static final Logger LOG = LoggerFactory.getLogger(PostgresDialect.class);
+
+    /** An empty table. Releases that ignored {@code search_path} did not create it. */
+    private static final String SCHEMA_IS_CHOSEN = "kvorum_schema";
+
     private static final String DATABASE_MISSING = "3D000";
     private static final String DATABASE_EXISTS = "42P04";
     /** A large table of earlier K3s is written anew. */
@@ -26,15 +31,6 @@ final class PostgresDialect implements Dialect {
     private static final long WRITER = 0x6b766f72756dL;
 
     private static final String CHANNEL = "kvorum";
-    /** By libpq's names, where the driver has others. */
-    private static final Map<String, String> DRIVER_NAMES = Map.of(
-            "connect_timeout", "connectTimeout",
-            "application_name", "ApplicationName",
-            "target_session_attrs", "targetServerType");
-
-    private static final List<String> PASSED_ON =
-            List.of("sslmode", PostgresTls.AUTHORITY, PostgresTls.CERTIFICATE, PostgresTls.KEY, "options");
-
     /**
      * So that a server that died in a transaction keeps the others from writing for seconds, not for the two hours after
      * which the system looks whether it is still there; and so that what is committed is on the disk, and each statement of a
@@ -70,7 +66,7 @@ final class PostgresDialect implements Dialect {
                 ALTER SEQUENCE kine_id_seq AS BIGINT;
               END IF;
               IF EXISTS (SELECT 1 FROM pg_attribute WHERE attrelid = 'kine'::regclass AND attname = 'name'
-                  AND attcollation <> '"C"'::regcollation) THEN
+                  AND attcollation NOT IN (SELECT oid FROM pg_collation WHERE collname = 'C')) THEN
                 ALTER TABLE kine ALTER name TYPE TEXT COLLATE "C";
               END IF;
               CREATE INDEX IF NOT EXISTS kine_name_index ON kine (name);
@@ -85,69 +81,78 @@ final class PostgresDialect implements Dialect {
     private final Driver driver = new Driver();
     private final PostgresAddress address;
     private final Properties properties;
+    private volatile String database;
+    private volatile boolean isSearchPathIgnored;
     /** Of the connection that wrote last: a server has no need to look at the table for what it has written itself. */
     private volatile int ownWriter;
 
     PostgresDialect(Datastore.PostgreSql datastore) {
         address = PostgresAddress.of(datastore.endpoint());
-        properties = properties(address, datastore.tls());
-    }
-
-    private static Properties properties(PostgresAddress address, TlsFiles tls) {
-        Properties properties = new Properties();
-        properties.setProperty("user", address.user());
-        properties.setProperty("password", address.password());
-        properties.setProperty("connectTimeout", "5");
-        properties.setProperty("loginTimeout", "10");
-        properties.setProperty("socketTimeout", "60");
-        properties.setProperty("tcpKeepAlive", "true");
-        properties.setProperty("ApplicationName", "kvorum");
-        // the rows of a batch go into one statement
-        properties.setProperty("reWriteBatchedInserts", "true");
-        properties.setProperty("sslfactory", PostgresTls.class.getName());
-        if (!tls.isNone()) {
-            properties.setProperty("sslmode", "verify-full");
-        }
-        file(properties, PostgresTls.AUTHORITY, tls.authority());
-        file(properties, PostgresTls.CERTIFICATE, tls.certificate());
-        file(properties, PostgresTls.KEY, tls.key());
-        address.parameters().forEach((name, value) -> {
-            if (PASSED_ON.contains(name)) {
-                properties.setProperty(name, value);
-            } else if (DRIVER_NAMES.containsKey(name)) {
-                properties.setProperty(DRIVER_NAMES.get(name), value);
-            }
-        });
-        return properties;
-    }
-
-    private static void file(Properties properties, String name, @Nullable Path file) {
-        if (file != null) {
-            properties.setProperty(name, file.toString());
-        }
+        properties = PostgresProperties.of(address, datastore.tls());
+        database = address.database();
     }
 
     @Override
     public void prepare() throws SQLException {
-        try (Connection connection = connectOrCreate();
+        findDatabase();
+        keepDefaultSchemaOfEarlierRelease();
+        try (Connection connection = connect();
                 Statement statement = connection.createStatement()) {
             connection.setNetworkTimeout(Runnable::run, Math.toIntExact(SCHEMA_LIMIT.toMillis()));
             beginWriting(connection);
             statement.execute("SET LOCAL statement_timeout = " + SCHEMA_LIMIT.toMillis());
             statement.execute(SCHEMA);
+            if (!isSearchPathIgnored) {
+                statement.execute("CREATE TABLE IF NOT EXISTS " + SCHEMA_IS_CHOSEN + " ()");
+            }
             connection.commit();
         }
     }
 
-    private Connection connectOrCreate() throws SQLException {
+    /** K3s converts the name to lower case. Earlier releases did not, so an exact match comes first. */
+    private void findDatabase() throws SQLException {
+        if (!exists(database)) {
+            String lowerCase = database.toLowerCase(Locale.ROOT);
+            if (lowerCase.equals(database) || !exists(lowerCase)) {
+                createDatabase(lowerCase);
+            }
+            database = lowerCase;
+        }
+    }
+
+    private boolean exists(String name) throws SQLException {
         try {
-            return connect();
+            connect(name, properties).close();
+            return true;
         } catch (SQLException e) {
             if (!DATABASE_MISSING.equals(e.getSQLState())) {
                 throw e;
             }
-            createDatabase();
-            return connect();
+            return false;
+        }
+    }
+
+    private void keepDefaultSchemaOfEarlierRelease() throws SQLException {
+        Properties withoutPath = (Properties) properties.clone();
+        if (withoutPath.remove(PostgresProperties.SEARCH_PATH) == null) {
+            return;
+        }
+        try (Connection named = connect();
+                Connection standard = connect(database, withoutPath)) {
+            if (!hasTable(named, "kvorum_facts")
+                    && hasTable(standard, "kvorum_facts")
+                    && !hasTable(standard, SCHEMA_IS_CHOSEN)) {
+                LOG.atWarn().log("ignoring search_path: an earlier release stored this cluster in the default schema");
+                properties.remove(PostgresProperties.SEARCH_PATH);
+                isSearchPathIgnored = true;
+            }
+        }
+    }
+
+    private static boolean hasTable(Connection connection, String table) throws SQLException {
+        try (Statement statement = connection.createStatement();
+                ResultSet found = statement.executeQuery("SELECT to_regclass('" + table + "')")) {
+            return found.next() && found.getString(1) != null;
         }
     }
 
@@ -158,13 +163,13 @@ final class PostgresDialect implements Dialect {
 
     @Override
     public Connection connect() throws SQLException {
-        return connect(address.database());
+        return connect(database, properties);
     }
 
-    private Connection connect(String database) throws SQLException {
+    private Connection connect(String name, Properties settings) throws SQLException {
         Properties own = new Properties();
-        own.putAll(properties);
-        own.setProperty("PGDBNAME", database);
+        own.putAll(settings);
+        own.setProperty("PGDBNAME", name);
         Connection connection = driver.connect("jdbc:postgresql://" + address.hosts() + "/", own);
         if (connection == null) {
             throw new SQLException("the address " + address + " is none of PostgreSQL");
@@ -178,11 +183,10 @@ final class PostgresDialect implements Dialect {
         }
     }
 
-    private void createDatabase() throws SQLException {
-        try (Connection connection = connect("postgres");
+    private void createDatabase(String name) throws SQLException {
+        try (Connection connection = connect("postgres", properties);
                 Statement statement = connection.createStatement()) {
-            boolean ignored =
-                    statement.execute("CREATE DATABASE \"" + address.database().replace("\"", "\"\"") + "\"");
+            boolean ignored = statement.execute("CREATE DATABASE \"" + name.replace("\"", "\"\"") + "\"");
         } catch (SQLException e) {
             // Another server was quicker.
             if (!DATABASE_EXISTS.equals(e.getSQLState()) && failure(e) != Failure.CONFLICT) {

@@ -25,6 +25,7 @@ class AddressesTest {
         "postgres://,                                  localhost,    postgres, postgres, kubernetes",
         "postgres://u:p@h:5433/db?sslmode=disable,     h:5433,       u,        p,        db",
         "'postgresql://u:a%40b+c@h1:5432,h2:5432/db',  'h1:5432,h2:5432', u,   a@b+c,    db",
+        "postgres://u:p@/db?host=h&port=6432,          h:6432,       u,        p,        db",
         "postgres://u@h,                               h,            u,        '',       kubernetes",
         "postgres://u:p@h/,                            h,            u,        p,        kubernetes",
     })

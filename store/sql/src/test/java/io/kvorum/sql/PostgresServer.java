@@ -114,7 +114,7 @@ final class PostgresServer implements DatabaseServer {
         return datastore("test" + databases);
     }
 
-    private Datastore.PostgreSql datastore(String database) {
+    Datastore.PostgreSql datastore(String database) {
         return new Datastore.PostgreSql(
                 new Endpoint("postgres://postgres@127.0.0.1:" + process.port() + "/" + database),
                 new TlsFiles(null, null, null));
