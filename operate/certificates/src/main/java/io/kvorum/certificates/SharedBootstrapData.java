@@ -37,6 +37,11 @@ public final class SharedBootstrapData {
         this.agentFolder = agentFolder;
     }
 
+    /** True if the datastore holds a cluster. */
+    public boolean exists() {
+        return !BootstrapDataWriter.keysIn(store).isEmpty();
+    }
+
     /**
      * Brings the cluster's keys onto this disk, if there is a cluster.
      *
@@ -45,7 +50,7 @@ public final class SharedBootstrapData {
      * @throws OperatorError when there is, and neither the given token nor the one on this disk opens its keys
      */
     public boolean take(@Nullable String given, Instant now) {
-        if (BootstrapDataWriter.keysIn(store).isEmpty()) {
+        if (!exists()) {
             return false;
         }
         List<String> passwords = new ArrayList<>();

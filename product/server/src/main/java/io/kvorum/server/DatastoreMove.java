@@ -9,6 +9,7 @@ import io.kvorum.model.OperatorError;
 import io.kvorum.server.config.ServerConfig;
 import io.kvorum.snapshot.restore.StoreCopy;
 import io.kvorum.sql.SqlStore;
+import io.kvorum.store.Fence;
 import io.kvorum.store.Store;
 import io.kvorum.store.StoreException;
 import java.io.IOException;
@@ -16,6 +17,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Objects;
@@ -37,6 +39,9 @@ import org.slf4j.LoggerFactory;
 final class DatastoreMove {
     private static final Logger LOG = LoggerFactory.getLogger(DatastoreMove.class);
     private static final String MARK = "moved";
+
+    /** Longer than a shared datastore waits for a leader that was killed. */
+    private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(30);
 
     private final ServerConfig config;
     private final InstantSource clock;
@@ -70,12 +75,16 @@ final class DatastoreMove {
         try (Store store = source.opening().open(clock)) {
             new SharedBootstrapData(store, config.serverFolder(), config.agentFolder())
                     .take(config.admission().token(), clock.instant());
+            var mark = new MigrationMark(store, config);
+            Optional<Fence> soleUse =
+                    source.isShared() ? Optional.of(mark.awaitSoleUse(ELECTION_TIMEOUT)) : Optional.empty();
             Path restoring = folders.begin();
             StoreCopy.Copied copied =
                     StoreCopy.into(restoring.resolve("member/state"), store, store instanceof SqlStore);
             if (copied.keys() == 0) {
-                LOG.atInfo().addKeyValue("from", source.name()).log("there was nothing to move: a new cluster begins");
                 folders.discard();
+                new DatastoreNote(config.serverFolder()).rejectEmpty(source);
+                LOG.atInfo().addKeyValue("from", source.name()).log("there was nothing to move: a new cluster begins");
                 return;
             }
             ClusterReset.makeMember(config, restoring);
@@ -83,6 +92,7 @@ final class DatastoreMove {
             if (file != null) {
                 replace(file, restoring);
             }
+            soleUse.ifPresent(mark::write);
             folders.complete();
             folders.finish(clock.instant());
             new DatastoreNote(config.serverFolder()).delete();

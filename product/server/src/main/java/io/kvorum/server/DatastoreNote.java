@@ -36,6 +36,21 @@ record DatastoreNote(Path serverFolder) {
         }
     }
 
+    /** @throws OperatorError if this disk shows that the server belonged to a cluster, which the empty datastore then is not */
+    void rejectEmpty(ChosenDatastore datastore) {
+        Path tls = serverFolder.resolve("tls");
+        // Kvorum creates db/server before the CAs.
+        boolean ranK3s = datastore.isShared()
+                && Files.exists(tls.resolve("server-ca.crt"))
+                && !Files.exists(serverFolder.resolve("db/server"));
+        if (Files.exists(file()) || ranK3s) {
+            throw new OperatorError(
+                    ("%s holds no cluster, but this server belongs to one. Check the host, database and schema in"
+                                    + " --datastore-endpoint, or restore the database; to start a new, empty cluster instead, delete %s")
+                            .formatted(datastore.name(), ranK3s ? tls : file()));
+        }
+    }
+
     /** @throws OperatorError when there is a note */
     void refuseNewCluster() {
         if (!Files.exists(file())) {

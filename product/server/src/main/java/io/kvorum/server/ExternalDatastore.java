@@ -75,6 +75,7 @@ final class ExternalDatastore implements ServerStore {
         Store opened =
                 parts.started("store", whenItAnswers(() -> datastore.opening().open(clock)));
         store = opened;
+        whenItAnswers(() -> verified(opened));
         if (opened instanceof SqlStore database) {
             var note = new SeenChangeNote(config.serverFolder().resolve("db/server/newest-change"), database);
             whenItAnswers(() -> {
@@ -90,6 +91,16 @@ final class ExternalDatastore implements ServerStore {
         ServerFiles files = whenItAnswers(() -> files(shared, self));
         new DatastoreNote(config.serverFolder()).write(datastore);
         return files;
+    }
+
+    private Store verified(Store opened) {
+        if (datastore.isShared()) {
+            new MigrationMark(opened, config).rejectIfMigrated();
+        }
+        if (!new SharedBootstrapData(opened, config.serverFolder(), config.agentFolder()).exists()) {
+            new DatastoreNote(config.serverFolder()).rejectEmpty(datastore);
+        }
+        return opened;
     }
 
     private ServerFiles files(SharedBootstrapData shared, MemberIdentity self) {

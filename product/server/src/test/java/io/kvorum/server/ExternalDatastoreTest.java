@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.kvorum.model.OperatorError;
 import io.kvorum.model.Parts;
+import io.kvorum.pki.ServerCertificates;
 import io.kvorum.server.config.ConfigurationFiles;
 import io.kvorum.server.config.Machine;
 import io.kvorum.server.config.OptionTable;
@@ -16,10 +17,12 @@ import io.kvorum.sql.SqlSettings;
 import io.kvorum.sql.SqlStore;
 import io.kvorum.store.Store;
 import io.kvorum.store.StoreException;
+import java.lang.reflect.Proxy;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -93,6 +96,52 @@ class ExternalDatastoreTest {
         assertThatThrownBy(() -> ChosenDatastore.of(config("first")))
                 .isInstanceOf(OperatorError.class)
                 .hasMessageContaining("(the database)");
+    }
+
+    @Test
+    void emptyDatastoreIsRejectedByAServerThatBelongedToACluster() throws Exception {
+        start("first", _ -> store);
+        Store empty = SqlStore.open(Datastore.defaultIn(folder.resolve("other")), SqlSettings.DEFAULT, CLOCK);
+
+        assertThatThrownBy(() -> start("first", _ -> empty))
+                .isInstanceOf(OperatorError.class)
+                .hasMessageContaining("holds no cluster")
+                .hasMessageContaining("db/server/datastore");
+
+        Files.delete(folder.resolve("first/server/db/server/datastore"));
+        assertThat(start("first", _ -> empty)).isNotNull();
+    }
+
+    @Test
+    void emptyDatastoreIsRejectedByAServerThatRanK3s() {
+        ServerCertificates.open(folder.resolve("first/server/tls"), CLOCK);
+
+        for (int attempt = 0; attempt < 2; attempt++) {
+            assertThatThrownBy(() -> start("first", _ -> store)).hasMessageContaining("holds no cluster");
+        }
+    }
+
+    @Test
+    void migratedDatastoreIsRejectedExceptToRepeatTheMigration() {
+        var mark = new MigrationMark(store, config("first"));
+        mark.write(mark.awaitSoleUse(Duration.ofSeconds(20)));
+
+        assertThat(mark.awaitSoleUse(Duration.ofSeconds(20))).isNotNull();
+        assertThatThrownBy(() -> start("second", _ -> store)).hasMessageContaining("server first has migrated");
+        assertThatThrownBy(() -> new MigrationMark(store, config("second")).awaitSoleUse(Duration.ofSeconds(20)))
+                .hasMessageContaining("Join that server with --server");
+    }
+
+    @Test
+    void migrationIsRejectedWhileAnotherServerLeads() {
+        var followed = (Store) Proxy.newProxyInstance(
+                Store.class.getClassLoader(),
+                new Class<?>[] {Store.class},
+                (_, method, arguments) ->
+                        method.getName().equals("onLeadership") ? null : method.invoke(store, arguments));
+
+        assertThatThrownBy(() -> new MigrationMark(followed, config("second")).awaitSoleUse(Duration.ofMillis(50)))
+                .hasMessageContaining("another server is using the datastore");
     }
 
     @Test
