@@ -1,5 +1,6 @@
 package io.kvorum.snapshots;
 
+import io.kvorum.snapshot.catalogue.Retention;
 import io.kvorum.snapshot.catalogue.SaveProgress;
 import io.kvorum.snapshot.catalogue.SavedSnapshot;
 import io.kvorum.snapshot.catalogue.SnapshotName;
@@ -65,7 +66,8 @@ final class ServerBucket {
                     .addKeyValue("bytes", copy.sizeBytes())
                     .log("snapshot uploaded and verified");
             uploaded.accept(copy);
-            return bucket.prune(request.prefix(), node, options.retention().orElse(kept));
+            return bucket.prune(
+                    new Retention(request.prefix(), node, options.retention().orElse(kept)).after(saved.name()));
         });
     }
 
@@ -119,8 +121,8 @@ final class ServerBucket {
     Result prune(String prefix, int keep, BucketRequest request) {
         return work(
                 request,
-                (bucket, options) ->
-                        bucket.prune(prefix, node, options.retention().orElse(keep)));
+                (bucket, options) -> bucket.prune(
+                        new Retention(prefix, node, options.retention().orElse(keep))));
     }
 
     private Result work(BucketRequest request, BiFunction<S3Bucket, S3Options, List<BucketSnapshot>> work) {

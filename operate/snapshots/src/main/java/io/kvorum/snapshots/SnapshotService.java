@@ -2,6 +2,7 @@ package io.kvorum.snapshots;
 
 import io.kvorum.apimachinery.type.BuiltInCatalogue;
 import io.kvorum.snapshot.FrozenContent;
+import io.kvorum.snapshot.catalogue.Retention;
 import io.kvorum.snapshot.catalogue.SaveBusy;
 import io.kvorum.snapshot.catalogue.SaveOrder;
 import io.kvorum.snapshot.catalogue.SaveProgress;
@@ -137,7 +138,8 @@ public final class SnapshotService implements AutoCloseable {
                 saved = target.save(order, content, now, progress);
             }
             tell(saved, since(from));
-            List<SavedSnapshot> deleted = prune(target, request.prefix(), kept(request));
+            var retention = new Retention(request.prefix(), naming.node(), kept(request));
+            List<SavedSnapshot> deleted = prune(target, retention.after(saved.name()));
             return new Saved(saved, deleted, upload(saved, request, progress));
         } catch (RuntimeException e) {
             if (!(e instanceof SaveBusy)) {
@@ -225,11 +227,11 @@ public final class SnapshotService implements AutoCloseable {
 
     /** @return what was deleted */
     public List<SavedSnapshot> prune(String prefix, int keep, Optional<Path> folder) {
-        return prune(catalogueOf(folder), prefix, keep);
+        return prune(catalogueOf(folder), new Retention(prefix, naming.node(), keep));
     }
 
-    private List<SavedSnapshot> prune(SnapshotCatalogue target, String prefix, int keep) {
-        List<SavedSnapshot> deleted = target.prune(prefix, keep);
+    private List<SavedSnapshot> prune(SnapshotCatalogue target, Retention retention) {
+        List<SavedSnapshot> deleted = target.prune(retention);
         deleted.forEach(observer::deleted);
         return deleted;
     }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.kvorum.snapshot.bbolt.SnapshotDamaged;
+import io.kvorum.snapshot.catalogue.Retention;
 import io.kvorum.snapshot.catalogue.SavedSnapshot;
 import io.kvorum.snapshot.catalogue.SnapshotName;
 import io.kvorum.snapshot.s3.BucketFailure;
@@ -110,7 +111,7 @@ class S3BucketTest {
             bucket.upload(snapshot(name, 10), done -> {});
         }
 
-        assertThat(bucket.prune("etcd-snapshot", "h1", 2))
+        assertThat(bucket.prune(new Retention("etcd-snapshot", "h1", 2)))
                 .extracting(each -> each.name().text())
                 .containsExactly("etcd-snapshot-h1-100");
         assertThat(bucket.list())
@@ -126,7 +127,7 @@ class S3BucketTest {
         Files.createDirectories(beside.getParent());
         Files.writeString(beside, "{}");
 
-        bucket.prune("etcd-snapshot", "h1", 0);
+        bucket.prune(new Retention("etcd-snapshot", "h1", 0));
 
         assertThat(bucket.list()).isEmpty();
         assertThat(beside).doesNotExist();

@@ -10,6 +10,8 @@ import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** The files of a catalogue: snapshots in their folder, what is known of them beside it. Used under the catalogue's lock. */
@@ -46,15 +48,18 @@ record Folder(Path snapshots, Path metadata) {
         return file.getFileName().toString().endsWith(PART);
     }
 
-    /** What a killed process left: parts of snapshots, and what is known of snapshots that are not there. */
-    void sweep() throws IOException {
+    /** Deletes the partial files and orphaned metadata of this node. Other servers may be saving to the same directory. */
+    void sweep(String node) throws IOException {
+        Pattern own = Pattern.compile(".*" + Pattern.quote("-" + node + "-") + "\\d+(\\..*)?");
+        Predicate<Path> isOwn =
+                file -> own.matcher(file.getFileName().toString()).matches();
         try (Stream<Path> found = Files.list(snapshots)) {
-            for (Path part : found.filter(Folder::isPart).toList()) {
+            for (Path part : found.filter(Folder::isPart).filter(isOwn).toList()) {
                 Files.deleteIfExists(part);
             }
         }
         try (Stream<Path> found = Files.list(metadata)) {
-            for (Path each : found.filter(Files::isRegularFile).toList()) {
+            for (Path each : found.filter(Files::isRegularFile).filter(isOwn).toList()) {
                 if (!Files.exists(snapshots.resolve(each.getFileName().toString()))) {
                     Files.deleteIfExists(each);
                 }

@@ -49,7 +49,7 @@ public final class SnapshotCatalogue {
         }
         try {
             folder.create();
-            folder.sweep();
+            folder.sweep(order.node());
             SnapshotName name = freeName(order, now);
             Path part = path.resolve(name.text() + ".db" + Folder.PART);
             Path zip = path.resolve(name.text() + Folder.PART);
@@ -172,16 +172,9 @@ public final class SnapshotCatalogue {
         }
     }
 
-    /**
-     * Deletes the oldest of those whose names begin so, until no more are left than are to be kept.
-     *
-     * @return what was deleted
-     */
-    public List<SavedSnapshot> prune(String prefix, int keep) {
-        List<SavedSnapshot> matching = list().stream()
-                .filter(each -> each.name().text().startsWith(prefix + "-"))
-                .toList();
-        List<SavedSnapshot> old = matching.subList(0, Math.max(0, matching.size() - keep));
+    /** Returns the snapshots that it deleted. */
+    public List<SavedSnapshot> prune(Retention retention) {
+        List<SavedSnapshot> old = retention.expired(list(), SavedSnapshot::name);
         old.forEach(each -> delete(each.name()));
         return List.copyOf(old);
     }

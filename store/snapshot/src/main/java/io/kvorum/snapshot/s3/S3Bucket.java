@@ -2,6 +2,7 @@ package io.kvorum.snapshot.s3;
 
 import io.kvorum.files.AtomicFile;
 import io.kvorum.snapshot.bbolt.SnapshotDamaged;
+import io.kvorum.snapshot.catalogue.Retention;
 import io.kvorum.snapshot.catalogue.SavedSnapshot;
 import io.kvorum.snapshot.catalogue.SnapshotName;
 import java.io.IOException;
@@ -178,18 +179,9 @@ public final class S3Bucket implements AutoCloseable {
         });
     }
 
-    /**
-     * Deletes the oldest that a node saved under a prefix, until no more are left than are to be kept. Those of other
-     * nodes are theirs.
-     *
-     * @return what was deleted
-     */
-    public List<BucketSnapshot> prune(String prefix, String node, int keep) {
-        Pattern own = Pattern.compile(Pattern.quote(prefix + "-" + node + "-") + "\\d+(\\.zip)?");
-        List<BucketSnapshot> matching = list().stream()
-                .filter(each -> own.matcher(each.name().text()).matches())
-                .toList();
-        List<BucketSnapshot> old = matching.subList(0, Math.max(0, matching.size() - keep));
+    /** Returns the snapshots that it deleted. */
+    public List<BucketSnapshot> prune(Retention retention) {
+        List<BucketSnapshot> old = retention.expired(list(), BucketSnapshot::name);
         old.forEach(each -> delete(each.name()));
         return List.copyOf(old);
     }

@@ -66,7 +66,7 @@ class KillTest {
         System.out.println("saving");
         for (int i = 0; i < 10_000; i++) {
             catalogue.save(order(i % 2 == 0), content(i), Instant.ofEpochSecond(second + i), (step, done) -> {});
-            catalogue.prune("kill", 3);
+            catalogue.prune(new Retention("kill", "h1", 3));
         }
     }
 

@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.kvorum.snapshot.SnapshotContent;
 import io.kvorum.snapshot.bbolt.SnapshotDamaged;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.List;
@@ -140,12 +142,36 @@ class SnapshotCatalogueTest {
             save("on-demand", NOON.plusSeconds(i), false);
         }
 
-        List<SavedSnapshot> deleted = catalogue.prune("etcd-snapshot", 2);
+        List<SavedSnapshot> deleted = catalogue.prune(new Retention("etcd-snapshot", "h1", 2));
 
         assertThat(deleted).extracting(SavedSnapshot::createdAt).containsExactly(NOON, NOON.plusSeconds(1));
         assertThat(catalogue.list()).hasSize(6);
         assertThat(filesIn(base.resolve(".metadata"))).hasSize(6);
-        assertThat(catalogue.prune("etcd-snapshot", 2)).isEmpty();
+        assertThat(catalogue.prune(new Retention("etcd-snapshot", "h1", 2))).isEmpty();
+    }
+
+    @Test
+    void newestSnapshotsAreKeptAfterTheClockWentBack() {
+        var retention = new Retention("etcd-snapshot", "h1", 2);
+        Instant wrong = NOON.minus(Duration.ofDays(365));
+        for (Instant at : List.of(NOON, NOON.plusSeconds(1), wrong, wrong.plusSeconds(1))) {
+            catalogue.prune(retention.after(save("etcd-snapshot", at, false).name()));
+        }
+
+        assertThat(catalogue.list()).extracting(SavedSnapshot::createdAt).containsExactly(wrong, wrong.plusSeconds(1));
+    }
+
+    @Test
+    void filesOfOtherNamesAndNodesAreLeftAlone() throws IOException {
+        save("before-upgrade", NOON, false);
+        catalogue.save(new SaveOrder("before", "h2", false, ""), content(), NOON, NOBODY);
+        Path unfinished = Files.createFile(folder.resolve("before-h2-1.db.part"));
+
+        save("before", NOON, false);
+
+        assertThat(catalogue.prune(new Retention("before", "h1", 0))).hasSize(1);
+        assertThat(catalogue.list()).hasSize(2);
+        assertThat(unfinished).exists();
     }
 
     @Test
