@@ -5,12 +5,14 @@ import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
 import com.alipay.sofa.jraft.error.RetryAgainException;
 import com.alipay.sofa.jraft.option.RaftOptions;
 import com.alipay.sofa.jraft.storage.io.FileReader;
-import com.alipay.sofa.jraft.storage.io.LocalDirReader;
 import com.alipay.sofa.jraft.storage.snapshot.Snapshot;
 import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotMetaTable;
 import com.alipay.sofa.jraft.util.ByteBufferCollector;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
@@ -53,12 +55,22 @@ final class ServedFiles implements FileReader {
         if (!files.containsKey(name)) {
             throw new IOException("the state has no such file");
         }
-        int read = new LocalDirReader(source.path().toString())
-                .readFile(target, name, offset, Math.min(maxCount, MAX_CHUNK_BYTES));
-        if (read == EOF) {
+        ByteBuffer chunk = read(source.path().resolve(name), offset, (int) Math.min(maxCount, MAX_CHUNK_BYTES));
+        target.setBuffer(chunk);
+        if (chunk.hasRemaining()) {
             noteDelivered(name, files.size());
+            return EOF;
         }
-        return read;
+        return chunk.position();
+    }
+
+    /** The library's own reader grows its buffer in steps of 1 KiB and copies it each time. */
+    private static ByteBuffer read(Path file, long offset, int maxBytes) throws IOException {
+        byte[] bytes = new byte[maxBytes];
+        try (InputStream in = Files.newInputStream(file)) {
+            in.skipNBytes(offset);
+            return ByteBuffer.wrap(bytes).position(in.readNBytes(bytes, 0, maxBytes));
+        }
     }
 
     /** The first request starts the copy: a member that already has this snapshot makes none. */
