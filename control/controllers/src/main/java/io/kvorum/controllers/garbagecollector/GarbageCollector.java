@@ -65,7 +65,13 @@ public final class GarbageCollector implements Controller {
 
     @Override
     public void start() {
-        threads.add(Thread.ofVirtual().name("gc-discovery").start(this::followResources));
+        threads.add(Thread.ofVirtual().name("gc-discovery").start(() -> {
+            try {
+                followResources();
+            } finally {
+                closeWatches(); // a discovery may have started some after close()
+            }
+        }));
     }
 
     @Override
@@ -73,6 +79,10 @@ public final class GarbageCollector implements Controller {
         closed = true;
         queue.close();
         threads.forEach(Thread::interrupt);
+        closeWatches();
+    }
+
+    private void closeWatches() {
         watches.values().forEach(MetadataWatch::close);
     }
 
