@@ -89,7 +89,7 @@ final class LeaderTasks implements AutoCloseable {
 
     /** Called by the store. */
     void leadership(@Nullable Fence fence) {
-        enqueue(new Change(fence, false));
+        announce(new Change(fence, false));
     }
 
     private void enqueue(Change latest) {
@@ -130,36 +130,48 @@ final class LeaderTasks implements AutoCloseable {
         return isQuiet ? 0 : FIRST_SETTLING.toMillis() << recentChanges;
     }
 
-    /** What failed is tried again until leadership changes. */
+    /** A newer change cancels the start. A start that failed is retried until leadership changes. */
     private void begin(Change latest, Fence fence) throws InterruptedException {
         try {
-            setStarting(true);
             try {
+                if (!enterStart()) {
+                    return;
+                }
                 start(fence);
             } finally {
-                setStarting(false);
+                leaveStart();
             }
             isLeading = true;
             LOG.atInfo().addKeyValue("term", fence.term()).log("this server leads");
-        } catch (RuntimeException e) {
-            if (Thread.interrupted()) {
-                throw new InterruptedException("closed while the tasks started");
-            }
-            LOG.atError().setCause(e).log("controllers and scheduler could not be started, trying again");
+        } catch (InterruptedException | RuntimeException e) {
             end();
-            Thread.sleep(RETRY);
             if (changes.isEmpty()) {
-                enqueue(latest);
+                LOG.atError().setCause(e).log("controllers and scheduler could not be started, trying again");
+                Thread.sleep(RETRY);
+                retryUnlessChanged(latest);
             }
         }
     }
 
-    private synchronized void setStarting(boolean isStarting) {
-        this.isStarting = isStarting;
+    private synchronized void retryUnlessChanged(Change latest) {
+        if (changes.isEmpty()) {
+            enqueue(latest);
+        }
     }
 
-    /** The API is about to close: a start that waits for it would go on against a closed one. */
-    private synchronized void interruptStart() {
+    private synchronized boolean enterStart() {
+        isStarting = changes.isEmpty();
+        return isStarting;
+    }
+
+    private synchronized void leaveStart() {
+        isStarting = false;
+        var _ = Thread.interrupted(); // the change that caused it is in the queue
+    }
+
+    /** A start lists all objects, which is wasted work for a term that is over or an API that is closing. */
+    private synchronized void announce(Change change) {
+        enqueue(change);
         if (isStarting) {
             thread.interrupt();
         }
@@ -192,8 +204,7 @@ final class LeaderTasks implements AutoCloseable {
 
     @Override
     public void close() {
-        enqueue(new Change(null, true));
-        interruptStart();
+        announce(new Change(null, true));
         try {
             thread.join(10_000);
         } catch (InterruptedException e) {

@@ -12,6 +12,7 @@ import java.security.SecureRandom;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,6 +38,26 @@ class LeaderTasksTest {
         tasks.close();
 
         assertThat(ended.getCount()).isZero();
+    }
+
+    @Test
+    void lostLeadershipCancelsTheStartAndTheNextTermStartsAgain() throws InterruptedException {
+        var begun = new Semaphore(0);
+        var ended = new Semaphore(0);
+        LeaderTask counted = (running, client, informers) -> {
+            running.started("counted", ended::release);
+            begun.release();
+        };
+        try (LeaderTasks tasks = tasks(exchange -> exchange.respond(503, "text/plain", new byte[0]), counted)) {
+            tasks.leadership(new Fence(1));
+            assertThat(begun.tryAcquire(1, TimeUnit.MINUTES)).isTrue();
+
+            tasks.leadership(null);
+            assertThat(ended.tryAcquire(1, TimeUnit.MINUTES)).isTrue();
+
+            tasks.leadership(new Fence(3));
+            assertThat(begun.tryAcquire(1, TimeUnit.MINUTES)).isTrue();
+        }
     }
 
     @Test
