@@ -26,7 +26,7 @@ public record Retention(String prefix, String node, int keep, Optional<SnapshotN
         Pattern own = Pattern.compile(Pattern.quote(prefix + "-" + node + "-") + "\\d+(\\.zip)?");
         List<T> matching = snapshots.stream()
                 .filter(each -> own.matcher(name.apply(each).text()).matches())
-                .sorted(Comparator.comparing(each -> rank(name.apply(each))))
+                .sorted(Comparator.comparingInt(each -> rank(name.apply(each))))
                 .toList();
         return matching.subList(0, Math.max(0, matching.size() - keep));
     }
