@@ -133,9 +133,18 @@ final class DatabaseProcess implements AutoCloseable {
     void kill() {
         Process running = process;
         if (running != null) {
+            // PostgreSQL does not start while a backend of the killed server still holds the shared memory.
+            List<ProcessHandle> backends = running.descendants().toList();
             running.destroyForcibly();
+            backends.forEach(ProcessHandle::destroyForcibly);
             try {
                 boolean ignored = running.waitFor(20, TimeUnit.SECONDS);
+                long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
+                // An exited process has no command, even before it is reaped.
+                while (backends.stream().anyMatch(each -> each.info().command().isPresent())
+                        && System.nanoTime() - deadline < 0) {
+                    TimeUnit.MILLISECONDS.sleep(10);
+                }
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
             }
