@@ -26,6 +26,9 @@ final class PullRecords {
     private static final String PENDING = "pending-";
     private static final int MAX_LINES = 1000;
 
+    private record Pull(String image, String namespace) {}
+
+    private final List<Pull> running = new ArrayList<>();
     private final Path directory;
     private final Function<String, Optional<String>> imageIds;
     private boolean isRecovered;
@@ -48,16 +51,27 @@ final class PullRecords {
 
     private synchronized Optional<List<String>> grants(String imageId) {
         recover();
-        return read(record(imageId));
+        return read(record(imageId)).or(() -> grantsOfRunningPulls(imageId));
+    }
+
+    /** The runtime has an image before its pull returns and the record is written. */
+    private Optional<List<String>> grantsOfRunningPulls(String imageId) {
+        List<String> lines = running.stream()
+                .filter(pull -> imageIds.apply(pull.image()).equals(Optional.of(imageId)))
+                .map(pull -> namespaceLine(pull.namespace()))
+                .toList();
+        return lines.isEmpty() ? Optional.empty() : Optional.of(lines);
     }
 
     /** Called before a new image is pulled with credentials, so that a crash does not leave it without a record. */
     synchronized void begin(String image, String namespace) {
         recover();
         write(pending(image, namespace), List.of(image, namespace));
+        running.add(new Pull(image, namespace));
     }
 
     synchronized void end(String image, String namespace) {
+        running.remove(new Pull(image, namespace));
         delete(pending(image, namespace));
     }
 

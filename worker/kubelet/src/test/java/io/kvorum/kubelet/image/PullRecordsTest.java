@@ -59,4 +59,13 @@ class PullRecordsTest {
         assertThat(records().allows(ID, "b", List::of)).isFalse();
         assertThat(records().allows(ID, "a", List::of)).isTrue();
     }
+
+    @Test
+    void imageIsRestrictedBeforeItsPullReturns() {
+        PullRecords records = records();
+        records.begin("registry.example/private:1", "a");
+
+        assertThat(records.allows(ID, "a", List::of)).isTrue();
+        assertThat(records.allows(ID, "b", List::of)).isFalse();
+    }
 }
