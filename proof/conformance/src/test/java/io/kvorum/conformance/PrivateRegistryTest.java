@@ -33,7 +33,8 @@ class PrivateRegistryTest {
         Path tenantDirectory = Files.createDirectory(folder.resolve("tenant"));
         tenantRegistry = PrivateRegistry.start(
                 tenantDirectory,
-                Distribution.FOLDER.resolve("images/nginx.tar"),
+                // An image that the node imports from an archive would be available to all pods.
+                Distribution.FOLDER.resolve("images/on-demand/k3s-upgrade.tar"),
                 lab.subnet() + ".253",
                 "tenant:secret");
         Path settings = Files.createDirectories(lab.path("h1", "/etc/rancher/k3s"));
@@ -78,13 +79,6 @@ class PrivateRegistryTest {
 
     @Test
     void imagePulledWithASecretIsNotAvailableToOtherNamespaces() {
-        Duration limit = Duration.ofSeconds(60);
-        Await.until(
-                "the imported copy is removed",
-                limit,
-                () -> lab.exec("h1", limit, Distribution.command("crictl", "rmi", "nginx"))
-                                .exitCode()
-                        == 0);
         String image = "--image=" + tenantRegistry.authority() + "/shop/till:1";
         server.kubectl(
                 "create",
@@ -94,18 +88,27 @@ class PrivateRegistryTest {
                 "--docker-server=" + tenantRegistry.authority(),
                 "--docker-username=tenant",
                 "--docker-password=secret");
-        server.kubectl("run", "owner", image, "--overrides={\"spec\":{\"imagePullSecrets\":[{\"name\":\"pull\"}]}}");
+        server.kubectl(
+                "run",
+                "owner",
+                image,
+                "--overrides={\"spec\":{\"imagePullSecrets\":[{\"name\":\"pull\"}]}}",
+                "--command",
+                "--",
+                "sleep",
+                "3600");
         server.kubectl("wait", "--for=condition=Ready", "pod/owner", "--timeout=60s");
 
         server.kubectl("run", "-n", "kube-public", "stranger", image);
-        server.kubectl("run", "neighbour", image, "--image-pull-policy=Never");
+        server.kubectl("run", "neighbour", image, "--image-pull-policy=Never", "--command", "--", "sleep", "3600");
 
         server.kubectl("wait", "--for=condition=Ready", "pod/neighbour", "--timeout=60s");
         Await.until(
                 "the registry rejects the other namespace",
-                limit,
+                Duration.ofSeconds(60),
                 () -> server.kubectl("describe", "-n", "kube-public", "pod", "stranger")
-                        .contains("ErrImagePull"));
+                        .contains("ErrImagePull"),
+                () -> server.kubectl("describe", "-n", "kube-public", "pod", "stranger"));
     }
 
     @Test
