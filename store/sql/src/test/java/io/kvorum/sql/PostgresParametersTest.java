@@ -96,4 +96,12 @@ class PostgresParametersTest {
         assertThatThrownBy(() -> dialect("primary?application_name=other").connect())
                 .hasMessageContaining("primary");
     }
+
+    @Test
+    void secretOfTheClientIsNotSentAsASetting() {
+        assertThatThrownBy(() -> dialect("secret?sslpassword=hunter2"))
+                .isInstanceOf(OperatorError.class)
+                .hasMessageContaining("sslpassword")
+                .hasMessageNotContaining("hunter2");
+    }
 }
