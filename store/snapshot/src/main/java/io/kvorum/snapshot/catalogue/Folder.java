@@ -8,6 +8,8 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -48,13 +50,19 @@ record Folder(Path snapshots, Path metadata) {
         return file.getFileName().toString().endsWith(PART);
     }
 
-    /** Deletes the partial files and orphaned metadata of this node. Other servers may be saving to the same directory. */
-    void sweep(String node) throws IOException {
+    /**
+     * Deletes the partial files and orphaned metadata of this node. Other servers may be saving to the same directory, so partial files
+     * with another node name are deleted only after a day.
+     */
+    void sweep(String node, Instant now) throws IOException {
         Pattern own = Pattern.compile(".*" + Pattern.quote("-" + node + "-") + "\\d+(\\..*)?");
         Predicate<Path> isOwn =
                 file -> own.matcher(file.getFileName().toString()).matches();
+        Predicate<Path> isAbandoned = file ->
+                file.toFile().lastModified() < now.minus(Duration.ofDays(1)).toEpochMilli();
         try (Stream<Path> found = Files.list(snapshots)) {
-            for (Path part : found.filter(Folder::isPart).filter(isOwn).toList()) {
+            for (Path part :
+                    found.filter(Folder::isPart).filter(isOwn.or(isAbandoned)).toList()) {
                 Files.deleteIfExists(part);
             }
         }

@@ -49,7 +49,7 @@ public final class SnapshotCatalogue {
         }
         try {
             folder.create();
-            folder.sweep(order.node());
+            folder.sweep(order.node(), now);
             SnapshotName name = freeName(order, now);
             Path part = path.resolve(name.text() + ".db" + Folder.PART);
             Path zip = path.resolve(name.text() + Folder.PART);

@@ -8,6 +8,7 @@ import io.kvorum.snapshot.bbolt.SnapshotDamaged;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.Instant;
@@ -253,5 +254,18 @@ class SnapshotCatalogueTest {
         } catch (java.io.IOException e) {
             throw new java.io.UncheckedIOException(e);
         }
+    }
+
+    @Test
+    void partialFileOfAnotherNodeIsDeletedAfterADay() throws IOException {
+        Path part =
+                Files.writeString(Files.createDirectories(folder).resolve("etcd-snapshot-renamed-1.db.part"), "half");
+        Files.setLastModifiedTime(part, FileTime.from(NOON));
+
+        save("etcd-snapshot", NOON.plusSeconds(3600), false);
+        assertThat(part).exists();
+
+        save("etcd-snapshot", NOON.plusSeconds(25 * 3600), false);
+        assertThat(part).doesNotExist();
     }
 }
