@@ -1,6 +1,7 @@
 package io.kvorum.pki;
 
 import io.kvorum.files.AtomicFile;
+import io.kvorum.model.SubjectName;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyPair;
@@ -13,9 +14,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
-import org.bouncycastle.asn1.x500.X500Name;
-import org.bouncycastle.asn1.x500.style.BCStyle;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -86,16 +84,9 @@ public final class LeafFiles {
     private static boolean fits(Identity present, CertificateAuthority authority, LeafProfile profile, Instant now) {
         X509Certificate leaf = present.certificate();
         return leaf.getIssuerX500Principal().equals(authority.certificate().getSubjectX500Principal())
-                && hasCommonName(leaf, profile.commonName())
+                && SubjectName.of(leaf).commonName().equals(profile.commonName())
                 && (!isPlausible(now, authority) || isInSeason(leaf, now))
                 && alternativeNames(leaf).containsAll(canonical(profile.names()));
-    }
-
-    /** The common name of a kubelet's certificate changes with the node name. */
-    private static boolean hasCommonName(X509Certificate leaf, String commonName) {
-        X500Name subject = X500Name.getInstance(leaf.getSubjectX500Principal().getEncoded());
-        return Stream.of(subject.getRDNs(BCStyle.CN))
-                .anyMatch(name -> name.getFirst().getValue().toString().equals(commonName));
     }
 
     private static boolean isPlausible(Instant now, CertificateAuthority authority) {
