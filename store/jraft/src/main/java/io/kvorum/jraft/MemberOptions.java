@@ -9,10 +9,17 @@ import io.kvorum.raft.Member;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** The library's options for one member, and by them its own network: the library hands them to {@link PeerRpcFactory}. */
 final class MemberOptions extends NodeOptions {
+    /** The leader's heap is larger than a follower's, and its CPUs are busier. */
+    private static final int PAUSE_FACTOR = 3;
+    /** The election timeout of K3s. */
+    private static final long MAX_EXTENDED_MILLIS = 5000;
+
     private final PeerNetwork network;
+    private volatile @Nullable CollectionPauses pauses;
 
     MemberOptions(JRaftLogConfig config, PeerNetwork network) {
         this.network = network;
@@ -67,6 +74,20 @@ final class MemberOptions extends NodeOptions {
         options.setSyncMeta(true);
         options.setOpenStatistics(false);
         return options;
+    }
+
+    /** Called after the node has started, because it derives the heartbeat interval and its timers from the configured timeout. */
+    void allowFor(CollectionPauses measured) {
+        pauses = measured;
+    }
+
+    /** All members hold the same objects, so this member's garbage collections show how long a healthy leader may be silent. */
+    @Override
+    public int getElectionTimeoutMs() {
+        CollectionPauses measured = pauses;
+        long extended =
+                measured == null ? 0 : PAUSE_FACTOR * measured.expected().toMillis();
+        return (int) Math.max(super.getElectionTimeoutMs(), Math.min(extended, MAX_EXTENDED_MILLIS));
     }
 
     /**

@@ -208,6 +208,7 @@ final class RunningMember implements Applier.Listener {
             if (!node.init(options)) {
                 throw new LogUnusable("could not start the log in %s: %s".formatted(config.folder(), whyNot()));
             }
+            options.allowFor(CollectionPauses.ofThisProcess());
             PeerClient started = node.client();
             client = started;
             proposals = new Proposals(

@@ -15,20 +15,40 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class MemberOptionsTest {
-    @Test
-    void aLeaderThatHearsOfNoMajorityGivesUpOnlyWhenAnotherCouldHaveBeenElected(@TempDir Path folder) {
+    @TempDir
+    Path directory;
+
+    private MemberOptions options() {
         Member self = TestMember.voter(1);
         var plain = new PeerSecurity.PlainOnLoopback();
-        JRaftLogConfig config = TestMember.config(folder, self, List.of(self), plain);
-        var addresses = new AddressBook(folder.resolve("addresses"), self.id(), self.peerAddress());
-        var cluster = new ClusterName(folder.resolve("cluster"), 7, List.of(self));
+        JRaftLogConfig config = TestMember.config(directory, self, List.of(self), plain);
+        var addresses = new AddressBook(directory.resolve("addresses"), self.id(), self.peerAddress());
+        var cluster = new ClusterName(directory.resolve("cluster"), 7, List.of(self));
         try (ScheduledExecutorService timers = Executors.newSingleThreadScheduledExecutor();
                 var network = new PeerNetwork(self.id(), self.peerAddress(), plain, timers, addresses, cluster)) {
-            var options = new MemberOptions(config, network);
-
-            int latestElection =
-                    options.getElectionTimeoutMs() + options.getRaftOptions().getMaxElectionDelayMs();
-            assertThat(options.getLeaderLeaseTimeoutMs()).isGreaterThanOrEqualTo(latestElection);
+            return new MemberOptions(config, network);
         }
+    }
+
+    private int electionTimeoutAfterPause(long millis) {
+        MemberOptions options = options();
+        options.allowFor(new CollectionPauses(() -> new CollectionPauses.Totals(1, millis), () -> 0));
+        return options.getElectionTimeoutMs();
+    }
+
+    @Test
+    void aLeaderThatHearsOfNoMajorityGivesUpOnlyWhenAnotherCouldHaveBeenElected() {
+        MemberOptions options = options();
+
+        int latestElection =
+                options.getElectionTimeoutMs() + options.getRaftOptions().getMaxElectionDelayMs();
+        assertThat(options.getLeaderLeaseTimeoutMs()).isGreaterThanOrEqualTo(latestElection);
+    }
+
+    @Test
+    void longGarbageCollectionsExtendTheElectionTimeoutUpToFiveSeconds() {
+        assertThat(electionTimeoutAfterPause(50)).isEqualTo(options().getElectionTimeoutMs());
+        assertThat(electionTimeoutAfterPause(900)).isEqualTo(2700);
+        assertThat(electionTimeoutAfterPause(60_000)).isEqualTo(5000);
     }
 }

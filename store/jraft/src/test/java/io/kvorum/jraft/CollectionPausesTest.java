@@ -1,0 +1,43 @@
+package io.kvorum.jraft;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+
+class CollectionPausesTest {
+    private CollectionPauses.Totals totals = new CollectionPauses.Totals(0, 0);
+    private long seconds;
+    private final CollectionPauses pauses = new CollectionPauses(() -> totals, () -> TimeUnit.SECONDS.toNanos(seconds));
+
+    private Duration expectedAfter(long millis) {
+        totals = new CollectionPauses.Totals(totals.count() + 1, totals.millis() + millis);
+        return pauses.expected();
+    }
+
+    @Test
+    void longestPauseCountsForAMinute() {
+        assertThat(pauses.expected()).isZero();
+        assertThat(expectedAfter(900)).hasMillis(900);
+        seconds += 50;
+        assertThat(expectedAfter(100)).hasMillis(900);
+        seconds += 11;
+        assertThat(pauses.expected()).hasMillis(100);
+    }
+
+    @Test
+    void lastPauseCountsUntilTheNext() {
+        expectedAfter(700);
+        seconds += 86_400;
+
+        assertThat(pauses.expected()).hasMillis(700);
+    }
+
+    @Test
+    void collectionsOfThisProcessAreSeen() {
+        System.gc();
+
+        assertThat(CollectionPauses.ofThisProcess().expected()).isPositive();
+    }
+}
