@@ -17,22 +17,6 @@ final class SnapshotFiles extends LocalSnapshotWriter {
 
     @Override
     public boolean sync() throws IOException {
-        boolean isShort = false;
-        try {
-            while (true) {
-                try {
-                    return super.sync();
-                } catch (IOException e) {
-                    isShort |= RoomWatch.isShortage(e);
-                    if (!RoomWatch.isShortage(e) || !room.waitForRoom(e)) {
-                        throw e;
-                    }
-                }
-            }
-        } finally {
-            if (isShort) {
-                room.roomAgain(); // also after an interrupt; another writer that still waits reports the shortage again
-            }
-        }
+        return room.retry(super::sync);
     }
 }

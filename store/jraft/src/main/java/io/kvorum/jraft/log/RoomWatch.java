@@ -23,6 +23,32 @@ public interface RoomWatch {
     /** There was room after all. */
     void roomAgain();
 
+    /** A write that leaves nothing behind when the disk is full. */
+    interface Write<T> {
+        T run() throws IOException;
+    }
+
+    /** Retries the write while the disk is full. */
+    default <T> T retry(Write<T> write) throws IOException {
+        boolean isShort = false;
+        try {
+            while (true) {
+                try {
+                    return write.run();
+                } catch (IOException e) {
+                    isShort |= isShortage(e);
+                    if (!isShortage(e) || !waitForRoom(e)) {
+                        throw e;
+                    }
+                }
+            }
+        } finally {
+            if (isShort) {
+                roomAgain(); // also after an interrupt; another writer that still waits reports the shortage again
+            }
+        }
+    }
+
     /** The JDK says it by the system's words only. */
     static boolean isShortage(IOException failure) {
         String text = String.valueOf(failure.getMessage());

@@ -165,7 +165,8 @@ public final class SegmentedLog implements Closeable {
         changing("append to", () -> {
             List<LogRecord> records = batch(entries);
             ByteBuffer bytes = encoded(records);
-            Segment segment = patiently(() -> {
+            // Space is taken before a byte of the entries is written, so a full disk leaves the log as it was.
+            Segment segment = watch.retry(() -> {
                 Segment last = segmentForNextBatch();
                 last.makeRoom(bytes.remaining(), sizes.preallocateBytes());
                 return last;
@@ -173,29 +174,6 @@ public final class SegmentedLog implements Closeable {
             segment.write(bytes);
             locked(() -> records.forEach(segment::note));
         });
-    }
-
-    private interface RoomTaking {
-        Segment take() throws IOException;
-    }
-
-    /** Room is taken before a byte of the entries is written, so a shortage leaves the log as it was. */
-    private Segment patiently(RoomTaking taking) throws IOException {
-        boolean isShort = false;
-        while (true) {
-            try {
-                Segment taken = taking.take();
-                if (isShort) {
-                    watch.roomAgain();
-                }
-                return taken;
-            } catch (IOException e) {
-                if (!RoomWatch.isShortage(e) || !watch.waitForRoom(e)) {
-                    throw e;
-                }
-                isShort = true;
-            }
-        }
     }
 
     private Segment segmentForNextBatch() throws IOException {
@@ -286,7 +264,7 @@ public final class SegmentedLog implements Closeable {
         Invariant.check(nextIndex > 0, "no log begins with entry %d", nextIndex);
         changing("reset", () -> {
             var gone = List.copyOf(segments.values());
-            patiently(() -> addSegment(nextIndex, true));
+            watch.retry(() -> addSegment(nextIndex, true));
             for (Segment segment : gone.reversed()) {
                 if (segment.firstIndex() == nextIndex) {
                     segment.close(); // its file was replaced

@@ -3,13 +3,13 @@ package io.kvorum.jraft.transfer;
 import com.alipay.sofa.jraft.entity.LocalFileMetaOutter.LocalFileMeta;
 import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotMetaTable;
 import io.kvorum.files.Folders;
+import io.kvorum.jraft.log.RoomWatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ScheduledExecutorService;
@@ -24,8 +24,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class IncomingState {
     private static final Logger LOG = LoggerFactory.getLogger(IncomingState.class);
-    private static final Duration KEPT_FOR_RESUMPTION = Duration.ofMinutes(5);
-
     private static final String UNCHECKED = "unchecked";
 
     /** One large sync at the end would hold up the other writers of the disk. */
@@ -72,6 +70,11 @@ public final class IncomingState {
                 verify(file.getKey(), file.getValue(), listing.getFileMeta(file.getKey()));
             }
             return files;
+        } catch (IOException e) {
+            if (RoomWatch.isShortage(e)) {
+                Folders.delete(directory); // the log needs the space more
+            }
+            throw e;
         } finally {
             downloading.unlock();
             scheduleDiscard(download);
@@ -129,7 +132,7 @@ public final class IncomingState {
 
     private void scheduleDiscard(long download) {
         Runnable discard = () -> Thread.startVirtualThread(() -> discardAfter(download));
-        var _ = timers.schedule(discard, KEPT_FOR_RESUMPTION.toSeconds(), TimeUnit.SECONDS);
+        var _ = timers.schedule(discard, OutgoingState.KEPT_FOR_RESUMPTION.toSeconds(), TimeUnit.SECONDS);
     }
 
     private void discardAfter(long download) {

@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class OutgoingState {
     private static final Logger LOG = LoggerFactory.getLogger(OutgoingState.class);
-    private static final Duration KEPT_FOR_RESUMPTION = Duration.ofMinutes(5);
+    static final Duration KEPT_FOR_RESUMPTION = Duration.ofMinutes(5);
 
     /** The free space that a copy must leave for the log. */
     private static final long RESERVED_BYTES = 16 << 20;

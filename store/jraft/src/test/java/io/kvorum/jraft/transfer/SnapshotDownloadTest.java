@@ -1,6 +1,7 @@
 package io.kvorum.jraft.transfer;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.alipay.sofa.jraft.entity.LocalFileMetaOutter.LocalFileMeta;
 import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
@@ -99,5 +100,19 @@ class SnapshotDownloadTest {
         offer("../../vote", "1");
         assertRejected("outside the snapshot");
         assertThat(directory.resolve("vote")).doesNotExist();
+    }
+
+    @Test
+    void downloadThatFillsTheDiskIsDeletedAtOnce() {
+        var incoming = new IncomingState(directory.resolve("incoming"), _ -> true, timers);
+        RemoteFiles remote = (name, _, _) -> {
+            if (name.equals("position")) {
+                return new RemoteFiles.Chunk(ByteString.copyFromUtf8(contents.get(name)), true);
+            }
+            throw new IOException("No space left on device");
+        };
+
+        assertThatThrownBy(() -> incoming.download(remote, listing)).isInstanceOf(IOException.class);
+        assertThat(directory.resolve("incoming")).doesNotExist();
     }
 }
