@@ -17,7 +17,7 @@ final class HeapCollector implements AutoCloseable {
     /** A collection that frees less is not worth its pause. */
     private static final long LEAST_GROWTH_BYTES = 24L << 20;
     /** Growth at which a collection does not wait for the next look. */
-    private static final long ALERT_GROWTH_BYTES = 64L << 20;
+    private static final long ALERT_GROWTH_BYTES = 48L << 20;
 
     /** More than the start of a small cluster puts into the old generation. */
     private static final long START_BYTES = 128L << 20;

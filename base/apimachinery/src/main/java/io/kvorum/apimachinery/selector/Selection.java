@@ -70,10 +70,14 @@ public final class Selection {
 
     /** Looks into the stored JSON of an object without building a tree. */
     public boolean matches(Bytes json) {
-        return isEverything() || matches(scanner.scan(json.toByteArray()));
+        return isEverything() || matches(scan(json));
     }
 
-    private boolean matches(Scanned scanned) {
+    Scanned scan(Bytes json) {
+        return scanner.scan(json.toByteArray());
+    }
+
+    boolean matches(Scanned scanned) {
         return labels.matches(scanned.labels()) && fields.matches(label -> known.value(label, scanned.fields()));
     }
 

@@ -8,14 +8,23 @@ import java.util.List;
 import java.util.Set;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Reduces an object's JSON to its labels and selectable fields, which a {@link Selection} matches as it would the object. Thread-safe. */
+/**
+ * Reduces an object's JSON to its labels and selectable fields, which a {@link Selection} matches as it would the object. Name and
+ * namespace are left out, so that consecutive objects with the same labels share one projection. Thread-safe.
+ */
 public final class SelectorProjection {
+    private static final String NAME = "metadata.name";
+    private static final String NAMESPACE = "metadata.namespace";
+
     private final Set<String> paths;
     private final ObjectScanner scanner;
+    private volatile Bytes last = Bytes.EMPTY;
 
     public SelectorProjection(FieldLabels fields) {
         this.paths = fields.paths();
-        this.scanner = new ObjectScanner(paths);
+        this.scanner = new ObjectScanner(paths.stream()
+                .filter(path -> !path.equals(NAME) && !path.equals(NAMESPACE))
+                .toList());
     }
 
     /** False for a selection by a field that became selectable later, or only in another version of the resource. */
@@ -38,6 +47,20 @@ public final class SelectorProjection {
             }
             parent.put(steps.getLast(), value);
         });
-        return JsonText.stored(reduced);
+        Bytes projection = JsonText.stored(reduced);
+        Bytes shared = last;
+        if (projection.equals(shared)) {
+            return shared;
+        }
+        last = projection;
+        return projection;
+    }
+
+    /** @param namespace empty for a cluster-scoped object */
+    public static boolean matches(Selection selection, Bytes projection, String namespace, String name) {
+        ObjectScanner.Scanned scanned = selection.scan(projection);
+        scanned.fields().put(NAME, name);
+        scanned.fields().put(NAMESPACE, namespace);
+        return selection.matches(scanned);
     }
 }

@@ -5,20 +5,28 @@ import io.fabric8.kubernetes.api.model.SecretBuilder;
 import io.fabric8.kubernetes.api.model.ServiceAccount;
 import io.fabric8.kubernetes.api.model.authentication.TokenRequest;
 import io.fabric8.kubernetes.api.model.authentication.TokenRequestBuilder;
+import io.kvorum.client.ApiResource;
 import io.kvorum.client.Informer;
+import io.kvorum.client.MetadataWatch;
 import io.kvorum.client.ObjectApi;
 import io.kvorum.client.ObjectKey;
+import io.kvorum.client.ObjectMetadata;
 import io.kvorum.client.Result;
 import io.kvorum.client.Scope;
 import io.kvorum.controllers.ControllerContext;
 import io.kvorum.controllers.KeyedController;
 import io.kvorum.controllers.Values;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Fills Secrets of type {@code kubernetes.io/service-account-token}, and deletes them with their ServiceAccount. The token is
@@ -26,6 +34,7 @@ import java.util.TreeMap;
  * Secrets; writes the Secrets.
  */
 public final class TokenSecretController extends KeyedController {
+    private static final Logger LOG = LoggerFactory.getLogger(TokenSecretController.class);
     private static final String TYPE = "kubernetes.io/service-account-token";
     private static final String NAME = "kubernetes.io/service-account.name";
     private static final String UID = "kubernetes.io/service-account.uid";
@@ -36,22 +45,70 @@ public final class TokenSecretController extends KeyedController {
     private final ControllerContext context;
     private final String authorityPem;
     private final Informer<Secret> secrets;
+    private final MetadataWatch accounts;
+    private volatile @Nullable Thread firstList;
 
     public TokenSecretController(ControllerContext context, String authorityPem) {
         super("serviceaccount-token", 1);
         this.context = context;
         this.authorityPem = authorityPem;
         this.secrets = context.informers().of(Secret.class, Scope.field("type", TYPE));
-        secrets.addIndex(
-                BY_ACCOUNT,
-                secret -> accountOf(secret).map(ObjectKey::toString).stream().toList());
+        secrets.addIndex(BY_ACCOUNT, TokenSecretController::accountReferences);
         follow(secrets);
-        context.informers().of(ServiceAccount.class).onChange((before, after) -> {
-            if (before == null || after == null) {
-                String account = ObjectKey.of(newest(before, after)).toString();
-                secrets.byIndex(BY_ACCOUNT, account).forEach(secret -> enqueue(ObjectKey.of(secret)));
+        this.accounts =
+                new MetadataWatch(context.api().client(), ApiResource.of(ServiceAccount.class), new AccountListener());
+    }
+
+    /** Only metadata is watched, since a cluster may have tens of thousands of ServiceAccounts and few such Secrets. */
+    private final class AccountListener implements MetadataWatch.Listener {
+        @Override
+        public void present(ApiResource resource, ObjectMetadata account) {
+            enqueueAll(secrets.byIndex(BY_ACCOUNT, account.key().toString()));
+        }
+
+        @Override
+        public void gone(String uid) {
+            enqueueAll(secrets.byIndex(BY_ACCOUNT, uid));
+        }
+    }
+
+    private void enqueueAll(List<Secret> found) {
+        found.forEach(secret -> enqueue(ObjectKey.of(secret)));
+    }
+
+    @Override
+    public void start() {
+        super.start();
+        accounts.start();
+        firstList = Thread.ofVirtual().name("serviceaccount-list").start(this::recheckAfterFirstList);
+    }
+
+    /** A ServiceAccount that is deleted before the first list is never reported as gone. */
+    private void recheckAfterFirstList() {
+        try {
+            while (!accounts.awaitListed(Duration.ofMinutes(1))) {
+                LOG.atWarn().log("ServiceAccounts have not been listed yet");
             }
-        });
+            enqueueAll(secrets.all());
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    @Override
+    public void close() {
+        Optional.ofNullable(firstList).ifPresent(Thread::interrupt);
+        accounts.close();
+        super.close();
+    }
+
+    /** The key and the UID of the Secret's ServiceAccount. */
+    private static List<String> accountReferences(Secret secret) {
+        return Stream.concat(
+                        accountOf(secret).map(ObjectKey::toString).stream(),
+                        Stream.ofNullable(
+                                Values.or(secret.getMetadata().getAnnotations()).get(UID)))
+                .toList();
     }
 
     private static Optional<ObjectKey> accountOf(Secret secret) {

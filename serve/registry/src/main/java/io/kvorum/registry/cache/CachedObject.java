@@ -63,15 +63,22 @@ public final class CachedObject {
     }
 
     /** Empty when only the value in the store can tell. */
-    Optional<Boolean> matches(Selection selection, SelectorProjection projector) {
+    Optional<Boolean> matches(Selection selection, SelectorProjection projector, boolean isNamespaced) {
         if (selection.isEverything()) {
             return Optional.of(true);
         }
         Bytes json = value;
-        if (json == null && projector.covers(selection)) {
-            json = projection;
+        if (json != null) {
+            return Optional.of(selection.matches(json));
         }
-        return Optional.ofNullable(json).map(selection::matches);
+        Bytes reduced = projection;
+        if (reduced == null || !projector.covers(selection)) {
+            return Optional.empty();
+        }
+        String path = key.bytes().utf8();
+        int slash = path.lastIndexOf('/');
+        String namespace = isNamespaced ? path.substring(path.lastIndexOf('/', slash - 1) + 1, slash) : "";
+        return Optional.of(SelectorProjection.matches(selection, reduced, namespace, path.substring(slash + 1)));
     }
 
     /** Drops the value but keeps what selectors need, unless that is large too. */

@@ -27,12 +27,14 @@ final class ObjectSource {
     private final Store store;
     private final ValueReader values;
     private final SelectorProjection projector;
+    private final boolean isNamespaced;
     private final boolean isDecoded;
 
     ObjectSource(Store store, ValueReader values, ResourceType type, FieldLabels fields) {
         this.store = store;
         this.values = values;
         this.projector = new SelectorProjection(fields);
+        this.isNamespaced = type.isNamespaced();
         this.isDecoded = type.schema().startsWith("io.k8s.")
                 ? !NOT_DECODED.contains(type.id().resource())
                 : DECODED_GROUPS.contains(type.id().group());
@@ -51,7 +53,7 @@ final class ObjectSource {
 
     /** @param at a revision at which the entry was current */
     boolean matches(CachedObject object, Selection selection, Revision at) {
-        return object.matches(selection, projector)
+        return object.matches(selection, projector, isNamespaced)
                 .orElseGet(() -> selection.matches(read(object, at).value()));
     }
 
