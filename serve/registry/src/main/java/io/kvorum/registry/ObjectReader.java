@@ -38,6 +38,9 @@ final class ObjectReader {
      */
     private static final Duration ELECTION = Duration.ofSeconds(2);
 
+    /** The wait for a revision that exists, and that the cache has yet to process on a busy host. */
+    private static final Duration CACHE_LAG = Duration.ofSeconds(30);
+
     private static final String EXACT = "Exact";
     private static final String NOT_OLDER = "NotOlderThan";
 
@@ -125,7 +128,7 @@ final class ObjectReader {
         if (version.isEmpty()) {
             Present present = catchUp();
             staleSince = present.staleSince();
-            cache.await(present.revision(), PATIENCE);
+            cache.await(present.revision(), CACHE_LAG);
         } else if (!isAnything) {
             cache.await(revision(version), PATIENCE);
         }
@@ -294,7 +297,7 @@ final class ObjectReader {
         String version = options.resourceVersion();
         boolean isOpen = version.isEmpty() || version.equals("0");
         if (version.isEmpty()) {
-            cache.await(catchUp().revision(), PATIENCE);
+            cache.await(catchUp().revision(), CACHE_LAG);
         } else if (!isOpen) {
             cache.await(revision(version), PATIENCE);
         }

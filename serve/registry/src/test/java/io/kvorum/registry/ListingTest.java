@@ -7,6 +7,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.kvorum.apimachinery.status.ApiException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
@@ -118,5 +121,18 @@ class ListingTest {
     void aMatchNeedsAResourceVersion() {
         assertThatThrownBy(() -> cluster.registry.list(cluster.configMaps, ListOptions.ALL.at("", "Exact")))
                 .hasMessageContaining("resourceVersionMatch is forbidden unless resourceVersion is provided");
+    }
+
+    @Test
+    void consistentListWaitsForALaggingCacheLongerThanForAFutureRevision() throws Exception {
+        cluster.memory().holdWatches(true);
+        fill(1);
+        var list = CompletableFuture.supplyAsync(
+                () -> cluster.registry.list(cluster.configMaps, ListOptions.ALL), Thread::startVirtualThread);
+
+        assertThatThrownBy(() -> list.get(4, TimeUnit.SECONDS)).isInstanceOf(TimeoutException.class);
+        cluster.memory().holdWatches(false);
+
+        assertThat(list.get().items()).hasSize(1);
     }
 }

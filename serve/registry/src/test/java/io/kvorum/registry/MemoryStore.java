@@ -33,11 +33,17 @@ public final class MemoryStore implements Store {
     private long revision = 1;
     private long compacted;
     private boolean hasQuorum = true;
+    private boolean holdsWatches;
     private int barriers;
     private @Nullable LeadershipListener listener;
 
     public synchronized void loseQuorum() {
         hasQuorum = false;
+    }
+
+    synchronized void holdWatches(boolean holds) {
+        holdsWatches = holds;
+        notifyAll();
     }
 
     public synchronized void regainQuorum() {
@@ -183,7 +189,7 @@ public final class MemoryStore implements Store {
         public Optional<WatchBatch> next(Duration patience) throws InterruptedException {
             synchronized (MemoryStore.this) {
                 long deadline = System.nanoTime() + patience.toNanos();
-                while (revision < next) {
+                while (revision < next || holdsWatches) {
                     long left = (deadline - System.nanoTime()) / 1_000_000;
                     if (left <= 0) {
                         return Optional.empty();
