@@ -2,6 +2,7 @@ package io.kvorum.sql;
 
 import io.kvorum.model.OperatorError;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -10,8 +11,16 @@ import java.util.Map;
  *
  * @param socket a file; empty where host and port count
  * @param encryption what {@code tls=} says; empty without it
+ * @param session the statements that set the other parameters
  */
-record MySqlAddress(String host, int port, String socket, Account account, String database, String encryption) {
+record MySqlAddress(
+        String host,
+        int port,
+        String socket,
+        Account account,
+        String database,
+        String encryption,
+        List<String> session) {
     private static final String FORM = "mysql://USER:PASSWORD@tcp(HOST:3306)/DATABASE";
     private static final String DEFAULT_SOCKET = "/var/run/mysqld/mysqld.sock";
     private static final String DEFAULT_DATABASE = "kubernetes";
@@ -52,7 +61,8 @@ record MySqlAddress(String host, int port, String socket, Account account, Strin
                 isSocket ? server.substring("unix(".length(), server.length() - 1) : "",
                 new Account(account[0], account.length > 1 ? account[1] : ""),
                 database.isEmpty() ? DEFAULT_DATABASE : database,
-                parameters.getOrDefault("tls", ""));
+                parameters.getOrDefault("tls", ""),
+                MySqlParameters.sessionStatements(parameters));
     }
 
     private static String hostAndPort(String server) {

@@ -139,6 +139,9 @@ final class MySqlDialect implements Dialect {
         Connection connection =
                 MySqlConnection.open(new MariadbConnectionFactory(configuration(database)).create(), CALL_LIMIT, limit);
         try (Statement statement = connection.createStatement()) {
+            for (String text : address.session()) {
+                statement.execute(text);
+            }
             for (String text : SESSION) {
                 statement.execute(text);
             }

@@ -100,4 +100,27 @@ class MySqlServersTest extends SharedDatabase {
             assertThat(connection.isValid(1)).isTrue();
         }
     }
+
+    @Test
+    void otherParametersAreSessionVariables() throws Exception {
+        try (Connection connection = withParameters("parseTime=true&time_zone=%27%2B02%3A00%27")
+                        .connect();
+                Statement statement = connection.createStatement();
+                ResultSet shown = statement.executeQuery("SELECT @@time_zone")) {
+            assertThat(shown.next()).isTrue();
+            assertThat(shown.getString(1)).isEqualTo("+02:00");
+        }
+        assertThatThrownBy(() -> withParameters("tiem_zone=1")).hasMessageContaining("tiem_zone");
+        for (String rejected : List.of("serverPubKey=k", "autocommit=0", "sql_mode=1;DROP", "sql_mode=%zz")) {
+            assertThatThrownBy(() -> withParameters(rejected)).isInstanceOf(OperatorError.class);
+        }
+    }
+
+    private MySqlDialect withParameters(String query) throws SQLException {
+        var plain = (Datastore.MySql) database();
+        var dialect = new MySqlDialect(
+                new Datastore.MySql(new Endpoint(plain.endpoint().text() + "?" + query), plain.tls()));
+        dialect.prepare();
+        return dialect;
+    }
 }
