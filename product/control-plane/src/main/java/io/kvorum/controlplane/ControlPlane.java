@@ -56,7 +56,7 @@ public final class ControlPlane {
      */
     public StoreStart.Opened openStore(ServerCertificates.Names names, MemberIdentity member, StoreOrigin origin) {
         StoreStart.Opened opened = StoreStart.open(settings, certificates, names, member, origin, clock);
-        parts.started("store", opened.store());
+        parts.started("store", opened.store()).clusterVersion().start();
         return opened;
     }
 

@@ -49,6 +49,7 @@ final class RunningMember implements AutoCloseable {
         JRaftLog log = JRaftLog.open(logConfig(flags, arguments, folder.resolve("wal")));
         EngineConfig config = arguments.engine(folder.resolve("state"));
         EmbeddedStore store = EmbeddedStore.open(config, log, InstantSource.system());
+        store.clusterVersion().start();
         var server = new EtcdServer(serverConfig(flags), store, new SecureRandom());
         try {
             server.start();

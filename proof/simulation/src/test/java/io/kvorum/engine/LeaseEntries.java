@@ -15,6 +15,6 @@ public final class LeaseEntries {
 
     /** @param fenceTerm the only term it may be committed in; 0 means any */
     public static Bytes of(long number, Instant at, long fenceTerm, Command command) {
-        return EntryCodec.encode(new Entry(new Entry.Id(RUN, number), at, fenceTerm, command));
+        return EntryCodec.encode(new Entry(new Entry.Id(RUN, number), at, fenceTerm, command), true);
     }
 }

@@ -47,7 +47,7 @@ public abstract sealed class BackendException extends RuntimeException {
 
     /** The file cannot be used: rights, a broken disk, a wrong version. */
     public static final class Unusable extends BackendException {
-        Unusable(Path folder, String reason) {
+        public Unusable(Path folder, String reason) {
             super("the database in %s cannot be used: %s".formatted(folder, reason));
         }
     }

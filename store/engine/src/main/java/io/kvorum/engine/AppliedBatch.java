@@ -3,6 +3,7 @@ package io.kvorum.engine;
 import io.kvorum.backend.BackendException;
 import io.kvorum.mvcc.Applied;
 import io.kvorum.mvcc.Changes;
+import io.kvorum.mvcc.Command;
 import io.kvorum.mvcc.Outcome;
 import io.kvorum.mvcc.RecordMissing;
 import io.kvorum.raft.LogPosition;
@@ -17,10 +18,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Entries that are applied together, under the write lock. Used by one thread, once.
  *
- * <p>An entry that the machine fails at is tried again on a machine made anew from the state. If that fails too, it fails
- * at every member, now and after each restart, since they have the same state and the same entry: it is passed over by
- * all and changes nothing. A failure of the file is this member's alone and is thrown; so is an entry that cannot be
- * read, since a newer program at another member can.
+ * <p>An entry that fails is retried on a machine rebuilt from the stored state, and without its response, which only one member
+ * builds. If it fails again, the failure is thrown and this member stops: other members may apply the entry, so skipping it would
+ * fork the history. The exception is an {@link Changes.UnstorableKey}, which every member rejects alike.
  */
 final class AppliedBatch {
     private static final Logger log = LoggerFactory.getLogger(AppliedBatch.class);
@@ -31,21 +31,28 @@ final class AppliedBatch {
     private final List<Committed> batch;
     private final Replica.Writer writer;
     private final Waiters waiters;
+    private final Machine machine;
+    /** The index of the last entry whose effect is in the state already. */
     private final long behind;
+
     private final List<Result> results = new ArrayList<>();
     private int next;
+    private int retried = -1;
     private boolean hasChanged;
 
-    /**
-     * @param from the first entry of the batch that is not done yet
-     * @param behind index of the last entry whose effect is in the state already
-     */
-    AppliedBatch(List<Committed> batch, int from, Replica.Writer writer, Waiters waiters, long behind) {
+    /** Runs one command. */
+    interface Machine {
+        Applied apply(Command command, Changes changes, boolean isAwaited);
+    }
+
+    /** @param from the first entry of the batch that is not done yet */
+    AppliedBatch(List<Committed> batch, int from, Replica.Writer writer, Waiters waiters, Machine machine) {
         this.batch = batch;
         this.next = from;
         this.writer = writer;
         this.waiters = waiters;
-        this.behind = behind;
+        this.machine = machine;
+        this.behind = writer.applied().index();
     }
 
     /** What became of one entry. */
@@ -64,6 +71,20 @@ final class AppliedBatch {
     /** Whether there is something for the file. */
     boolean hasChanged() {
         return hasChanged;
+    }
+
+    /** True if the entries only updated what exists, as the heartbeats of an idle cluster do. */
+    boolean hasOnlyUpdated() {
+        return results.stream().allMatch(AppliedBatch::isUpdate);
+    }
+
+    private static boolean isUpdate(Result result) {
+        Command command = result.entry().command();
+        Applied applied = result.applied();
+        return (command instanceof Command.Transact || command instanceof Command.LeaseCheckpoint)
+                && (applied == null
+                        || applied.events().stream()
+                                .allMatch(event -> event.now().version() > 1));
     }
 
     void apply() {
@@ -85,17 +106,15 @@ final class AppliedBatch {
         log.atWarn()
                 .setCause(failure)
                 .addKeyValue("position", batch.get(failed).position())
-                .log("an entry could not be applied; it is tried again on the state as it is stored");
+                .log("failed to apply an entry; retrying on the stored state");
         writer.restore();
         applyUpTo(failed);
+        retried = failed;
         try {
             applyUpTo(failed + 1);
-        } catch (RuntimeException e) {
-            if (isOfTheFile(e)) {
-                throw e;
-            }
+        } catch (Changes.UnstorableKey e) {
             writer.restore();
-            passOver(batch.get(failed), e);
+            reject(batch.get(failed), e);
             next = failed + 1;
         }
     }
@@ -120,7 +139,7 @@ final class AppliedBatch {
                 Committed committed = batch.get(reached++);
                 // A snapshot may be newer than the log thinks: what is in it already must not happen twice.
                 if (committed.position().index() > behind && !committed.entry().isEmpty()) {
-                    applied.add(apply(committed, changes));
+                    applied.add(apply(committed, changes, next == retried));
                 }
             }
             commit(changes, batch.get(reached - 1).position());
@@ -136,21 +155,20 @@ final class AppliedBatch {
         hasChanged |= !changes.isEmpty();
     }
 
-    private Result apply(Committed committed, Changes changes) {
+    private Result apply(Committed committed, Changes changes, boolean isRetry) {
         Entry entry = EntryCodec.decode(committed.entry());
         long term = committed.position().term();
         if (entry.fenceTerm() != 0 && entry.fenceTerm() != term) {
             return new Result(entry, new ProposalResult.Deposed(term), null);
         }
-        Applied applied = writer.apply(entry.command(), changes, waiters.isAwaited(entry.id()));
-        return new Result(entry, new ProposalResult.Done(applied), applied);
+        Applied applied = machine.apply(entry.command(), changes, !isRetry && waiters.isAwaited(entry.id()));
+        ProposalResult result = isRetry
+                ? new ProposalResult.Lost("this member failed to build the response; its log has the reason")
+                : new ProposalResult.Done(applied);
+        return new Result(entry, result, applied);
     }
 
-    private void passOver(Committed committed, RuntimeException failure) {
-        log.atError()
-                .setCause(failure)
-                .addKeyValue("position", committed.position())
-                .log("an entry cannot be applied at any member and is passed over; please report this");
+    private void reject(Committed committed, Changes.UnstorableKey failure) {
         try (LayeredState state = writer.state()) {
             commit(new Changes(state), committed.position());
         }

@@ -88,8 +88,7 @@ final class Applier implements StateMachine {
         parts.committer().makeRoom(replica);
         AppliedBatch[] applied = new AppliedBatch[1];
         replica.write(writer -> {
-            applied[0] = new AppliedBatch(
-                    batch, from, writer, parts.waiters(), replica.applied().index());
+            applied[0] = new AppliedBatch(batch, from, writer, parts.waiters(), writer::apply);
             applied[0].apply();
             writer.publish();
             if (writer.hasToSweep()) {
@@ -98,7 +97,7 @@ final class Applier implements StateMachine {
         });
         publish(applied[0].results(), replica);
         if (applied[0].hasChanged()) {
-            parts.committer().changed(replica);
+            parts.committer().changed(replica, applied[0].hasOnlyUpdated());
         }
         return applied[0].next();
     }
@@ -147,6 +146,7 @@ final class Applier implements StateMachine {
             case Command.ChangeAlarm ignored -> {}
             case Command.DescribeMember ignored -> {}
             case Command.ForgetMember ignored -> {}
+            case Command.RaiseClusterVersion ignored -> {}
             case Command.ChangeAuth change -> parts.tokens().changed(change.change());
             case Command.Authorized authorized -> tell(authorized.command(), outcome);
         }

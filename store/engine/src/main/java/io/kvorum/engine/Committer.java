@@ -34,6 +34,7 @@ final class Committer implements AutoCloseable {
     private final FlushSchedule schedule;
     private final BiConsumer<String, Throwable> failed;
     private final AtomicBoolean isDue = new AtomicBoolean();
+    private final AtomicBoolean areUpdatesDue = new AtomicBoolean();
     private final AtomicBoolean isPlenty = new AtomicBoolean();
     private boolean isHampered;
 
@@ -58,10 +59,16 @@ final class Committer implements AutoCloseable {
         }
     }
 
-    /** After something was applied that has to reach the file. */
-    void changed(Replica replica) {
-        if (isDue.compareAndSet(false, true)) {
+    /**
+     * Schedules a flush after entries were applied.
+     *
+     * @param isUpdate true if they neither created nor deleted anything
+     */
+    void changed(Replica replica, boolean isUpdate) {
+        if (!isUpdate && isDue.compareAndSet(false, true)) {
             schedule.due(this::flushDue);
+        } else if (!isDue.get() && areUpdatesDue.compareAndSet(false, true)) {
+            schedule.updated(this::flushUpdates);
         }
         if (replica.pendingBytes() > PLENTY_BYTES && isPlenty.compareAndSet(false, true)) {
             schedule.plenty(this::flushPlenty);
@@ -75,6 +82,11 @@ final class Committer implements AutoCloseable {
 
     private void flushDue() {
         isDue.set(false);
+        flushInBackground();
+    }
+
+    private void flushUpdates() {
+        areUpdatesDue.set(false);
         flushInBackground();
     }
 

@@ -44,9 +44,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The store inside this process: one member of a replicated log, with its state in an LMDB file. Any thread may call. */
 public final class EmbeddedStore implements Store {
-    /** Each time the file's upper pages are written anew; the longer, the more the log hands over after a crash. */
-    private static final Duration FLUSH_DELAY = Duration.ofSeconds(1);
-
     private final EngineConfig config;
     private final ReplicatedLog log;
     private final CurrentReplica currentReplica;
@@ -69,7 +66,7 @@ public final class EmbeddedStore implements Store {
     private final Members members;
     private final LearnerPromoter learnerPromoter;
     private final HistoryCheck historyCheck;
-    private final NewerEntries newerEntries;
+    private final ClusterVersion clusterVersion;
     private final Accounts accounts;
     private final Scrubber scrubber;
     private final AtomicBoolean isDamaged = new AtomicBoolean();
@@ -86,7 +83,11 @@ public final class EmbeddedStore implements Store {
         hub = new WatchHub(config.historyBytes(), currentReplica::get, health);
         committer = new Committer(currentReplica, health, waiters, flushes, this::failed);
         sweeper = new Sweeper(currentReplica, committer);
-        proposer = new Proposer(config, log, clock, new Proposer.Parts(health, waiters, quorum));
+        clusterVersion = new ClusterVersion(
+                () -> ClusterVersion.ofOtherMembers(log),
+                () -> currentReplica.get().mvcc().clusterVersion(),
+                this::raiseClusterVersion);
+        proposer = new Proposer(config, log, clock, new Proposer.Parts(health, waiters, quorum, clusterVersion));
         quota = new Quota(config.quotaBytes(), currentReplica, proposer, log.self());
         leaseClock = new LeaseClock(
                 nanoTime, log.electionTimeout(), new LeaseClock.Parts(this::leasesNow, this::expire, this::checkpoint));
@@ -105,13 +106,15 @@ public final class EmbeddedStore implements Store {
                         leaseClock,
                         tokens,
                         quota));
-        leases = new Leases(proposer, leaseClock, currentReplica, quota, this::stillLeads, log.electionTimeout());
+        leases = new Leases(proposer, leaseClock, currentReplica, quota, this::stillLeads, log);
         upkeep = new Upkeep(currentReplica, proposer, log, config);
         members = new Members(log, currentReplica, proposer);
         learnerPromoter =
                 new LearnerPromoter(log, () -> currentReplica.get().mvcc().members());
         historyCheck = new HistoryCheck(log, upkeep);
-        newerEntries = NewerEntries.of(log);
+        log.answerWith(question -> ClusterVersion.answer(question)
+                .or(() -> ForwardedRenewals.answer(question, leases::renewInMemory))
+                .orElseGet(() -> historyCheck.answer(question)));
         accounts = new Accounts(currentReplica, proposer, tokens);
         autoCompactor = new AutoCompactor(
                 config.autoCompaction(),
@@ -130,12 +133,12 @@ public final class EmbeddedStore implements Store {
      * Returns at once: while there is no leader yet, writes are refused with {@link StoreException.NoQuorum}.
      */
     public static EmbeddedStore open(EngineConfig config, ReplicatedLog log, InstantSource clock) {
-        return open(config, log, clock, System::nanoTime, new FlushThread(FLUSH_DELAY));
+        return open(config, log, clock, System::nanoTime, new FlushThread());
     }
 
     /** With a clock of the caller's for leases, which only ever goes forward. */
     static EmbeddedStore open(EngineConfig config, ReplicatedLog log, InstantSource clock, LongSupplier nanoTime) {
-        return open(config, log, clock, nanoTime, new FlushThread(FLUSH_DELAY));
+        return open(config, log, clock, nanoTime, new FlushThread());
     }
 
     /** With a clock of the caller's for leases, which only ever goes forward, and its own time to write to the file. */
@@ -204,6 +207,13 @@ public final class EmbeddedStore implements Store {
             return log.trouble();
         } catch (LogUnavailable e) {
             return Optional.ofNullable(e.getMessage());
+        }
+    }
+
+    private void raiseClusterVersion(long version) {
+        Fence fence = leadershipListeners.fence();
+        if (fence != null) {
+            proposer.propose(new Command.RaiseClusterVersion(version), fence);
         }
     }
 
@@ -341,7 +351,9 @@ public final class EmbeddedStore implements Store {
     private TxnRules rulesFor(Operation.Txn txn) {
         boolean isDifferent = TxnRules.FIRST.violation(txn).isPresent()
                 && TxnRules.ETCD.violation(txn).isEmpty();
-        return isDifferent && newerEntries.areKnownToAll() ? TxnRules.ETCD : TxnRules.FIRST;
+        return isDifferent && clusterVersion.isSupportedByAll(ClusterVersion.ETCD_TXN_RULES)
+                ? TxnRules.ETCD
+                : TxnRules.FIRST;
     }
 
     private static Answered<Answer.OfTxn> answered(Applied applied) {
@@ -412,6 +424,10 @@ public final class EmbeddedStore implements Store {
 
     public Leases leases() {
         return leases;
+    }
+
+    public ClusterVersion clusterVersion() {
+        return clusterVersion;
     }
 
     public Upkeep upkeep() {
@@ -564,6 +580,7 @@ public final class EmbeddedStore implements Store {
         autoCompactor.close();
         learnerPromoter.close();
         historyCheck.close();
+        clusterVersion.close();
         scrubber.close();
         waiters.loseAll("the store is closed");
         appliedIndex.stop();

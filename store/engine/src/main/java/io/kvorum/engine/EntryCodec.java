@@ -9,13 +9,16 @@ import io.kvorum.mvcc.MemberRecord;
 import io.kvorum.mvcc.TxnRules;
 import java.time.Instant;
 import java.util.List;
+import java.util.zip.CRC32C;
 
 /**
- * The bytes of an entry: format version, request id, time, fence, then the command. Members of a cluster under upgrade
+ * The bytes of an entry: format version, request id, time, fence, the command, and from format 2 a CRC-32C of all that. Members of a cluster under upgrade
  * read each other's entries, so a version once released is read for ever. Stateless; any thread may call it.
  */
 final class EntryCodec {
-    private static final int VERSION = 1;
+    private static final int PLAIN = 1;
+    /** From cluster version {@link ClusterVersion#ENTRY_CHECKSUMS}. */
+    private static final int WITH_CHECKSUM = 2;
 
     private static final int TRANSACT = 1;
     private static final int COMPACT = 2;
@@ -29,8 +32,10 @@ final class EntryCodec {
     private static final int AUTHORIZED = 10;
     private static final int LEASE_PROBE = 11;
     private static final int LEASE_EXPIRE = 12;
-    /** Only where {@link NewerEntries} are known to all. */
+    /** From cluster version {@link ClusterVersion#ETCD_TXN_RULES}. */
     private static final int TRANSACT_AS_ETCD = 13;
+
+    private static final int RAISE_CLUSTER_VERSION = 14;
 
     /** Enough for an entry without keys and values. */
     private static final int LITTLE = 64;
@@ -39,15 +44,24 @@ final class EntryCodec {
 
     private EntryCodec() {}
 
-    static Bytes encode(Entry entry) {
-        ByteWriter out = new ByteWriter(expectedBytes(entry.command()));
-        out.octet(VERSION);
+    static Bytes encode(Entry entry, boolean hasChecksum) {
+        ByteWriter out = new ByteWriter(expectedBytes(entry.command()) + Long.BYTES);
+        out.octet(hasChecksum ? WITH_CHECKSUM : PLAIN);
         out.fixed(entry.id().run());
         out.number(entry.id().number());
         out.number(entry.at().toEpochMilli());
         out.number(entry.fenceTerm());
         write(entry.command(), out);
+        if (hasChecksum) {
+            out.fixed(checksum(out.toBytes()));
+        }
         return out.toBytes();
+    }
+
+    private static long checksum(Bytes bytes) {
+        var crc = new CRC32C();
+        crc.update(bytes.asReadOnlyBuffer());
+        return crc.getValue();
     }
 
     private static int expectedBytes(Command command) {
@@ -63,6 +77,7 @@ final class EntryCodec {
                     Command.ChangeAlarm _,
                     Command.DescribeMember _,
                     Command.ForgetMember _,
+                    Command.RaiseClusterVersion _,
                     Command.ChangeAuth _ -> LITTLE;
         };
     }
@@ -114,6 +129,10 @@ final class EntryCodec {
                 out.octet(FORGET_MEMBER);
                 out.number(forget.id());
             }
+            case Command.RaiseClusterVersion raise -> {
+                out.octet(RAISE_CLUSTER_VERSION);
+                out.number(raise.version());
+            }
             case Command.ChangeAuth change -> {
                 out.octet(CHANGE_AUTH);
                 AuthCodec.write(change.change(), out);
@@ -143,11 +162,11 @@ final class EntryCodec {
     }
 
     private static Entry read(Bytes bytes) {
-        ByteReader in = new ByteReader(bytes);
-        int version = in.octet();
-        if (version != VERSION) {
+        ByteReader in = new ByteReader(verified(bytes));
+        int format = in.octet();
+        if (format != PLAIN && format != WITH_CHECKSUM) {
             throw new IllegalArgumentException(
-                    "an entry has format %d, this program reads up to %d; update it".formatted(version, VERSION));
+                    "an entry has format %d, this program reads up to %d; update it".formatted(format, WITH_CHECKSUM));
         }
         Entry.Id id = new Entry.Id(in.fixed(), in.number());
         Instant at = Instant.ofEpochMilli(in.number());
@@ -156,6 +175,27 @@ final class EntryCodec {
             throw new IllegalArgumentException("an entry has bytes behind its end");
         }
         return entry;
+    }
+
+    /** Returns the entry without its checksum. */
+    private static Bytes verified(Bytes entry) {
+        if (entry.at(0) != WITH_CHECKSUM) {
+            return entry;
+        }
+        int end = Math.max(0, entry.length() - Long.BYTES);
+        Bytes content = entry.slice(0, end);
+        if (new ByteReader(entry.slice(end, entry.length())).fixed() != checksum(content)) {
+            throw new IllegalArgumentException(
+                    "an entry does not match its checksum: it was damaged after it was proposed");
+        }
+        return content;
+    }
+
+    private static Command raiseClusterVersion(long version) {
+        ClusterVersion.problemWith(version).ifPresent(problem -> {
+            throw new IllegalArgumentException(problem);
+        });
+        return new Command.RaiseClusterVersion(version);
     }
 
     private static Command command(ByteReader in) {
@@ -171,6 +211,7 @@ final class EntryCodec {
             case CHANGE_ALARM -> new Command.ChangeAlarm(new Alarm(in.number(), ALARMS.get(in.octet())), in.flag());
             case DESCRIBE_MEMBER -> new Command.DescribeMember(MemberRecord.decode(in.bytes()));
             case FORGET_MEMBER -> new Command.ForgetMember(in.number());
+            case RAISE_CLUSTER_VERSION -> raiseClusterVersion(in.number());
             case CHANGE_AUTH -> new Command.ChangeAuth(AuthCodec.read(in));
             case LEASE_PROBE -> new Command.LeaseProbe(new LeaseId(in.number()));
             case AUTHORIZED -> new Command.Authorized(in.number(), command(in));

@@ -5,6 +5,11 @@ interface FlushSchedule {
     /** Something waits to be written: runs the flush once, some time later, on a thread that may block. Any thread. */
     void due(Runnable flush);
 
+    /** As {@link #due}, for changes that only updated what exists and may wait longer. */
+    default void updated(Runnable flush) {
+        due(flush);
+    }
+
     /** So much waits that it should not wait longer: as {@link #due}, but now. Any thread. */
     void plenty(Runnable flush);
 

@@ -8,22 +8,30 @@ import java.util.concurrent.TimeUnit;
 final class FlushThread implements FlushSchedule {
     private static final Duration CLOSE_PATIENCE = Duration.ofSeconds(10);
 
-    private final Duration delay;
+    /** A member that restarts without a quorum serves what is in the file, so new and deleted keys get there soon. */
+    private static final Duration DELAY = Duration.ofSeconds(1);
+    /** Each flush rewrites the file's upper pages, and an idle cluster updates its leases all the time. */
+    private static final Duration UPDATE_DELAY = Duration.ofMinutes(1);
+
     private final ScheduledThreadPoolExecutor thread = new ScheduledThreadPoolExecutor(
             1, Thread.ofPlatform().daemon().name("store-flush").factory());
 
-    FlushThread(Duration delay) {
-        this.delay = delay;
+    FlushThread() {
         thread.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
     }
 
     @Override
     public void due(Runnable flush) {
-        schedule(flush, delay);
+        schedule(flush, DELAY);
+    }
+
+    @Override
+    public void updated(Runnable flush) {
+        schedule(flush, UPDATE_DELAY);
     }
 
     private void schedule(Runnable flush, Duration after) {
-        // At most three wait, so the queue is bounded; once it is closed, nothing more is to be applied.
+        // At most one of each kind waits, so the queue is bounded; once it is closed, nothing more is to be applied.
         if (!thread.isShutdown()) {
             thread.schedule(flush, after.toNanos(), TimeUnit.NANOSECONDS);
         }

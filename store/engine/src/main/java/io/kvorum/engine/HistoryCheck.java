@@ -41,7 +41,6 @@ final class HistoryCheck implements AutoCloseable {
     HistoryCheck(ReplicatedLog log, Upkeep upkeep) {
         this.log = log;
         this.upkeep = upkeep;
-        log.answerWith(question -> NewerEntries.answer(question).orElseGet(() -> answer(question)));
         this.thread = Thread.ofVirtual().name("history-check").start(this::run);
     }
 
@@ -140,7 +139,7 @@ final class HistoryCheck implements AutoCloseable {
     }
 
     /** Another member leads and asks; empty when this one cannot say. */
-    private Bytes answer(Bytes question) {
+    Bytes answer(Bytes question) {
         Revision upTo = new Revision(new ByteReader(question).number());
         try {
             Upkeep.HistoryHash own = upkeep.hashHistory(upTo);

@@ -4,6 +4,7 @@ import io.kvorum.model.Key;
 import io.kvorum.mvcc.Command;
 import io.kvorum.mvcc.Lease;
 import io.kvorum.mvcc.LeaseId;
+import io.kvorum.raft.ReplicatedLog;
 import io.kvorum.store.Fence;
 import io.kvorum.store.StoreException;
 import java.time.Duration;
@@ -25,6 +26,7 @@ public final class Leases {
     private final CurrentReplica currentReplica;
     private final Quota quota;
     private final Predicate<Fence> stillLeads;
+    private final ForwardedRenewals forwarded;
     private final long leastSeconds;
 
     /** @param stillLeads asks the others whether this member's lead has lasted until the moment it asks them */
@@ -34,13 +36,14 @@ public final class Leases {
             CurrentReplica currentReplica,
             Quota quota,
             Predicate<Fence> stillLeads,
-            Duration electionTimeout) {
+            ReplicatedLog log) {
         this.proposer = proposer;
         this.clock = clock;
         this.currentReplica = currentReplica;
         this.quota = quota;
         this.stillLeads = stillLeads;
-        this.leastSeconds = leastSeconds(electionTimeout);
+        this.forwarded = ForwardedRenewals.of(log);
+        this.leastSeconds = leastSeconds(log.electionTimeout());
     }
 
     /** As etcd: one and a half elections, rounded up, so that a change of leaders leaves time to renew. */
@@ -64,7 +67,7 @@ public final class Leases {
 
     /**
      * Gives the lease its whole time again. The leader does so in memory, and makes sure that it still leads: another
-     * may long be counting from the moment it was elected. Elsewhere it goes through the log.
+     * may long be counting from the moment it was elected. A follower asks the leader, and uses the log if that fails.
      *
      * @return the whole time
      * @throws StoreException.LeaseNotFound when there is none, or it has run out
@@ -79,10 +82,25 @@ public final class Leases {
         if (fence != null && !clock.renew(id)) {
             throw new StoreException.LeaseNotFound();
         }
-        if (isKnownShorter || fence == null || !stillLeads.test(fence)) {
+        if (isKnownShorter || !(fence == null ? forwarded.renewAtLeader(id) : stillLeads.test(fence))) {
             proposer.propose(new Command.LeaseCheckpoint(id, 0), null);
         }
         return lease.ttlSeconds();
+    }
+
+    /** Renews a lease for a follower. Returns false if that needs the log. */
+    boolean renewInMemory(LeaseId id) {
+        Lease lease = currentReplica.get().lease(id);
+        Fence fence = clock.fence();
+        try {
+            return lease != null
+                    && lease.remainingSeconds() == 0
+                    && fence != null
+                    && clock.renew(id)
+                    && stillLeads.test(fence);
+        } catch (StoreException _) {
+            return false;
+        }
     }
 
     /**

@@ -28,7 +28,7 @@ final class Proposer {
     }
 
     /** What it asks and tells. */
-    record Parts(Health health, Waiters waiters, Quorum quorum) {}
+    record Parts(Health health, Waiters waiters, Quorum quorum, ClusterVersion clusterVersion) {}
 
     /**
      * Waits for it.
@@ -71,7 +71,9 @@ final class Proposer {
     private Waiters.Waiter enter(Command command, @Nullable Fence fence) {
         parts.health().refuseWritesUnlessServing();
         Entry.Id id = parts.waiters().nextId();
-        Bytes entry = EntryCodec.encode(new Entry(id, clock.instant(), fence == null ? 0 : fence.term(), command));
+        Bytes entry = EntryCodec.encode(
+                new Entry(id, clock.instant(), fence == null ? 0 : fence.term(), command),
+                parts.clusterVersion().current() >= ClusterVersion.ENTRY_CHECKSUMS);
         if (entry.length() > config.maxRequestBytes()) {
             throw new StoreException.TooLarge(entry.length(), config.maxRequestBytes());
         }

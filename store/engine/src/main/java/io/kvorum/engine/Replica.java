@@ -87,6 +87,9 @@ final class Replica implements AutoCloseable {
         Backend backend = openBackend(folder, library, config);
         try (LayeredState state = new LayeredState(Layers.none(), backend::viewOfWriter)) {
             var replica = new Replica(folder, backend, Mvcc.restore(state), monitoring);
+            ClusterVersion.problemWith(replica.mvcc.clusterVersion()).ifPresent(problem -> {
+                throw new BackendException.Unusable(folder, problem);
+            });
             backend.whenDamaged(monitoring.damaged());
             return replica;
         } catch (IllegalArgumentException | IndexOutOfBoundsException | BufferUnderflowException e) {
@@ -150,6 +153,10 @@ final class Replica implements AutoCloseable {
                 mvcc = Mvcc.restore(state);
                 reader = mvcc.reader();
             }
+        }
+
+        LogPosition applied() {
+            return applied;
         }
 
         Revision revision() {

@@ -36,11 +36,22 @@ class FlushTest {
     /** Flushes when told; closing is a crash. */
     private static final class ByHand implements FlushSchedule {
         private final Deque<Runnable> due = new ArrayDeque<>();
+        private final Deque<Runnable> late = new ArrayDeque<>();
         private final Deque<Runnable> urgent = new ArrayDeque<>();
 
         @Override
         public synchronized void due(Runnable flush) {
             due.add(flush);
+        }
+
+        @Override
+        public synchronized void updated(Runnable flush) {
+            late.add(flush);
+        }
+
+        synchronized void runLate() {
+            List.copyOf(late).forEach(Runnable::run);
+            late.clear();
         }
 
         synchronized void run() {
@@ -263,6 +274,26 @@ class FlushTest {
 
             assertThatThrownBy(() -> write.get(2, TimeUnit.SECONDS))
                     .hasCauseInstanceOf(StoreException.OutcomeUnknown.class);
+        }
+    }
+
+    @Test
+    void updatesWaitLongerThanNewAndDeletedKeys() {
+        try (StoreScript script = open("db")) {
+            script.put("a", "1");
+            flushes.run();
+            assertThat(log.applied().index()).isEqualTo(1);
+
+            script.put("a", "2");
+            flushes.run();
+            assertThat(log.applied().index()).isEqualTo(1);
+            flushes.runLate();
+            assertThat(log.applied().index()).isEqualTo(2);
+
+            script.put("a", "3");
+            script.delete("a");
+            flushes.run();
+            assertThat(log.applied().index()).isEqualTo(4);
         }
     }
 }

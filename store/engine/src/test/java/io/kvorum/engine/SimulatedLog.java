@@ -70,6 +70,10 @@ final class SimulatedLog implements ReplicatedLog {
         promised = more;
     }
 
+    synchronized List<StateMachine.Committed> entries() {
+        return List.copyOf(entries);
+    }
+
     LogPosition applied() {
         return machine.applied();
     }

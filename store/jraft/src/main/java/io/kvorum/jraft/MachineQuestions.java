@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
 final class MachineQuestions {
     private static final Logger LOG = LoggerFactory.getLogger(MachineQuestions.class);
     /** Answered at once; more go unanswered, and whoever asks comes again. */
-    private static final int MOST_AT_ONCE = 2;
+    private static final int MOST_AT_ONCE = 8;
 
     private final UnaryOperator<Bytes> answering;
     private final Semaphore free = new Semaphore(MOST_AT_ONCE);

@@ -61,6 +61,7 @@ final class AlarmTable {
             case Command.ChangeAlarm ignored -> null;
             case Command.DescribeMember ignored -> null;
             case Command.ForgetMember ignored -> null;
+            case Command.RaiseClusterVersion ignored -> null;
             case Command.ChangeAuth ignored -> null;
             case Command.Authorized ignored -> null;
         };

@@ -35,7 +35,7 @@ public final class Changes {
     private void add(Change change) {
         int length = change.key().length();
         if (length < 1 || length > NameKey.MOST_KEY_BYTES) {
-            throw new IllegalArgumentException("a key in table %s has %d bytes; the file takes 1 to %d"
+            throw new UnstorableKey("a key in table %s has %d bytes; the file takes 1 to %d"
                     .formatted(change.table().text(), length, NameKey.MOST_KEY_BYTES));
         }
         list.add(change);
@@ -65,6 +65,13 @@ public final class Changes {
 
     public boolean isEmpty() {
         return list.isEmpty();
+    }
+
+    /** A key that the file cannot hold. It follows from the command alone, so every member finds it. */
+    public static final class UnstorableKey extends IllegalArgumentException {
+        UnstorableKey(String message) {
+            super(message);
+        }
     }
 
     /** @param value null deletes the key */

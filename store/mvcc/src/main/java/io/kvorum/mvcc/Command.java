@@ -43,6 +43,9 @@ public sealed interface Command {
     /** Forgets what a member is called: it was removed. */
     record ForgetMember(long id) implements Command {}
 
+    /** Records that all members support a cluster version. It never goes down. */
+    record RaiseClusterVersion(long version) implements Command {}
+
     /** Changes who may do what. */
     record ChangeAuth(AuthChange change) implements Command {}
 

@@ -19,6 +19,7 @@ public final class Mvcc {
 
     static final Bytes COMPACTED = Bytes.utf8("compacted");
     static final Bytes SWEPT = Bytes.utf8("swept");
+    private static final Bytes CLUSTER_VERSION = Bytes.utf8("cluster-version");
 
     private final KeyIndex index;
     private final LeaseTable leases;
@@ -28,6 +29,7 @@ public final class Mvcc {
     private final AuthTable auth;
     private long revision;
     private volatile long compacted;
+    private volatile long clusterVersion;
 
     private Mvcc(Restoration restored, StoredState disk, long compacted) {
         this.index = restored.index();
@@ -38,6 +40,7 @@ public final class Mvcc {
         this.auth = new AuthTable(disk);
         this.revision = Math.max(Math.max(FIRST_REVISION, compacted), restored.newest());
         this.compacted = compacted;
+        this.clusterVersion = number(disk.read(Table.META, CLUSTER_VERSION));
     }
 
     /** Rebuilds the machine from what lies on disk, by one scan. */
@@ -95,6 +98,7 @@ public final class Mvcc {
             case Command.ChangeAlarm alarm -> unchanged(alarms.change(alarm, changes));
             case Command.DescribeMember describe -> unchanged(members.describe(describe.member(), changes));
             case Command.ForgetMember forget -> unchanged(members.forget(forget.id(), changes));
+            case Command.RaiseClusterVersion raise -> raiseClusterVersion(raise.version(), changes);
             case Command.ChangeAuth change -> unchanged(auth.change(change.change(), changes));
             case Command.Authorized authorized -> authorized(authorized, changes, isAwaited);
         };
@@ -209,6 +213,14 @@ public final class Mvcc {
         return unchanged(new Outcome.LeaseCheckpointed());
     }
 
+    private Applied raiseClusterVersion(long version, Changes changes) {
+        if (version > clusterVersion) {
+            clusterVersion = version;
+            changes.put(Table.META, CLUSTER_VERSION, number(version));
+        }
+        return unchanged(new Outcome.Changed());
+    }
+
     private Applied unchanged(Outcome outcome) {
         return new Applied(new Revision(revision), outcome, List.of());
     }
@@ -235,6 +247,11 @@ public final class Mvcc {
     /** Any thread may ask. */
     public Revision compacted() {
         return new Revision(compacted);
+    }
+
+    /** 0 until one was recorded. Any thread may ask. */
+    public long clusterVersion() {
+        return clusterVersion;
     }
 
     /** Any thread may ask. */

@@ -55,6 +55,7 @@ final class NaiveStore {
             case Command.ChangeAlarm ignored -> done(new Outcome.Changed());
             case Command.DescribeMember ignored -> done(new Outcome.Changed());
             case Command.ForgetMember ignored -> done(new Outcome.Changed());
+            case Command.RaiseClusterVersion ignored -> done(new Outcome.Changed());
             case Command.ChangeAuth ignored -> done(new Outcome.Changed());
             case Command.Authorized authorized -> apply(authorized.command());
         };
