@@ -37,6 +37,19 @@ sealed interface Fault {
 
     record SlowAll(int delayMillis, int lossPercent) implements Fault {}
 
+    /** Large values are written while one member's bandwidth is limited. */
+    record Throttle(int place, int kbitPerSecond) implements Fault {}
+
+    /** A member falls behind the log, and is disturbed while it receives the state over a slow link. */
+    record CatchUp(int place, Disturbance disturbance) implements Fault {}
+
+    enum Disturbance {
+        NONE,
+        LEADER_TO_RECEIVER,
+        LEADER_TO_ANOTHER,
+        FULL_DISK
+    }
+
     record FillDisk(int place) implements Fault {}
 
     /** A crash in the middle of a write to the log. */

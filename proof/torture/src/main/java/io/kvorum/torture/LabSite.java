@@ -171,6 +171,11 @@ final class LabSite implements Site {
     }
 
     @Override
+    public void throttle(int host, int kbitPerSecond) {
+        lab("slow", name(host), "1", "0", Integer.toString(kbitPerSecond));
+    }
+
+    @Override
     public void heal(int host) {
         lab("heal", name(host));
     }

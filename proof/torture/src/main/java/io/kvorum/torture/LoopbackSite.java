@@ -104,6 +104,11 @@ final class LoopbackSite implements Site {
     }
 
     @Override
+    public void throttle(int host, int kbitPerSecond) {
+        throw noFaults();
+    }
+
+    @Override
     public void heal(int host) {}
 
     @Override

@@ -40,10 +40,6 @@ final class MemberProcess {
         return wasEnded;
     }
 
-    int exitCode() {
-        return process.exitValue();
-    }
-
     /** kill -9, and it is gone when this returns. */
     void kill() {
         wasEnded = true;

@@ -27,6 +27,7 @@ final class Rack implements AutoCloseable {
     private final List<Seat> seats;
     private final Map<Integer, Door> doors;
     private final Tally tally;
+    private final List<String> unplannedStops = new ArrayList<>();
     private int named;
 
     /** Members sit on the first hosts; the others stay free for members added later. */
@@ -132,10 +133,25 @@ final class Rack implements AutoCloseable {
         }
         MemberProcess last = seat.process();
         if (last != null && !last.wasEnded()) {
-            tally.note("a member exited by itself with code " + last.exitCode());
-            System.err.printf("h%d exited by itself: %s%n", seat.host(), logEnd(seat, 1500));
+            stoppedByItself(seat);
         }
         start(seat, sitter);
+    }
+
+    /** Only a member that was removed, or whose files were damaged on purpose, may stop. */
+    synchronized void stoppedByItself(Seat seat) {
+        String log = logEnd(seat, 4000);
+        if (seat.wasHarmed() || log.contains("was removed")) {
+            tally.note("a removed or damaged member stopped");
+        } else {
+            unplannedStops.add("h%d stopped: %s".formatted(seat.host(), log));
+        }
+    }
+
+    synchronized List<String> takeUnplannedStops() {
+        List<String> taken = List.copyOf(unplannedStops);
+        unplannedStops.clear();
+        return taken;
     }
 
     private void start(Seat seat, Sitter sitter) {

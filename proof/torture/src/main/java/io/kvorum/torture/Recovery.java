@@ -65,6 +65,7 @@ final class Recovery {
             silent = silent();
             // what was asked for under faults, and answered by nobody, may be done as late as now
         } while (silent.isPresent() && membership.isOut(silent.get()));
+        rack.takeUnplannedStops().forEach(evidence -> verdict.broken("no member needs a restart", evidence));
         silent.ifPresent(seat -> verdict.broken(
                 "every member recovers when the faults end",
                 "h%d does not answer; what its threads did is at the end of its log".formatted(seat.host())));
@@ -80,11 +81,10 @@ final class Recovery {
         return Optional.empty();
     }
 
-    /** A member that gave up, as one may that could not write down its vote, is started anew: a stopped one serves nobody. */
+    /** Restarts a member that has stopped, so that the round can be judged. */
     private void wake(Seat seat) {
         if (seat.isRunning() && hasStopped(rack.door(seat.host()))) {
-            tally.note("a member had stopped serving and was started anew");
-            System.err.printf("h%d had stopped serving: %s%n", seat.host(), rack.logEnd(seat, 4000));
+            rack.stoppedByItself(seat);
             rack.kill(seat);
         }
         rack.restart(seat);

@@ -30,6 +30,7 @@ final class Round {
     private final Book book;
     private final Random random;
     private final String prefix;
+    private final boolean hasTransfers;
     private final AtomicBoolean clientsAreOver = new AtomicBoolean();
     private final AtomicBoolean watchersAreOver = new AtomicBoolean();
     private final List<Thread> clients = new ArrayList<>();
@@ -43,6 +44,7 @@ final class Round {
         this.book = new Book(parts.verdict());
         this.random = new Random(seed * 31 + number);
         this.prefix = "round" + number;
+        this.hasTransfers = number % 2 == 1 && parts.site().hasFaults();
     }
 
     /** False when it makes no sense to go on: the cluster did not recover. */
@@ -151,7 +153,9 @@ final class Round {
     private void makeTrouble(Duration length) throws InterruptedException {
         var faults = new Trouble(parts, new Random(random.nextLong()), this::mayCompactTo);
         var upkeep = new Trouble(parts, new Random(random.nextLong()), this::mayCompactTo);
-        Schedule faultSchedule = Schedule.faults(random, length, parts.site().hasFaults());
+        Schedule faultSchedule = hasTransfers
+                ? Schedule.transfers(random, length)
+                : Schedule.faults(random, length, parts.site().hasFaults());
         Schedule upkeepSchedule = Schedule.upkeep(random, length);
         long end = System.nanoTime() + length.toNanos();
         Thread administrator = Thread.ofVirtual().name("upkeep").start(() -> {

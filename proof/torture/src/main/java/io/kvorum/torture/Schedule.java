@@ -36,6 +36,19 @@ record Schedule(List<Step> steps) {
         return new Schedule(steps);
     }
 
+    /** Faults with large values and limited bandwidth. They take long, so they have rounds of their own. */
+    static Schedule transfers(Random random, Duration length) {
+        List<Step> steps = new ArrayList<>();
+        Fault.Disturbance[] disturbances = Fault.Disturbance.values();
+        for (long sum = 0; sum < length.toMillis(); sum += steps.getLast().holdMillis()) {
+            Fault fault = random.nextInt(3) == 0
+                    ? new Fault.Throttle(place(random), 1000 + random.nextInt(9000))
+                    : new Fault.CatchUp(place(random), disturbances[random.nextInt(disturbances.length)]);
+            steps.add(new Step(300, true, 2000 + random.nextLong(6000), fault));
+        }
+        return new Schedule(steps);
+    }
+
     /** Mostly short; now and then long enough for everything to give up that will. */
     private static long hold(Random random) {
         return switch (random.nextInt(40)) {

@@ -11,6 +11,7 @@ final class Seat {
     private volatile @Nullable MemberProcess process;
     private final AtomicInteger starts = new AtomicInteger();
     private volatile boolean isBroken;
+    private volatile boolean wasHarmed;
 
     Seat(int host) {
         this.host = host;
@@ -46,6 +47,15 @@ final class Seat {
         return isBroken;
     }
 
+    /** A bit of its files was flipped, which it may or may not notice. */
+    void harm() {
+        wasHarmed = true;
+    }
+
+    boolean wasHarmed() {
+        return wasHarmed;
+    }
+
     void take(Sitter newcomer) {
         sitter = newcomer;
     }
@@ -54,6 +64,7 @@ final class Seat {
         sitter = null;
         process = null;
         isBroken = false;
+        wasHarmed = false;
     }
 
     @Nullable

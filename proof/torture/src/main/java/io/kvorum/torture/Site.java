@@ -37,6 +37,8 @@ interface Site extends AutoCloseable {
 
     void slow(int host, int delayMillis, int lossPercent);
 
+    void throttle(int host, int kbitPerSecond);
+
     /** Undoes all of these. */
     void heal(int host);
 

@@ -8,6 +8,7 @@ import io.etcd.jetcd.api.RangeRequest;
 import io.grpc.StatusRuntimeException;
 import io.kvorum.torture.Schedule.Step;
 import java.io.UncheckedIOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -25,6 +26,12 @@ final class Trouble {
     private static final Duration PATIENCE = Duration.ofSeconds(3);
     private static final int ENOUGH_WRITES = 50;
     private static final Duration LONGEST_WAIT = Duration.ofSeconds(10);
+
+    private static final int LARGE_VALUES = 8;
+    /** The members keep up to 2,000 entries. */
+    private static final int WRITES_BEYOND_THE_LOG = 2500;
+
+    private static final int TRANSFER_KBIT_PER_SECOND = 10_000;
 
     private final Site site;
     private final Rack rack;
@@ -94,6 +101,8 @@ final class Trouble {
             case Fault.Unplug unplug -> unplug(member(unplug.place()));
             case Fault.Slow slow -> slow(List.of(member(slow.place())), slow.delayMillis(), slow.lossPercent());
             case Fault.SlowAll slow -> slow(rack.taken(), slow.delayMillis(), slow.lossPercent());
+            case Fault.Throttle throttle -> throttle(member(throttle.place()), throttle.kbitPerSecond());
+            case Fault.CatchUp catchUp -> catchUp(member(catchUp.place()), catchUp.disturbance());
             case Fault.FillDisk fill -> fillDisk(member(fill.place()));
             case Fault.TearLog tear -> tear(member(tear.place()), tear.bytes());
             case Fault.FlipLog flip -> flip(member(flip.place()), flip.where());
@@ -184,6 +193,54 @@ final class Trouble {
         return () -> seats.forEach(seat -> site.heal(seat.host()));
     }
 
+    private Runnable throttle(Seat seat, int kbitPerSecond) {
+        site.throttle(seat.host(), kbitPerSecond);
+        writeLargeValuesBeside(seat);
+        return () -> site.heal(seat.host());
+    }
+
+    private void writeLargeValuesBeside(Seat seat) {
+        new LargeValues(tally, random).write(rack.door(other(seat).host()), LARGE_VALUES);
+    }
+
+    private Seat other(Seat seat) {
+        List<Seat> others = rack.taken().stream().filter(each -> each != seat).toList();
+        return others.get(random.nextInt(others.size()));
+    }
+
+    private Runnable catchUp(Seat seat, Fault.Disturbance disturbance) throws InterruptedException {
+        Seat.Sitter sitter = seat.sitter();
+        if (sitter == null) {
+            return Trouble::nothing;
+        }
+        noteIfLeader(seat);
+        rack.kill(seat);
+        long writes = tally.writes();
+        Recovery.await(() -> tally.writes() > writes + WRITES_BEYOND_THE_LOG, Duration.ofSeconds(30));
+        writeLargeValuesBeside(seat);
+        site.throttle(seat.host(), TRANSFER_KBIT_PER_SECOND);
+        rack.restart(seat);
+        Path incoming = sitter.data().resolve("member/wal/incoming");
+        if (Recovery.await(() -> hasFiles(incoming), LONGEST_WAIT)) {
+            tally.note("a state transfer was under way: " + disturbance);
+        }
+        Runnable undo = switch (disturbance) {
+            case NONE -> Trouble::nothing;
+            case LEADER_TO_RECEIVER -> moveLeader(seat);
+            case LEADER_TO_ANOTHER -> moveLeader(other(seat));
+            case FULL_DISK -> fillDisk(seat);
+        };
+        return () -> {
+            undo.run();
+            site.heal(seat.host());
+        };
+    }
+
+    private static boolean hasFiles(Path directory) {
+        String[] names = directory.toFile().list();
+        return names != null && names.length > 0;
+    }
+
     private Runnable fillDisk(Seat seat) {
         site.fillDisk(seat.host());
         return () -> {
@@ -233,6 +290,7 @@ final class Trouble {
                 return false;
             }
             rack.kill(seat);
+            seat.harm();
             return damage.getAsBoolean();
         });
     }

@@ -1,0 +1,40 @@
+package io.kvorum.torture;
+
+import com.google.protobuf.ByteString;
+import io.etcd.jetcd.api.DeleteRangeRequest;
+import io.etcd.jetcd.api.PutRequest;
+import io.grpc.StatusRuntimeException;
+import java.time.Duration;
+import java.util.Random;
+
+/** Overwrites one key with large values, whose history the watchers compare, and deletes it. Used by one thread. */
+final class LargeValues {
+    private static final Duration TIMEOUT = Duration.ofSeconds(3);
+    private static final int MAX_BYTES = 1_400_000;
+
+    private final Tally tally;
+    private final Random random;
+
+    LargeValues(Tally tally, Random random) {
+        this.tally = tally;
+        this.random = random;
+    }
+
+    void write(Door door, int count) {
+        ByteString key = ByteString.copyFromUtf8("large/" + random.nextLong());
+        try {
+            for (int i = 0; i < count; i++) {
+                String value = "%016x".formatted(random.nextLong()).repeat(1 + random.nextInt(MAX_BYTES / 16));
+                door.kv(TIMEOUT)
+                        .put(PutRequest.newBuilder()
+                                .setKey(key)
+                                .setValue(ByteString.copyFromUtf8(value))
+                                .build());
+            }
+            door.kv(TIMEOUT)
+                    .deleteRange(DeleteRangeRequest.newBuilder().setKey(key).build());
+        } catch (StatusRuntimeException e) {
+            tally.failed(e.getStatus());
+        }
+    }
+}
