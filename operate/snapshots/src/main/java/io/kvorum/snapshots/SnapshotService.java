@@ -181,16 +181,20 @@ public final class SnapshotService implements AutoCloseable {
 
     private SnapshotCatalogue catalogueOf(Optional<Path> wished) {
         Path folder = wished.orElse(settings.folder());
+        requireDirectory(settings, folder);
+        return folder.equals(settings.folder()) ? catalogue : new SnapshotCatalogue(folder);
+    }
+
+    static void requireDirectory(SnapshotSettings settings, Path folder) {
         boolean isOwn = settings.isOwnFolder() && folder.equals(settings.folder());
         if (!isOwn && !Files.isDirectory(folder)) {
             throw new SnapshotRefused(
                     "the snapshot folder %s does not exist; make it, or use the default one".formatted(folder));
         }
-        return folder.equals(settings.folder()) ? catalogue : new SnapshotCatalogue(folder);
     }
 
     /** A snapshot that fills the store's disk would stop the store. */
-    private static void refuseWithoutRoom(Path folder, long stateBytes, boolean isCompressed) {
+    static void refuseWithoutRoom(Path folder, long stateBytes, boolean isCompressed) {
         Path present = folder.toAbsolutePath();
         while (present.getParent() != null && !Files.exists(present)) {
             present = present.getParent();

@@ -94,7 +94,7 @@ public final class Snapshots implements ServerPart {
     }
 
     /** As K3s marks a snapshot with the token that it needs. */
-    private static String tokenHash(String password) {
+    static String tokenHash(String password) {
         return Sha256.hex(password).substring(0, 12);
     }
 }

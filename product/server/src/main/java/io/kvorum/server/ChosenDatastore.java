@@ -1,6 +1,7 @@
 package io.kvorum.server;
 
 import io.kvorum.cluster.StoreOrigin;
+import io.kvorum.model.OperatorError;
 import io.kvorum.outsideetcd.OutsideEtcd;
 import io.kvorum.outsideetcd.OutsideEtcdConfig;
 import io.kvorum.server.config.ServerConfig;
@@ -54,6 +55,7 @@ record ChosenDatastore(
         Path server = config.serverFolder();
         boolean isNamed = !config.datastore().endpoint().isEmpty();
         if (hasEtcd(server)) {
+            rejectSecondCluster(server);
             if (isNamed) {
                 LOG.atWarn()
                         .addKeyValue("folder", StoreOrigin.storeFolder(server))
@@ -89,6 +91,24 @@ record ChosenDatastore(
                         .log(
                                 "this server has a cluster of its own, and --server is not used; to join another, delete the file"));
         return own.isEmpty();
+    }
+
+    /** The first release ignores SQLite, and creates an empty etcd when it is started on the data of a later one. */
+    private static void rejectSecondCluster(Path server) {
+        Path file = Datastore.defaultIn(server).file();
+        if (Files.exists(file)
+                && Files.exists(server.resolve("db/server/cluster-id"))
+                && !DatastoreMove.isFileDue(server)) {
+            throw new OperatorError(
+                    ("this server has two clusters, one in %s and one in %s, as after running an older release."
+                                    + " Move the one that you do not want out of that directory")
+                            .formatted(file, StoreOrigin.storeFolder(server)));
+        }
+    }
+
+    /** True if the cluster's data is on this host, in embedded etcd or SQLite. */
+    static boolean hasLocalData(ServerConfig config) {
+        return StoreOrigin.hasLog(config.serverFolder()) || (presentFile(config).isPresent() && !joins(config));
     }
 
     private static boolean hasEtcd(Path server) {

@@ -83,7 +83,9 @@ public final class ClusterReset {
                             .formatted(folders.resetFlag()));
         }
         String wanted = config.recovery().snapshot();
+        var storageVersion = new StorageVersion(config.serverFolder());
         if (wanted == null) {
+            storageVersion.rejectNewer();
             if (ChosenDatastore.presentFile(config).isPresent()) {
                 notes.accept("the cluster goes from its SQLite file into an embedded etcd with this server alone");
                 new ChangeOver(config.serverFolder()).order();
@@ -95,6 +97,7 @@ public final class ClusterReset {
             AtomicFile.write(folders.resetFlag(), "", "rw-------");
         } else {
             restore(found(wanted));
+            storageVersion.write();
         }
     }
 

@@ -114,6 +114,11 @@ final class DatastoreMove {
         AtomicFile.write(restoring.resolve(MARK), file.toString(), "rw-------");
     }
 
+    /** True if a migration or restore was interrupted before it renamed the SQLite file. */
+    static boolean isFileDue(Path serverFolder) {
+        return Files.exists(StoreOrigin.storeFolder(serverFolder).resolve(MARK));
+    }
+
     /** The logs belong to the file: its last changes, or what a change that was cut off has replaced. */
     private void setFileAside() {
         Path mark = StoreOrigin.storeFolder(config.serverFolder()).resolve(MARK);

@@ -12,6 +12,7 @@ import io.kvorum.controlplane.StoreStart;
 import io.kvorum.engine.EmbeddedStore;
 import io.kvorum.model.Parts;
 import io.kvorum.server.config.ServerConfig;
+import io.kvorum.snapshot.FrozenContent;
 import io.kvorum.snapshot.StoreContent;
 import io.kvorum.snapshots.Snapshots;
 import io.kvorum.supervisor.ClusterApi;
@@ -103,6 +104,11 @@ final class EmbeddedEtcd implements ServerStore {
     }
 
     @Override
+    public FrozenContent content() {
+        return new StoreContent(store().freeze());
+    }
+
+    @Override
     public void handOverLeadership() {
         if (store != null) {
             store.handOverLeadership();
@@ -116,12 +122,6 @@ final class EmbeddedEtcd implements ServerStore {
 
     @Override
     public ServerPart snapshots(Supplier<String> password, ClusterApi api, PrometheusRegistry metrics) {
-        return new Snapshots(
-                config.snapshots(),
-                config.node().name(),
-                password,
-                () -> new StoreContent(store().freeze()),
-                api,
-                metrics);
+        return new Snapshots(config.snapshots(), config.node().name(), password, this::content, api, metrics);
     }
 }

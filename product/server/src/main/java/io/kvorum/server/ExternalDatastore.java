@@ -235,7 +235,8 @@ final class ExternalDatastore implements ServerStore {
         }
     }
 
-    private FrozenContent content() {
+    @Override
+    public FrozenContent content() {
         try {
             Folders.createPrivate(scratch());
             return new DatabaseContent(store(), sizeBytes(), scratch());

@@ -40,6 +40,7 @@ import io.kvorum.pki.ServerCertificates;
 import io.kvorum.pki.Trust;
 import io.kvorum.secretsencryption.SecretsEncryption;
 import io.kvorum.server.config.ServerConfig;
+import io.kvorum.snapshots.UpgradeSnapshot;
 import io.kvorum.store.Store;
 import io.kvorum.supervisor.ClusterApi;
 import io.kvorum.supervisor.NodePasswords;
@@ -129,7 +130,10 @@ public final class Server implements AutoCloseable {
     private void startParts() throws InterruptedException {
         SecondCompiler.giveWay();
         parts.started("data folder lock", DataFolderLock.take(config.dataDir()));
+        var storageVersion = new StorageVersion(config.serverFolder());
+        storageVersion.rejectNewer();
         StoreFolders folders = finishWhatWasCutOff();
+        boolean isUpgrade = !storageVersion.isOfThisRelease() && ChosenDatastore.hasLocalData(config);
         if (meanwhile == null) {
             ServerPorts.refuseTaken(config.listener());
         }
@@ -143,6 +147,15 @@ public final class Server implements AutoCloseable {
         var plane = new ControlPlane(config.controlPlane(), files.certificates(), parts, clock);
         ClusterMembership membership = store.open(plane, files);
         say("the store is open");
+        if (isUpgrade) {
+            UpgradeSnapshot.save(
+                    config.snapshots(),
+                    config.node().name(),
+                    files.token().password(),
+                    store::content,
+                    clock.instant());
+        }
+        storageVersion.write();
         Serving serving = serve(plane, files, membership);
         say("the API answers");
         config.failOver().announce();

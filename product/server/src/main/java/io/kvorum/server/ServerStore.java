@@ -2,6 +2,7 @@ package io.kvorum.server;
 
 import io.kvorum.cluster.ClusterMembership;
 import io.kvorum.controlplane.ControlPlane;
+import io.kvorum.snapshot.FrozenContent;
 import io.kvorum.store.Store;
 import io.kvorum.supervisor.ClusterApi;
 import io.kvorum.supervisor.ServerPart;
@@ -26,6 +27,9 @@ interface ServerStore {
 
     /** Once it is open. */
     Store store();
+
+    /** The whole store as it is now, for a snapshot. Not for a datastore on other hosts. */
+    FrozenContent content();
 
     /** Lets another server lead, where servers choose one among themselves: this one is about to stop. */
     default void handOverLeadership() {

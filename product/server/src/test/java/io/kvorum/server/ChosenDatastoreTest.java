@@ -134,4 +134,15 @@ class ChosenDatastoreTest {
                 Settings.merge(OptionTable.server(), all, Map.of(), new ConfigurationFiles(folder.resolve("none"))),
                 new Machine("box", () -> "127.0.0.1", () -> "0123abcd"));
     }
+
+    @Test
+    void etcdBesideAnOwnSqliteClusterIsRejectedUnlessItWasMadeFromIt() throws IOException {
+        write("db/state.db");
+        write("db/server/cluster-id");
+        write("db/etcd/member/wal/log");
+        assertThatThrownBy(this::chosen).hasMessageContainingAll("two clusters", "state.db", "db/etcd");
+
+        write("db/etcd/moved");
+        assertThat(chosen()).isEmpty();
+    }
 }

@@ -22,6 +22,7 @@ final class TypedElsewhere {
                 "./dev ha",
                 "./dev runbook",
                 "./dev pages",
+                "./dev upgrade",
                 "./dev clients",
                 "./dev helm",
                 "./dev torture",

@@ -1,0 +1,49 @@
+package io.kvorum.snapshots;
+
+import io.kvorum.snapshot.FrozenContent;
+import io.kvorum.snapshot.bbolt.SnapshotDamaged;
+import io.kvorum.snapshot.bbolt.SnapshotInaccessible;
+import io.kvorum.snapshot.catalogue.Retention;
+import io.kvorum.snapshot.catalogue.SaveOrder;
+import io.kvorum.snapshot.catalogue.SavedSnapshot;
+import io.kvorum.snapshot.catalogue.SnapshotCatalogue;
+import io.kvorum.store.StoreException;
+import java.time.Instant;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The snapshot that a server saves before another release first serves its data. Stateless. */
+public final class UpgradeSnapshot {
+    private static final Logger LOG = LoggerFactory.getLogger(UpgradeSnapshot.class);
+    private static final String PREFIX = "pre-upgrade";
+    private static final int KEPT = 2;
+
+    private UpgradeSnapshot() {}
+
+    /**
+     * Logs a failure instead of throwing it: a full disk must not keep the server from starting.
+     *
+     * @param password of the server token
+     */
+    public static void save(
+            SnapshotSettings settings, String node, String password, Supplier<FrozenContent> store, Instant now) {
+        if (!settings.isScheduled()) {
+            LOG.atWarn().log("no snapshot is saved before this upgrade, because of --etcd-disable-snapshots");
+            return;
+        }
+        try (FrozenContent content = store.get()) {
+            SnapshotService.requireDirectory(settings, settings.folder());
+            SnapshotService.refuseWithoutRoom(settings.folder(), content.sizeBytes(), settings.isCompressed());
+            var catalogue = new SnapshotCatalogue(settings.folder());
+            var order = new SaveOrder(PREFIX, node, settings.isCompressed(), Snapshots.tokenHash(password));
+            SavedSnapshot saved = catalogue.save(order, content, now, (_, _) -> {});
+            LOG.atInfo().addKeyValue("file", saved.file()).log("saved a snapshot before the upgrade");
+            catalogue.prune(new Retention(PREFIX, node, KEPT).after(saved.name()));
+        } catch (SnapshotRefused | SnapshotInaccessible | SnapshotDamaged | StoreException e) {
+            LOG.atError()
+                    .addKeyValue("reason", e.getMessage())
+                    .log("failed to save a snapshot before the upgrade; save one before you upgrade further servers");
+        }
+    }
+}
