@@ -5,6 +5,8 @@ import io.kvorum.model.KeyRange;
 import io.kvorum.model.Revision;
 import io.kvorum.mvcc.Event;
 import io.kvorum.mvcc.HistoryReader;
+import io.kvorum.mvcc.KeyValue;
+import io.kvorum.mvcc.ReadBudget;
 import io.kvorum.store.StoreException;
 import io.kvorum.store.WatchBatch;
 import io.kvorum.store.WatchRequest;
@@ -266,13 +268,25 @@ final class Watcher {
 
     private List<Event> withPrevious(List<Event> events) {
         Replica replica = hub.replica();
+        var budget = new ReadBudget();
         try (LayeredState state = replica.state(VIEW_PATIENCE)) {
             return events.stream()
                     .map(event -> isComplete(event) ? event : withPrevious(event, replica, state))
+                    .map(event -> charged(event, budget))
                     .toList();
+        } catch (ReadBudget.Exceeded _) {
+            throw new StoreException.ResponseTooLarge(
+                    "the previous values of one watch response exceed %d MiB; watch without them"
+                            .formatted(ReadBudget.MAX_BYTES >> 20));
         } catch (BackendException.Closed | BackendException.TooManyViews e) {
             return events;
         }
+    }
+
+    private static Event charged(Event event, ReadBudget budget) {
+        KeyValue previous = event.previous();
+        budget.charge(previous == null ? 0 : previous.value().length());
+        return event;
     }
 
     private static Event withPrevious(Event event, Replica replica, LayeredState state) {

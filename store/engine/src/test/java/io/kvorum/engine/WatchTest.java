@@ -3,7 +3,10 @@ package io.kvorum.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.kvorum.model.Key;
+import io.kvorum.model.KeyRange;
 import io.kvorum.model.Revision;
+import io.kvorum.mvcc.Operation;
 import io.kvorum.store.StoreException;
 import io.kvorum.store.WatchStream;
 import io.kvorum.store.testing.StoreCalls;
@@ -62,6 +65,23 @@ class WatchTest {
             script.store().compact(last);
 
             assertThatThrownBy(() -> StoreCalls.take(watch, 2000)).isInstanceOf(StoreException.Compacted.class);
+        }
+    }
+
+    @Test
+    void previousValuesOfAHugeDeletionFailTheWatchInsteadOfFillingTheHeap() {
+        try (StoreScript script = StoreScript.in(folder)) {
+            String value = "x".repeat(1 << 20);
+            for (int i = 0; i < 49; i++) {
+                script.put("k" + i, value);
+            }
+            try (WatchStream watch = script.watch("k", 0)) {
+                var all = new Operation.DeleteRange(KeyRange.prefix(Key.of("k")), false);
+                script.store().txn(new Operation.Txn(List.of(), List.of(all), List.of()), Allowance.ANYONE);
+
+                assertThatThrownBy(() -> StoreCalls.take(watch, 49))
+                        .isInstanceOf(StoreException.ResponseTooLarge.class);
+            }
         }
     }
 }
