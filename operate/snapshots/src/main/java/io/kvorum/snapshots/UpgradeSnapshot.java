@@ -8,6 +8,7 @@ import io.kvorum.snapshot.catalogue.SaveOrder;
 import io.kvorum.snapshot.catalogue.SavedSnapshot;
 import io.kvorum.snapshot.catalogue.SnapshotCatalogue;
 import io.kvorum.store.StoreException;
+import java.io.UncheckedIOException;
 import java.time.Instant;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -27,7 +28,8 @@ public final class UpgradeSnapshot {
      * @param password of the server token
      */
     public static void save(
-            SnapshotSettings settings, String node, String password, Supplier<FrozenContent> store, Instant now) {
+            SnapshotSettings settings, String node, String password, Supplier<FrozenContent> store, Instant now)
+            throws InterruptedException {
         if (!settings.isScheduled()) {
             LOG.atWarn().log("no snapshot is saved before this upgrade, because of --etcd-disable-snapshots");
             return;
@@ -40,7 +42,10 @@ public final class UpgradeSnapshot {
             SavedSnapshot saved = catalogue.save(order, content, now, (_, _) -> {});
             LOG.atInfo().addKeyValue("file", saved.file()).log("saved a snapshot before the upgrade");
             catalogue.prune(new Retention(PREFIX, node, KEPT).after(saved.name()));
-        } catch (SnapshotRefused | SnapshotInaccessible | SnapshotDamaged | StoreException e) {
+        } catch (SnapshotRefused | SnapshotInaccessible | SnapshotDamaged | StoreException | UncheckedIOException e) {
+            if (Thread.interrupted()) {
+                throw new InterruptedException("stopped while saving the snapshot");
+            }
             LOG.atError()
                     .addKeyValue("reason", e.getMessage())
                     .log("failed to save a snapshot before the upgrade; save one before you upgrade further servers");

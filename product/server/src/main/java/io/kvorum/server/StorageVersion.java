@@ -11,6 +11,8 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The file {@code db/version}: the format of the data directory, and the release that last started on it. Releases of formats 1 and 2
@@ -19,6 +21,7 @@ import java.util.regex.Pattern;
  * @param serverFolder {@code <data-dir>/server}
  */
 record StorageVersion(Path serverFolder) {
+    private static final Logger LOG = LoggerFactory.getLogger(StorageVersion.class);
     private static final int SUPPORTED = 3;
     private static final Pattern LINE = Pattern.compile("(\\d{1,9}) (.*)");
 
@@ -45,9 +48,14 @@ record StorageVersion(Path serverFolder) {
         return read().equals(ownLine());
     }
 
+    /** A full disk must not keep the server from starting, and the next start writes it again. */
     void write() {
-        if (!isOfThisRelease()) {
-            AtomicFile.write(file(), ownLine() + "\n", "rw-------");
+        try {
+            if (!isOfThisRelease()) {
+                AtomicFile.write(file(), ownLine() + "\n", "rw-------");
+            }
+        } catch (UncheckedIOException e) {
+            LOG.atWarn().addKeyValue("file", file()).setCause(e).log("failed to record the storage version");
         }
     }
 
