@@ -125,6 +125,7 @@ final class ApiPort implements AutoCloseable {
                 .maxConcurrentCallsPerConnection(MOST_CALLS_A_CONNECTION)
                 .maxRstFramesPerWindow(MOST_RESETS, RESET_WINDOW_SECONDS)
                 .addStreamTracerFactory(callMetrics)
+                .intercept(new ResponseBudget(ResponseBudget.MAX_BYTES))
                 .intercept(new Caller.Desk(leader, needsCertificate()))
                 .protocolNegotiator(new SharedPort(config.tls().map(ServerTls::context), pages))
                 .addService(health.getHealthService())
