@@ -1,6 +1,7 @@
 package io.kvorum.fuzz;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.kvorum.apimachinery.codec.Encoding;
 import io.kvorum.apimachinery.codec.FieldValidation;
@@ -148,6 +149,20 @@ class ApiInputFuzzTest {
                         "|9",
                         "\ud83d\ude00")
                 .run(3000, creating(Encoding.YAML));
+    }
+
+    /** Repeated, because compiled methods have other frame sizes. */
+    @Test
+    void deepestYamlFitsTheStack() {
+        byte[] deep = ("{a: ".repeat(513) + "}".repeat(513)).getBytes(StandardCharsets.UTF_8);
+        Fuzzer.Parser parser = creating(Encoding.YAML);
+
+        assertThatCode(() -> {
+                    for (int i = 0; i < 300; i++) {
+                        assertThat(parser.accepts(deep)).isFalse();
+                    }
+                })
+                .doesNotThrowAnyException();
     }
 
     @Test
