@@ -129,6 +129,7 @@ final class Leader {
     private void send(int member) {
         Progress its = progress(member);
         long before = its.next - 1;
+        Violation.unless(before <= journal.lastIndex(), "the simulated log", "the leader has lost entry %d", before);
         if (before < journal.base().index()) {
             Message.SnapshotSent snapshot = peer.snapshot(round);
             its.next = snapshot.position().index() + 1;
