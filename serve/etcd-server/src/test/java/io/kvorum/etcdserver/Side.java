@@ -43,6 +43,7 @@ abstract sealed class Side implements AutoCloseable {
         if (arguments.stream().noneMatch(word -> word.startsWith("--command-timeout"))) {
             // by default it gives up after 5 s, which a busy machine may take
             command.add("--command-timeout=15s");
+            command.add("--dial-timeout=15s"); // covers the password check; 2 s by default
         }
         command.addAll(arguments);
         return Commands.run(command, Map.of("ETCDCTL_API", "3"), input, limit);
