@@ -139,6 +139,11 @@ final class Cluster {
                 .orElse(false);
     }
 
+    /** A read at a removed member waits for entries that never come, until a deadline in real time that is not simulated. */
+    void stopRemoved() {
+        up().stream().filter(member -> !belongs(member)).toList().forEach(SimulatedMember::crash);
+    }
+
     void closeAll() {
         up().forEach(SimulatedMember::crash);
     }

@@ -133,6 +133,9 @@ final class Simulation {
     private void calmDown() {
         long until = agenda.nowMicros() + CALM_MICROS;
         while (!isCalm()) {
+            if (agenda.nowMicros() > until - CALM_MICROS / 2 && cluster.isQuiet()) {
+                cluster.stopRemoved();
+            }
             Violation.unless(
                     agenda.runNext(until),
                     "all ends well",
