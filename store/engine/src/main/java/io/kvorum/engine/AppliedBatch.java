@@ -73,18 +73,10 @@ final class AppliedBatch {
         return hasChanged;
     }
 
-    /** True if the entries only updated what exists, as the heartbeats of an idle cluster do. */
-    boolean hasOnlyUpdated() {
-        return results.stream().allMatch(AppliedBatch::isUpdate);
-    }
-
-    private static boolean isUpdate(Result result) {
-        Command command = result.entry().command();
-        Applied applied = result.applied();
-        return (command instanceof Command.Transact || command instanceof Command.LeaseCheckpoint)
-                && (applied == null
-                        || applied.events().stream()
-                                .allMatch(event -> event.now().version() > 1));
+    /** True if an idle cluster writes such entries all the time. */
+    boolean hasOnlyHeartbeats() {
+        return results.stream()
+                .allMatch(result -> Heartbeats.includes(result.entry().command(), result.applied()));
     }
 
     void apply() {

@@ -97,7 +97,7 @@ final class Applier implements StateMachine {
         });
         publish(applied[0].results(), replica);
         if (applied[0].hasChanged()) {
-            parts.committer().changed(replica, applied[0].hasOnlyUpdated());
+            parts.committer().changed(replica, applied[0]::hasOnlyHeartbeats);
         }
         return applied[0].next();
     }

@@ -5,6 +5,7 @@ import io.kvorum.raft.LogPosition;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,7 +35,8 @@ final class Committer implements AutoCloseable {
     private final FlushSchedule schedule;
     private final BiConsumer<String, Throwable> failed;
     private final AtomicBoolean isDue = new AtomicBoolean();
-    private final AtomicBoolean areUpdatesDue = new AtomicBoolean();
+    private final AtomicBoolean areHeartbeatsDue = new AtomicBoolean();
+    private final AtomicBoolean isIdleSinceSweep = new AtomicBoolean();
     private final AtomicBoolean isPlenty = new AtomicBoolean();
     private boolean isHampered;
 
@@ -62,22 +64,35 @@ final class Committer implements AutoCloseable {
     /**
      * Schedules a flush after entries were applied.
      *
-     * @param isUpdate true if they neither created nor deleted anything
+     * @param hasOnlyHeartbeats see {@link Heartbeats}
      */
-    void changed(Replica replica, boolean isUpdate) {
-        if (!isUpdate && isDue.compareAndSet(false, true)) {
-            schedule.due(this::flushDue);
-        } else if (!isDue.get() && areUpdatesDue.compareAndSet(false, true)) {
-            schedule.updated(this::flushUpdates);
+    void changed(Replica replica, BooleanSupplier hasOnlyHeartbeats) {
+        if (!isDue.get()) {
+            if (hasOnlyHeartbeats.getAsBoolean()) {
+                flushEventually();
+            } else if (isDue.compareAndSet(false, true)) {
+                isIdleSinceSweep.set(false);
+                schedule.due(this::flushDue);
+            }
         }
         if (replica.pendingBytes() > PLENTY_BYTES && isPlenty.compareAndSet(false, true)) {
             schedule.plenty(this::flushPlenty);
         }
     }
 
-    /** After compacted history was removed. */
+    /** After compacted history was removed. In an idle cluster that frees little space. */
     void swept() {
-        schedule.swept(this::flushInBackground);
+        if (isIdleSinceSweep.getAndSet(true)) {
+            flushEventually();
+        } else {
+            schedule.swept(this::flushInBackground);
+        }
+    }
+
+    private void flushEventually() {
+        if (areHeartbeatsDue.compareAndSet(false, true)) {
+            schedule.eventually(this::flushHeartbeats);
+        }
     }
 
     private void flushDue() {
@@ -85,8 +100,8 @@ final class Committer implements AutoCloseable {
         flushInBackground();
     }
 
-    private void flushUpdates() {
-        areUpdatesDue.set(false);
+    private void flushHeartbeats() {
+        areHeartbeatsDue.set(false);
         flushInBackground();
     }
 

@@ -5,8 +5,8 @@ interface FlushSchedule {
     /** Something waits to be written: runs the flush once, some time later, on a thread that may block. Any thread. */
     void due(Runnable flush);
 
-    /** As {@link #due}, for changes that only updated what exists and may wait longer. */
-    default void updated(Runnable flush) {
+    /** As {@link #due}, for {@link Heartbeats}, which may wait much longer. */
+    default void eventually(Runnable flush) {
         due(flush);
     }
 

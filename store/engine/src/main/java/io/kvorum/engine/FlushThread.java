@@ -8,10 +8,10 @@ import java.util.concurrent.TimeUnit;
 final class FlushThread implements FlushSchedule {
     private static final Duration CLOSE_PATIENCE = Duration.ofSeconds(10);
 
-    /** A member that restarts without a quorum serves what is in the file, so new and deleted keys get there soon. */
+    /** A member that restarts without a quorum serves what is in the file, so changes get there soon. */
     private static final Duration DELAY = Duration.ofSeconds(1);
     /** Each flush rewrites the file's upper pages, and an idle cluster updates its leases all the time. */
-    private static final Duration UPDATE_DELAY = Duration.ofMinutes(1);
+    private static final Duration HEARTBEAT_DELAY = Duration.ofMinutes(15);
 
     private final ScheduledThreadPoolExecutor thread = new ScheduledThreadPoolExecutor(
             1, Thread.ofPlatform().daemon().name("store-flush").factory());
@@ -26,8 +26,8 @@ final class FlushThread implements FlushSchedule {
     }
 
     @Override
-    public void updated(Runnable flush) {
-        schedule(flush, UPDATE_DELAY);
+    public void eventually(Runnable flush) {
+        schedule(flush, HEARTBEAT_DELAY);
     }
 
     private void schedule(Runnable flush, Duration after) {

@@ -16,6 +16,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -36,6 +37,9 @@ final class HistoryCheck implements AutoCloseable {
     private final Upkeep upkeep;
     private final CountDownLatch closed = new CountDownLatch(1);
     private final Thread thread;
+    /** Hashing reads the whole history; only the leader requests it. */
+    private final Semaphore hashing = new Semaphore(2);
+
     private volatile boolean isLeading;
 
     HistoryCheck(ReplicatedLog log, Upkeep upkeep) {
@@ -141,6 +145,9 @@ final class HistoryCheck implements AutoCloseable {
     /** Another member leads and asks; empty when this one cannot say. */
     Bytes answer(Bytes question) {
         Revision upTo = new Revision(new ByteReader(question).number());
+        if (!hashing.tryAcquire()) {
+            return Bytes.EMPTY;
+        }
         try {
             Upkeep.HistoryHash own = upkeep.hashHistory(upTo);
             ByteWriter answer = new ByteWriter(16);
@@ -150,6 +157,8 @@ final class HistoryCheck implements AutoCloseable {
             return answer.toBytes();
         } catch (StoreException e) {
             return Bytes.EMPTY;
+        } finally {
+            hashing.release();
         }
     }
 

@@ -45,7 +45,7 @@ class FlushTest {
         }
 
         @Override
-        public synchronized void updated(Runnable flush) {
+        public synchronized void eventually(Runnable flush) {
             late.add(flush);
         }
 
@@ -278,22 +278,27 @@ class FlushTest {
     }
 
     @Test
-    void updatesWaitLongerThanNewAndDeletedKeys() {
-        try (StoreScript script = open("db")) {
+    void onlyHeartbeatsStayOutOfTheFileForLong() throws Exception {
+        String lease = "/registry/leases/kube-node-lease/h1";
+        try (StoreScript script = open("a")) {
+            script.put(lease, "1");
             script.put("a", "1");
             flushes.run();
-            assertThat(log.applied().index()).isEqualTo(1);
+            assertThat(log.applied().index()).isEqualTo(2);
+
+            script.put(lease, "2");
+            flushes.run();
+            assertThat(log.applied().index()).isEqualTo(2);
+            flushes.runLate();
+            assertThat(log.applied().index()).isEqualTo(3);
 
             script.put("a", "2");
             flushes.run();
-            assertThat(log.applied().index()).isEqualTo(1);
-            flushes.runLate();
-            assertThat(log.applied().index()).isEqualTo(2);
-
-            script.put("a", "3");
-            script.delete("a");
-            flushes.run();
             assertThat(log.applied().index()).isEqualTo(4);
+
+            script.delete(lease);
+            flushes.run();
+            assertThat(log.applied().index()).isEqualTo(5);
         }
     }
 }

@@ -52,7 +52,9 @@ final class OverlayLinks {
         if (!routes.isEmpty()) {
             run(List.of("bridge", "-force", "-batch", "-"), routes.forwardingBatch());
             run(List.of("ip", "-force", "-batch", "-"), routes.routeBatch());
-            LOG.atInfo().addKeyValue("nodes", peers.size()).log("ways to other nodes are set");
+        }
+        if (!peers.equals(connected)) {
+            LOG.atInfo().addKeyValue("nodes", peers.size()).log("updated the routes to other nodes");
         }
         connected = new TreeMap<>(peers);
     }

@@ -1,0 +1,27 @@
+package io.kvorum.engine;
+
+import io.kvorum.model.Bytes;
+import io.kvorum.mvcc.Applied;
+import io.kvorum.mvcc.Command;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Recognises the entries that an idle Kubernetes cluster writes, whose effect may stay out of the database file for long. */
+final class Heartbeats {
+    /** Kubelets and leader elections renew Leases, and kubelets repeat their Node's status. */
+    private static final List<Bytes> PREFIXES =
+            List.of(Bytes.utf8("/registry/leases/"), Bytes.utf8("/registry/minions/"));
+
+    private Heartbeats() {}
+
+    static boolean includes(Command command, @Nullable Applied applied) {
+        if (command instanceof Command.Transact) {
+            return applied == null
+                    || applied.events().stream()
+                            .map(event -> event.now())
+                            .allMatch(now -> now.version() > 1
+                                    && PREFIXES.stream().anyMatch(now.key().bytes()::startsWith));
+        }
+        return command instanceof Command.LeaseCheckpoint || command instanceof Command.Compact;
+    }
+}
