@@ -122,6 +122,30 @@ class DatastoresTest {
                 () -> lab.log("h2", SERVICE));
     }
 
+    @Test
+    void clusterInitDoesNotSplitServersThatShareADatastore() {
+        assumeTrue(Files.isExecutable(ETCD), "etcd of Debian is not installed (apt-get install etcd-server)");
+        String endpoint = "--datastore-endpoint=http://%s:2379".formatted(lab.address("h1"));
+        startEtcd();
+        serve("h1", endpoint);
+        kubectl("h1", "create", "configmap", "shared").expectSuccess();
+
+        expectExit("h2", "another server is using the datastore", endpoint, "--cluster-init");
+        end("h1", "TERM");
+        serve("h2", endpoint, "--cluster-init");
+        assertThat(revision("h2", "shared")).isNotEmpty();
+        expectExit("h1", "server h2 has migrated", endpoint);
+    }
+
+    private void expectExit(String host, String message, String... flags) {
+        spawn(host, flags);
+        Await.until(
+                "the exit of " + host,
+                START_LIMIT,
+                () -> lab.log(host, SERVICE).contains(message) && !lab.isRunning(host, SERVICE),
+                () -> lab.log(host, SERVICE));
+    }
+
     private void startEtcd() {
         lab.spawn(
                 "h1",

@@ -20,7 +20,8 @@ record MySqlAddress(
         Account account,
         String database,
         String encryption,
-        List<String> session) {
+        List<String> session,
+        MySqlParameters.Timeouts timeouts) {
     private static final String FORM = "mysql://USER:PASSWORD@tcp(HOST:3306)/DATABASE";
     private static final String DEFAULT_SOCKET = "/var/run/mysqld/mysqld.sock";
     private static final String DEFAULT_DATABASE = "kubernetes";
@@ -62,7 +63,8 @@ record MySqlAddress(
                 new Account(account[0], account.length > 1 ? account[1] : ""),
                 database.isEmpty() ? DEFAULT_DATABASE : database,
                 parameters.getOrDefault("tls", ""),
-                MySqlParameters.sessionStatements(parameters));
+                MySqlParameters.sessionStatements(parameters),
+                MySqlParameters.timeouts(parameters));
     }
 
     private static String hostAndPort(String server) {

@@ -25,8 +25,6 @@ import org.mariadb.r2dbc.SslMode;
 
 /** MySQL 8.0 and MariaDB 10.6, and later ones: a locked row for whoever writes, and a look ten times a second for changes. */
 final class MySqlDialect implements Dialect {
-    private static final Duration CONNECT_LIMIT = Duration.ofSeconds(5);
-    private static final Duration CALL_LIMIT = Duration.ofSeconds(60);
     /** A large table of earlier K3s is written anew. */
     private static final Duration SCHEMA_LIMIT = Duration.ofHours(1);
 
@@ -101,7 +99,7 @@ final class MySqlDialect implements Dialect {
             if (e.getErrorCode() != MySqlConnection.DATABASE_MISSING) {
                 throw e;
             }
-            try (Connection connection = connect(null, CALL_LIMIT);
+            try (Connection connection = connect(null, address.timeouts().call());
                     Statement statement = connection.createStatement()) {
                 statement.execute(
                         "CREATE DATABASE IF NOT EXISTS `" + address.database().replace("`", "``") + "`");
@@ -132,12 +130,14 @@ final class MySqlDialect implements Dialect {
 
     @Override
     public Connection connect() throws SQLException {
-        return connect(address.database(), CALL_LIMIT);
+        return connect(address.database(), address.timeouts().call());
     }
 
     private Connection connect(@Nullable String database, Duration limit) throws SQLException {
-        Connection connection =
-                MySqlConnection.open(new MariadbConnectionFactory(configuration(database)).create(), CALL_LIMIT, limit);
+        Connection connection = MySqlConnection.open(
+                new MariadbConnectionFactory(configuration(database)).create(),
+                address.timeouts().connect().plus(address.timeouts().call()),
+                limit);
         try (Statement statement = connection.createStatement()) {
             for (String text : address.session()) {
                 statement.execute(text);
@@ -156,7 +156,7 @@ final class MySqlDialect implements Dialect {
         MariadbConnectionConfiguration.Builder built = MariadbConnectionConfiguration.builder()
                 .username(address.account().user())
                 .password(address.account().password())
-                .connectTimeout(CONNECT_LIMIT)
+                .connectTimeout(address.timeouts().connect())
                 .tcpKeepAlive(true)
                 .useServerPrepStmts(true)
                 .allowPublicKeyRetrieval(true)

@@ -1,13 +1,18 @@
 package io.kvorum.sql;
 
+import io.kvorum.model.GoDuration;
 import io.kvorum.model.OperatorError;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,11 +39,10 @@ final class MySqlParameters {
             "maxAllowedPacket",
             "multiStatements",
             "parseTime",
-            "readTimeout",
             "rejectReadOnly",
-            "timeTruncate",
-            "timeout",
-            "writeTimeout");
+            "timeTruncate");
+
+    private static final Set<String> INTERPRETED = Set.of("", "tls", "timeout", "readTimeout", "writeTimeout");
 
     private static final Pattern VARIABLE = Pattern.compile("[a-z][a-z0-9_]*");
     private static final Pattern VALUE = Pattern.compile("[\\w.-]+|'[^'\\\\]*'");
@@ -56,11 +60,29 @@ final class MySqlParameters {
         parameters.forEach((name, value) -> {
             if (DRIVER_OPTIONS.contains(name)) {
                 LOG.atWarn().addKeyValue("parameter", name).log("this parameter of --datastore-endpoint has no effect");
-            } else if (!name.equals("tls") && !name.isEmpty()) {
+            } else if (!INTERPRETED.contains(name)) {
                 statements.add(statement(name, value));
             }
         });
         return List.copyOf(statements);
+    }
+
+    /** The timeouts that an endpoint sets, or their defaults. */
+    record Timeouts(Duration connect, Duration call) {}
+
+    static Timeouts timeouts(Map<String, String> parameters) {
+        Duration call = Stream.of("readTimeout", "writeTimeout")
+                .flatMap(name -> timeout(parameters, name).stream())
+                .max(Comparator.naturalOrder())
+                .orElse(Duration.ofSeconds(60));
+        return new Timeouts(timeout(parameters, "timeout").orElse(Duration.ofSeconds(5)), call);
+    }
+
+    /** Zero means no limit to the Go driver, and the default here. */
+    private static Optional<Duration> timeout(Map<String, String> parameters, String name) {
+        return Optional.ofNullable(parameters.get(name))
+                .map(text -> GoDuration.read(text).orElseThrow(() -> rejected(name, "is no duration such as 30s")))
+                .filter(Duration::isPositive);
     }
 
     private static String statement(String name, String encoded) {

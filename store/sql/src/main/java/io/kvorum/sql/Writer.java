@@ -8,6 +8,7 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
@@ -31,6 +32,7 @@ final class Writer implements AutoCloseable {
 
     private final Dialect dialect;
     private final Database database;
+    private final Feed feed;
     private final Commits commits;
     private final InstantSource clock;
     private final Duration deadline;
@@ -49,11 +51,15 @@ final class Writer implements AutoCloseable {
     /** The table may hold more than this server has seen. */
     private boolean isUnsure;
 
+    /** A new connection may lead to a restored database or to a replica that lagged. */
+    private boolean hasReconnected;
+
     /** @param table with a connection that does not commit by itself; the writer closes it */
     Writer(KineTable table, Database database, Feed feed, InstantSource clock, SqlSettings settings) {
         this.table = table;
         this.dialect = table.dialect();
         this.database = database;
+        this.feed = feed;
         this.commits = new Commits(database, feed);
         this.newest = feed.newest();
         this.compacted = feed.compacted();
@@ -185,6 +191,7 @@ final class Writer implements AutoCloseable {
             now = new KineTable(dialect.connect(), dialect);
             // first, so that a failure closes it: SQLite's driver asks for the right to write at once
             table = now;
+            hasReconnected = true;
             now.connection().setAutoCommit(false);
         }
         return now;
@@ -198,6 +205,9 @@ final class Writer implements AutoCloseable {
         if (dialect.isRemote()) {
             turn.readAhead(keys(group));
         }
+        if (dialect.isShared() && (hasReconnected || turn.newest() < feed.newest())) {
+            skipLostRevisions(turn);
+        }
         for (WaitingWrite<?> waiting : group) {
             if (!waiting.isGivenUp()) {
                 waiting.run(turn);
@@ -209,11 +219,20 @@ final class Writer implements AutoCloseable {
         if (commit(group, now)) {
             database.answered();
             isUnsure = false;
+            hasReconnected = false;
             newest = turn.newest();
             compacted = turn.compacted();
             // what it looked for may have been written by a commit that nobody has synced
             boolean mustSync = now.takeWritten() || mustLook;
             commits.add(new Commits.Commit(turn, mustSync, group), !dialect.isShared() && !queue.isEmpty());
+        }
+    }
+
+    /** Before any client's write can reuse a revision. */
+    private void skipLostRevisions(Turn turn) throws SQLException {
+        Optional<SeenChange> seen = feed.lastSeen();
+        if (seen.isPresent()) {
+            new RevisionBump(seen.get()).in(turn);
         }
     }
 

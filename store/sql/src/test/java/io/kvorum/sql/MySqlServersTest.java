@@ -116,6 +116,16 @@ class MySqlServersTest extends SharedDatabase {
         }
     }
 
+    @Test
+    void readTimeoutLimitsACall() throws SQLException {
+        try (Connection connection =
+                        withParameters("timeout=10s&readTimeout=2s").connect();
+                Statement statement = connection.createStatement()) {
+            assertThatThrownBy(() -> statement.execute("SELECT SLEEP(30)")).isInstanceOf(SQLException.class);
+        }
+        assertThatThrownBy(() -> withParameters("timeout=10")).isInstanceOf(OperatorError.class);
+    }
+
     private MySqlDialect withParameters(String query) throws SQLException {
         var plain = (Datastore.MySql) database();
         var dialect = new MySqlDialect(

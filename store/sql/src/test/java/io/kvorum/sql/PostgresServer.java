@@ -7,6 +7,8 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Comparator;
@@ -14,8 +16,9 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
-/** Debian's PostgreSQL, for one test class; each test takes a database of its own. */
+/** Debian's PostgreSQL, or the one in the directory KVORUM_POSTGRES, for one test class. Each test takes its own database. */
 final class PostgresServer implements DatabaseServer {
     private static final Path VERSIONS = Path.of("/usr/lib/postgresql");
     private static final Duration SET_UP_LIMIT = Duration.ofMinutes(2);
@@ -26,12 +29,41 @@ final class PostgresServer implements DatabaseServer {
     private final LeafFiles certificate;
     private int databases;
 
-    private PostgresServer(Path programs) {
+    private PostgresServer(Path programs, @Nullable PostgresServer primary) {
         this.programs = programs;
         keys = ClientKeys.in(process.folder().resolve("keys"));
         certificate = process.certificate(keys.authority());
-        process.run(SET_UP_LIMIT, programs.resolve("initdb").toString(), "-D", data(), "-U", "postgres", "-A", "trust");
+        if (primary == null) {
+            run("initdb", "-D", data(), "-U", "postgres", "-A", "trust");
+        } else {
+            run("pg_basebackup", "-D", data(), "-R", "-c", "fast", "-d", "postgres://postgres@" + primary.address());
+        }
         start();
+    }
+
+    private void run(String program, String... arguments) {
+        process.run(
+                SET_UP_LIMIT,
+                Stream.concat(Stream.of(programs.resolve(program).toString()), Stream.of(arguments))
+                        .toArray(String[]::new));
+    }
+
+    /** Starts a streaming replica of this server. */
+    PostgresServer replica() {
+        return new PostgresServer(programs, this);
+    }
+
+    void promote() {
+        run("pg_ctl", "-D", data(), "promote");
+    }
+
+    String address() {
+        return "127.0.0.1:" + process.port();
+    }
+
+    /** A connection that a standby accepts too. */
+    Connection connect() throws SQLException {
+        return DriverManager.getConnection("jdbc:postgresql://%s/postgres?user=postgres".formatted(address()));
     }
 
     private String data() {
@@ -42,10 +74,14 @@ final class PostgresServer implements DatabaseServer {
     static PostgresServer started() {
         Optional<Path> programs = installed();
         assumeTrue(programs.isPresent(), "no PostgreSQL on this machine: apt-get install postgresql");
-        return new PostgresServer(programs.orElseThrow());
+        return new PostgresServer(programs.orElseThrow(), null);
     }
 
     private static Optional<Path> installed() {
+        String chosen = System.getenv("KVORUM_POSTGRES");
+        if (chosen != null) {
+            return Optional.of(Path.of(chosen));
+        }
         if (!Files.isDirectory(VERSIONS)) {
             return Optional.empty();
         }
@@ -79,13 +115,13 @@ final class PostgresServer implements DatabaseServer {
                 "-c",
                 "ssl_ca_file=" + process.folder().resolve("authority"));
         long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
-        PostgresDialect dialect = new PostgresDialect(datastore("postgres"));
         while (true) {
             try {
-                dialect.connect().close();
+                connect().close();
                 return;
             } catch (SQLException e) {
                 if (System.nanoTime() > deadline || !process.isAlive()) {
+                    process.kill();
                     throw new AssertionError("PostgreSQL does not start: " + process.log(), e);
                 }
                 LockSupport.parkNanos(50_000_000);
@@ -116,8 +152,7 @@ final class PostgresServer implements DatabaseServer {
 
     Datastore.PostgreSql datastore(String database) {
         return new Datastore.PostgreSql(
-                new Endpoint("postgres://postgres@127.0.0.1:" + process.port() + "/" + database),
-                new TlsFiles(null, null, null));
+                new Endpoint("postgres://postgres@" + address() + "/" + database), new TlsFiles(null, null, null));
     }
 
     /** What a client shows and trusts. */
