@@ -14,13 +14,14 @@ final class FreshReport {
                 "",
                 "Both clusters run on this machine on loopback, with default settings, one after the other, and so does the"
                         + " load. Each is started with",
-                "empty folders and loaded from then on without a warm-up or a pause: the lines of the table follow one another."
+                "empty directories and loaded from then on without a warm-up or a pause: the lines of the table follow one another."
                         + " Then it is left alone for 10 s,",
-                "and for another 10 s its processor time is read. Values of %d bytes, puts over %d keys; at most 8 connections."
+                "and for another 10 s its CPU time is read. Values of %d bytes, puts over %d keys; at most 8 connections."
                         .formatted(Keys.VALUE_BYTES, Keys.SPACE)));
+        lines.addAll(RunRanges.table(results));
         lines.addAll(Report.bars(FreshStart.bars(results)));
         lines.addAll(Report.load(results));
-        lines.addAll(List.of("", "## Idling after the load", "", "| | Kvorum | etcd |", "|---|---|---|"));
+        lines.addAll(List.of("", "## Idle after the last run", "", "| | Kvorum | etcd |", "|---|---|---|"));
         Idle ours = results.ours().warm();
         Idle theirs = results.theirs().warm();
         lines.add(Report.line(

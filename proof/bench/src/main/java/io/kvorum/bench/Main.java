@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 
 /**
  * Runs the comparison with etcd and writes its tables, or trains our members' JVM before. {@code Main MEMBER-PROGRAM
- * RESULTS-FOLDER [--case=start|weak|steady] [--cores=N] [--quick] [--plain] [--only=KIND] [--keep]} or {@code Main
+ * RESULTS-FOLDER [--case=start|weak|steady|sustained] [--runs=N] [--cores=N] [--quick] [--plain] [--only=KIND] [--keep]} or {@code Main
  * MEMBER-PROGRAM CACHE --train}. The variable {@code ETCD} names the other program.
  */
 public final class Main {
@@ -34,6 +34,8 @@ public final class Main {
     /** What the three members have together on a weak box: half a slow core each is left beside Kubernetes. */
     private final double cores;
 
+    private final int runs;
+
     private Main(Path folder, Path member, Path results, List<String> options) {
         this.folder = folder;
         this.member = member;
@@ -44,6 +46,7 @@ public final class Main {
         this.only = value(options, "--only=").orElse("");
         this.which = value(options, "--case=").orElse("");
         this.cores = value(options, "--cores=").map(Double::parseDouble).orElse(1.5);
+        this.runs = value(options, "--runs=").map(Integer::parseInt).orElse(1);
     }
 
     private static Optional<String> value(List<String> options, String name) {
@@ -101,6 +104,9 @@ public final class Main {
         if (isAsked("steady")) {
             runSteady();
         }
+        if (which.equals("sustained")) {
+            runSustained();
+        }
     }
 
     private boolean isAsked(String name) {
@@ -128,16 +134,33 @@ public final class Main {
         try (Wires wires = new Wires(tls)) {
             FreshStart start = new FreshStart(wires, stages);
             warmUpLoad(wires, theirs);
-            fresh(
-                    start,
-                    found.ours(),
-                    () -> new Cluster(new Rival.Ours(member), Quota.of("kvorum", quota), ours, wires));
-            fresh(
-                    start,
-                    found.theirs(),
-                    () -> new Cluster(new Rival.Etcd(ETCD), Quota.of("etcd", quota), theirs, wires));
+            for (int run = 0; run < runs; run++) {
+                fresh(
+                        start,
+                        found.ours(),
+                        () -> new Cluster(new Rival.Ours(member), Quota.of("kvorum", quota), ours, wires));
+                ours.forEach(seat -> deleteData(seat.folder()));
+                fresh(
+                        start,
+                        found.theirs(),
+                        () -> new Cluster(new Rival.Etcd(ETCD), Quota.of("etcd", quota), theirs, wires));
+                theirs.forEach(seat -> deleteData(seat.folder()));
+            }
         }
-        write("etcd-" + name, FreshReport.markdown(found, surroundings), JsonReport.json(found, surroundings));
+        write(
+                name.equals("weak") ? "etcd" : "etcd-" + name,
+                FreshReport.markdown(found, surroundings),
+                JsonReport.json(found, surroundings));
+    }
+
+    private void runSustained() {
+        List<Seat> seats = seats("kvorum", 1);
+        try (Wires wires = new Wires(secure(List.of(seats)));
+                Cluster cluster = new Cluster(new Rival.Ours(member), seats, wires)) {
+            Thread ending = endingOf(List.of(cluster));
+            new SustainedLoad(cluster, wires).run().forEach(Main::say);
+            Runtime.getRuntime().removeShutdownHook(ending);
+        }
     }
 
     /** The load's own JVM is slow at first too, which whoever is measured first would pay for. */
@@ -194,7 +217,7 @@ public final class Main {
             measure(found, kvorum, etcd, wires);
             Runtime.getRuntime().removeShutdownHook(ending);
         }
-        String name = "etcd" + (isSecured ? "" : "-plain")
+        String name = "etcd-steady" + (isSecured ? "" : "-plain")
                 + (only.isEmpty() ? "" : "-only-" + only.replaceAll("[^a-z-]+", "-"));
         write(name, Report.markdown(found, surroundings, settings), JsonReport.json(found, surroundings));
     }

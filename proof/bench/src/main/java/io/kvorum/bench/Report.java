@@ -25,7 +25,7 @@ final class Report {
     }
 
     static List<String> bars(List<Bar> bars) {
-        List<String> lines = new ArrayList<>(List.of("", "## Bars", "", "| bar | found | |", "|---|---|---|"));
+        List<String> lines = new ArrayList<>(List.of("", "## Targets", "", "| target | result | |", "|---|---|---|"));
         for (Bar bar : bars) {
             lines.add("| %s | %s | %s |".formatted(bar.promise(), bar.found(), bar.isMet() ? "met" : "**missed**"));
         }

@@ -19,7 +19,7 @@ record Surroundings(Map<String, String> facts) {
         Map<String, String> facts = new LinkedHashMap<>();
         facts.put("etcd", firstLine(output(etcd.toString(), "--version")));
         facts.put(
-                "processor quota of the three members together",
+                "CPU quota of the three members together",
                 quota == 0 ? "none" : String.format(Locale.ROOT, "%.1f cores", quota));
         facts.put("TLS", isSecured ? "mutual, for clients and peers" : "none");
         facts.putAll(here(now, settings).facts());
@@ -31,7 +31,7 @@ record Surroundings(Map<String, String> facts) {
         Map<String, String> facts = new LinkedHashMap<>();
         facts.put("date", now.truncatedTo(ChronoUnit.MINUTES).toString());
         facts.put("commit", output("git", "describe", "--always", "--dirty"));
-        facts.put("processors", processors());
+        facts.put("CPUs", processors());
         facts.put("kernel", System.getProperty("os.version"));
         facts.put("JDK", Runtime.version().toString());
         facts.put("settings", settings);

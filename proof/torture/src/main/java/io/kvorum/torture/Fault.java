@@ -41,10 +41,17 @@ sealed interface Fault {
     record Throttle(int place, int kbitPerSecond) implements Fault {}
 
     /** A member falls behind the log, and is disturbed while it receives the state over a slow link. */
-    record CatchUp(int place, Disturbance disturbance) implements Fault {}
+    record CatchUp(int place, Disturbance disturbance) implements Fault {
+        @Override
+        public String kind() {
+            return "CatchUp/" + disturbance;
+        }
+    }
 
     enum Disturbance {
         NONE,
+        /** From the start of the receiver on, so that the leader opens its snapshot during the leadership transfer. */
+        LEADER_TO_STARTING_RECEIVER,
         LEADER_TO_RECEIVER,
         LEADER_TO_ANOTHER,
         FULL_DISK

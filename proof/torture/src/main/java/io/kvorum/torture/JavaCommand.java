@@ -13,7 +13,12 @@ import java.util.List;
  * @param options the product's file of JVM options, or one as good
  */
 record JavaCommand(Path options) {
+    /** Prefers the options of the distribution in KVORUM_LIB, which may be another release. */
     static JavaCommand ofThisCheckout() {
+        String libraries = System.getenv("KVORUM_LIB");
+        if (libraries != null && Files.exists(Path.of(libraries, "jvm.options"))) {
+            return new JavaCommand(Path.of(libraries, "jvm.options"));
+        }
         Path folder = Path.of("").toAbsolutePath();
         while (folder != null && !Files.exists(folder.resolve("dist/launcher/jvm.options"))) {
             folder = folder.getParent();

@@ -11,7 +11,7 @@ import java.util.Optional;
 
 /** Hosts of namespaces, made by proof/lab/lab, each with a small file system of its own. */
 final class LabSite implements Site {
-    private static final String DISK_SIZE = "size=512m";
+    private static final String DISK_SIZE = "size=768m";
 
     private final Path folder;
     private final int hosts;
@@ -35,8 +35,12 @@ final class LabSite implements Site {
                 : Optional.of(outcome.text().strip());
     }
 
-    /** LAB_NAME, LAB_SUBNET and LAB_DIR name the lab, if they are set. */
-    static LabSite up(Path folder, int hosts) {
+    /**
+     * LAB_NAME, LAB_SUBNET and LAB_DIR name the lab, if they are set.
+     *
+     * @param hasSmallDisks false puts the data on this machine's disk, which must not be filled
+     */
+    static LabSite up(Path folder, int hosts, boolean hasSmallDisks) {
         Map<String, String> own = System.getenv();
         String name = own.getOrDefault("LAB_NAME", "tortur");
         Map<String, String> environment = Map.of(
@@ -48,7 +52,7 @@ final class LabSite implements Site {
                                 Path.of(System.getProperty("java.io.tmpdir"), name + ".d")
                                         .toString()));
         var site = new LabSite(folder, hosts, tool(), environment);
-        site.makeDisks();
+        site.makeDisks(hasSmallDisks);
         site.shell.run(List.of(site.lab.toString(), "down"));
         site.lab("up", Integer.toString(hosts));
         return site;
@@ -67,21 +71,23 @@ final class LabSite implements Site {
     }
 
     /** Before the hosts, which see what is mounted when they are switched on. */
-    private void makeDisks() {
+    private void makeDisks(boolean areSmall) {
         for (int host = 1; host <= hosts; host++) {
             try {
                 Files.createDirectories(disk(host));
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
-            shell.must(List.of(
-                    "mount",
-                    "-t",
-                    "tmpfs",
-                    "-o",
-                    DISK_SIZE,
-                    "torture",
-                    disk(host).toString()));
+            if (areSmall) {
+                shell.must(List.of(
+                        "mount",
+                        "-t",
+                        "tmpfs",
+                        "-o",
+                        DISK_SIZE,
+                        "torture",
+                        disk(host).toString()));
+            }
         }
     }
 

@@ -33,15 +33,35 @@ public final class Main implements Callable<Integer> {
     @Option(names = "--seed", description = "The schedule of faults; a fresh one by default.")
     private @Nullable Long seed;
 
+    @Option(names = "--only", description = "One kind of fault: transfers or backlogs.")
+    private @Nullable Only only;
+
+    @Option(
+            names = "--catch-up",
+            paramLabel = "MB",
+            description =
+                    "A benchmark instead: one member receives this much state; fails if writes pause for over 1 s.")
+    private @Nullable Integer catchUpMegabytes;
+
+    @Option(names = "--kbit", defaultValue = "10000", description = "Bandwidth for --catch-up (default: 10000).")
+    private int kbitPerSecond;
+
+    private enum Only {
+        TRANSFERS,
+        BACKLOGS
+    }
+
     public static void main(String[] arguments) {
-        System.exit(new CommandLine(new Main()).execute(arguments));
+        System.exit(new CommandLine(new Main())
+                .setCaseInsensitiveEnumValuesAllowed(true)
+                .execute(arguments));
     }
 
     @Override
     public Integer call() throws InterruptedException {
         PrintWriter out = spec.commandLine().getOut();
         long chosen = seed == null ? new SecureRandom().nextInt(Integer.MAX_VALUE) : seed;
-        var torture = new Torture(chosen, line -> {
+        var torture = new Torture(chosen, plan(), line -> {
             out.println(line);
             out.flush();
         });
@@ -64,6 +84,17 @@ public final class Main implements Callable<Integer> {
                 Thread.currentThread().interrupt();
             }
         });
+    }
+
+    private Plan plan() {
+        if (catchUpMegabytes != null) {
+            return new Plan.CatchUp(catchUpMegabytes, kbitPerSecond, Duration.ofSeconds(1));
+        }
+        return switch (only) {
+            case null -> new Plan.Everything();
+            case TRANSFERS -> new Plan.Transfers();
+            case BACKLOGS -> new Plan.Backlogs();
+        };
     }
 
     private Duration length() {

@@ -52,6 +52,13 @@ final class Membership {
         return Optional.ofNullable(found);
     }
 
+    List<Seat> followers() {
+        Optional<Seat> leader = leader();
+        return rack.taken().stream()
+                .filter(seat -> !leader.equals(Optional.of(seat)))
+                .toList();
+    }
+
     Optional<StatusResponse> status(Seat seat) {
         try {
             return Optional.of(rack.door(seat.host())

@@ -29,6 +29,7 @@ final class Rack implements AutoCloseable {
     private final Tally tally;
     private final List<String> unplannedStops = new ArrayList<>();
     private int named;
+    private List<String> extraFlags = List.of();
 
     /** Members sit on the first hosts; the others stay free for members added later. */
     Rack(Site site, Path folder, JavaCommand java, int members, Tally tally) {
@@ -116,6 +117,13 @@ final class Rack implements AutoCloseable {
         taken().forEach(this::restart);
     }
 
+    /** Members that start later get the flags too. */
+    synchronized void restartAllWith(List<String> flags) {
+        extraFlags = List.copyOf(flags);
+        taken().forEach(this::kill);
+        startAll();
+    }
+
     /** Seats a member that the cluster has been told of, with nothing in its folder. */
     synchronized void startAdded(Seat seat, long id) {
         String name = nextName();
@@ -171,6 +179,7 @@ final class Rack implements AutoCloseable {
         if (site.isSecure()) {
             command.addAll(certificateFlags(sitter.name()));
         }
+        command.addAll(extraFlags);
         seat.started(MemberProcess.start(command, log(seat, sitter)));
         door(seat.host()).retryNow();
     }

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Ends all faults and sees that the cluster becomes whole again by itself, and that its members are the same. */
 final class Recovery {
+    private static final int FEWEST_MEMBERS = 3;
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final Duration UNTIL_LATE = Duration.ofSeconds(20);
     private static final Duration PATIENCE = Duration.ofSeconds(2);
@@ -41,7 +42,7 @@ final class Recovery {
     }
 
     /** @return whether it did recover */
-    boolean recover(int fewestMembers) throws InterruptedException {
+    boolean recover() throws InterruptedException {
         for (Seat seat : rack.seats()) {
             site.heal(seat.host());
             site.freeDisk(seat.host());
@@ -54,7 +55,7 @@ final class Recovery {
             boolean isWhole = await(
                     () -> {
                         rack.taken().forEach(this::wake);
-                        return reconciled(fewestMembers);
+                        return reconciled();
                     },
                     limit);
             if (!isWhole) {
@@ -70,6 +71,14 @@ final class Recovery {
                 "every member recovers when the faults end",
                 "h%d does not answer; what its threads did is at the end of its log".formatted(seat.host())));
         return silent.isEmpty();
+    }
+
+    /** Returns true if the cluster has recovered and nothing is wrong so far. */
+    boolean recoverAndCompare() throws InterruptedException {
+        if (recover()) {
+            compareHashes(revision().orElse(0L));
+        }
+        return verdict.isClean();
     }
 
     private Optional<Seat> silent() throws InterruptedException {
@@ -103,9 +112,9 @@ final class Recovery {
         }
     }
 
-    private boolean reconciled(int fewestMembers) {
+    private boolean reconciled() {
         try {
-            return membership.reconcile(fewestMembers);
+            return membership.reconcile(FEWEST_MEMBERS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return false;

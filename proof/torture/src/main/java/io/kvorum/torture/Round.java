@@ -20,7 +20,6 @@ final class Round {
     private static final int STALE_CLIENTS = 2;
     private static final int LEASE_CLIENTS = 3;
     private static final int WATCHERS = 4;
-    private static final int FEWEST_MEMBERS = 3;
     private static final long HISTORY_KEPT = 300;
     private static final Duration CATCH_UP = Duration.ofSeconds(40);
 
@@ -37,19 +36,18 @@ final class Round {
     private final List<Watching> watchers = new ArrayList<>();
     private final List<Thread> watcherThreads = new ArrayList<>();
 
-    Round(Parts parts, int number, long seed) {
+    Round(Parts parts, int number, long seed, boolean hasTransfers) {
         this.parts = parts;
         this.tally = parts.tally();
         this.recovery = new Recovery(parts);
         this.book = new Book(parts.verdict());
         this.random = new Random(seed * 31 + number);
         this.prefix = "round" + number;
-        this.hasTransfers = number % 2 == 1 && parts.site().hasFaults();
+        this.hasTransfers = hasTransfers;
     }
 
-    /** False when it makes no sense to go on: the cluster did not recover. */
-    boolean run(Duration length) throws InterruptedException {
-        return run(length, () -> makeTrouble(length));
+    void run(Duration length) throws InterruptedException {
+        run(() -> makeTrouble(length));
     }
 
     /** What is done to the cluster while clients are at work. */
@@ -57,7 +55,7 @@ final class Round {
         void make() throws InterruptedException;
     }
 
-    boolean run(Duration length, Trial trial) throws InterruptedException {
+    void run(Trial trial) throws InterruptedException {
         long first = recovery.revision().orElse(0L) + 1;
         startWatchers(first);
         startClients();
@@ -66,7 +64,7 @@ final class Round {
         clientsAreOver.set(true);
         join(clients);
         tally.underFaults(false);
-        boolean isWhole = recovery.recover(FEWEST_MEMBERS);
+        boolean isWhole = recovery.recover();
         long last = recovery.revision().orElse(0L);
         if (isWhole) {
             Recovery.await(() -> watchers.stream().allMatch(watcher -> watcher.next() > last), CATCH_UP);
@@ -84,7 +82,6 @@ final class Round {
             recovery.compareHashes(last);
         }
         new Judge(book, tally).judge();
-        return isWhole;
     }
 
     private void startWatchers(long firstRevision) {

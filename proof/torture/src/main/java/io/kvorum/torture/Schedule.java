@@ -40,10 +40,11 @@ record Schedule(List<Step> steps) {
     static Schedule transfers(Random random, Duration length) {
         List<Step> steps = new ArrayList<>();
         Fault.Disturbance[] disturbances = Fault.Disturbance.values();
+        int next = random.nextInt(disturbances.length);
         for (long sum = 0; sum < length.toMillis(); sum += steps.getLast().holdMillis()) {
             Fault fault = random.nextInt(3) == 0
                     ? new Fault.Throttle(place(random), 1000 + random.nextInt(9000))
-                    : new Fault.CatchUp(place(random), disturbances[random.nextInt(disturbances.length)]);
+                    : new Fault.CatchUp(place(random), disturbances[next++ % disturbances.length]);
             steps.add(new Step(300, true, 2000 + random.nextLong(6000), fault));
         }
         return new Schedule(steps);

@@ -13,6 +13,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -26,7 +27,13 @@ public final class Torture {
     /** No promise: where others want the processor too, a member takes a minute to start. */
     private static final Duration START = Duration.ofMinutes(4);
 
+    /** The pause is generous, because a run may share the machine. */
+    private static final Plan.CatchUp OCCASIONAL_CATCH_UP = new Plan.CatchUp(150, 100_000, Duration.ofSeconds(3));
+
+    private static final int ROUNDS_PER_CYCLE = 10;
+
     private final long seed;
+    private final Plan plan;
     private final Consumer<String> out;
     private final Path folder;
     private final Tally tally = new Tally();
@@ -34,6 +41,11 @@ public final class Torture {
 
     /** @param out is told how it goes, line by line */
     public Torture(long seed, Consumer<String> out) {
+        this(seed, new Plan.Everything(), out);
+    }
+
+    Torture(long seed, Plan plan, Consumer<String> out) {
+        this.plan = plan;
         this.seed = seed;
         this.out = out;
         this.folder = Path.of(System.getProperty("java.io.tmpdir"), "kvorum-torture-" + seed);
@@ -61,7 +73,14 @@ public final class Torture {
         createFolder();
         Optional<String> noFaults = whyNoFaults();
         noFaults.ifPresent(reason -> out.accept("only processes fail, not links and disks: " + reason));
-        try (Site site = noFaults.isEmpty() ? LabSite.up(folder, HOSTS) : new LoopbackSite(folder, HOSTS);
+        if (noFaults.isPresent() && !(plan instanceof Plan.Everything)) {
+            throw new IllegalStateException("limiting the bandwidth needs lab hosts: " + noFaults.get());
+        }
+        // a single catch-up is a benchmark, in which the copy competes with the log for the real disk
+        boolean hasSmallDisks = !(plan instanceof Plan.CatchUp);
+        try (Site site = noFaults.isEmpty()
+                        ? LabSite.up(folder, HOSTS, hasSmallDisks)
+                        : new LoopbackSite(folder, HOSTS);
                 Rack rack = new Rack(site, folder, JavaCommand.ofThisCheckout(), MEMBERS, tally)) {
             var parts = new Parts(site, rack, new Membership(rack, tally), tally, verdict, this::note);
             Thread progress = Thread.ofVirtual().name("progress").start(() -> tellProgress(parts));
@@ -98,24 +117,55 @@ public final class Torture {
     }
 
     private void rounds(Parts parts, Duration length, @Nullable Trial trial) throws InterruptedException {
-        if (!new Recovery(parts, START).recover(MEMBERS)) {
+        if (!new Recovery(parts, START).recover()) {
+            return;
+        }
+        if (trial != null) {
+            var round = new Round(parts, 0, seed, false);
+            round.run(() -> trial.make(parts));
+            keepEvidence(round);
             return;
         }
         // from now on: on a slow machine the members' start could take all of it, and nothing would be judged
         long end = System.nanoTime() + length.toNanos();
-        int number = 0;
-        while (verdict.isClean() && System.nanoTime() < end) {
+        boolean continues = true;
+        for (int number = 0; continues && verdict.isClean() && System.nanoTime() < end; number++) {
             Duration left = Duration.ofNanos(end - System.nanoTime());
-            var round = new Round(parts, number, seed);
-            Duration now = left.compareTo(ROUND) < 0 ? left : ROUND;
-            boolean isWhole = trial == null ? round.run(now) : round.run(now, () -> trial.make(parts));
-            if (!verdict.isClean()) {
-                round.writeEvidence(folder);
+            continues = step(parts, number, left.compareTo(ROUND) < 0 ? left : ROUND);
+        }
+    }
+
+    /** Returns false if the run is over. */
+    private boolean step(Parts parts, int number, Duration length) throws InterruptedException {
+        var random = new Random(seed * 31 + number);
+        switch (plan) {
+            case Plan.CatchUp catchUp -> {
+                out.accept(new LargeTransfer(parts, catchUp, random).run());
+                return false;
             }
-            number++;
-            if (!isWhole || trial != null) {
-                return;
+            case Plan.Backlogs _ -> new Backlog(parts, random).run();
+            case Plan.Transfers _ -> round(parts, number, length, true);
+            case Plan.Everything _ -> {
+                switch (parts.site().hasFaults() ? number % ROUNDS_PER_CYCLE : 0) {
+                    case 1, 3, 5, 7 -> round(parts, number, length, true);
+                    case 4 -> new Backlog(parts, random).run();
+                    case 8 -> out.accept(new LargeTransfer(parts, OCCASIONAL_CATCH_UP, random).run());
+                    default -> round(parts, number, length, false);
+                }
             }
+        }
+        return true;
+    }
+
+    private void round(Parts parts, int number, Duration length, boolean hasTransfers) throws InterruptedException {
+        var round = new Round(parts, number, seed, hasTransfers);
+        round.run(length);
+        keepEvidence(round);
+    }
+
+    private void keepEvidence(Round round) {
+        if (!verdict.isClean()) {
+            round.writeEvidence(folder);
         }
     }
 

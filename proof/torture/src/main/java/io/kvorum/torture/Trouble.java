@@ -28,9 +28,6 @@ final class Trouble {
     private static final Duration LONGEST_WAIT = Duration.ofSeconds(10);
 
     private static final int LARGE_VALUES = 8;
-    /** The members keep up to 2,000 entries. */
-    private static final int WRITES_BEYOND_THE_LOG = 2500;
-
     private static final int TRANSFER_KBIT_PER_SECOND = 10_000;
 
     private final Site site;
@@ -213,19 +210,24 @@ final class Trouble {
         if (sitter == null) {
             return Trouble::nothing;
         }
+        Optional<Long> id = memberId(seat);
         noteIfLeader(seat);
         rack.kill(seat);
-        long writes = tally.writes();
-        Recovery.await(() -> tally.writes() > writes + WRITES_BEYOND_THE_LOG, Duration.ofSeconds(30));
+        Door door = rack.door(other(seat).host());
+        Recovery.await(() -> revision(door, PATIENCE).isPresent(), LONGEST_WAIT);
+        new BulkWrites(door, tally, random).outrunLog();
         writeLargeValuesBeside(seat);
         site.throttle(seat.host(), TRANSFER_KBIT_PER_SECOND);
         rack.restart(seat);
+        if (disturbance == Fault.Disturbance.LEADER_TO_STARTING_RECEIVER) {
+            Recovery.await(() -> movesLeaderUntilItStarted(seat, id), LONGEST_WAIT);
+        }
         Path incoming = sitter.data().resolve("member/wal/incoming");
         if (Recovery.await(() -> hasFiles(incoming), LONGEST_WAIT)) {
             tally.note("a state transfer was under way: " + disturbance);
         }
         Runnable undo = switch (disturbance) {
-            case NONE -> Trouble::nothing;
+            case NONE, LEADER_TO_STARTING_RECEIVER -> Trouble::nothing;
             case LEADER_TO_RECEIVER -> moveLeader(seat);
             case LEADER_TO_ANOTHER -> moveLeader(other(seat));
             case FULL_DISK -> fillDisk(seat);
@@ -234,6 +236,15 @@ final class Trouble {
             undo.run();
             site.heal(seat.host());
         };
+    }
+
+    private boolean movesLeaderUntilItStarted(Seat seat, Optional<Long> id) {
+        boolean hasStarted = membership
+                .status(seat)
+                .filter(status -> status.getLeader() != 0)
+                .isPresent();
+        id.ifPresent(target -> moveLeader(seat, target));
+        return hasStarted;
     }
 
     private static boolean hasFiles(Path directory) {
@@ -366,17 +377,21 @@ final class Trouble {
     }
 
     private Runnable moveLeader(Seat seat) {
-        Optional<Seat> leader = membership.leader();
-        Optional<Long> target =
-                membership.status(seat).map(status -> status.getHeader().getMemberId());
-        if (leader.isPresent() && target.isPresent() && !leader.get().equals(seat)) {
-            attempt(() -> rack.door(leader.get().host())
-                    .maintenance(PATIENCE)
-                    .moveLeader(MoveLeaderRequest.newBuilder()
-                            .setTargetID(target.get())
-                            .build()));
-        }
+        memberId(seat).ifPresent(id -> moveLeader(seat, id));
         return Trouble::nothing;
+    }
+
+    private Optional<Long> memberId(Seat seat) {
+        return membership.status(seat).map(status -> status.getHeader().getMemberId());
+    }
+
+    private void moveLeader(Seat seat, long id) {
+        var request = MoveLeaderRequest.newBuilder().setTargetID(id).build();
+        membership
+                .leader()
+                .filter(leader -> !leader.equals(seat))
+                .ifPresent(leader -> attempt(
+                        () -> rack.door(leader.host()).maintenance(PATIENCE).moveLeader(request)));
     }
 
     private Runnable compact() {

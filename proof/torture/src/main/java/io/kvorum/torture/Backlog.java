@@ -1,0 +1,71 @@
+package io.kvorum.torture;
+
+import io.kvorum.torture.Trouble.Parts;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Writes more than one follower's link carries, so that entries time out in the leader's send queue while the connection survives,
+ * and then makes the leader fill its buffers with other entries. That takes the timeouts recommended for slow links and a cluster
+ * without other load. Used once, by one thread.
+ */
+final class Backlog {
+    private static final List<String> SLOW_LINK_FLAGS = List.of("--heartbeat-interval=300", "--election-timeout=3000");
+    private static final int LARGE_WRITES = 8;
+    private static final int LARGE_BYTES = 1_400_000;
+    private static final Duration LARGE_INTERVAL = Duration.ofMillis(2500);
+    private static final int BURSTS = 20;
+    private static final int BURST_WRITES = 60;
+    private static final Duration BURST_INTERVAL = Duration.ofMillis(15);
+    private static final int SMALL_BYTES = 2000;
+
+    private final Parts parts;
+    private final Rack rack;
+    private final Random random;
+
+    Backlog(Parts parts, Random random) {
+        this.parts = parts;
+        this.rack = parts.rack();
+        this.random = random;
+    }
+
+    void run() throws InterruptedException {
+        var recovery = new Recovery(parts);
+        rack.restartAllWith(SLOW_LINK_FLAGS);
+        if (!recovery.recoverAndCompare()) {
+            return;
+        }
+        List<Seat> followers = parts.membership().followers();
+        Seat leader = parts.membership().leader().orElse(followers.getLast());
+        var writes = new BulkWrites(rack.door(leader.host()), parts.tally(), random);
+        parts.tally().fault("Backlog");
+        parts.site().throttle(followers.getFirst().host(), 1700 + random.nextInt(400));
+        for (int i = 0; i < LARGE_WRITES; i++) {
+            writes.put("large" + i, LARGE_BYTES);
+            TimeUnit.NANOSECONDS.sleep(LARGE_INTERVAL.toNanos());
+        }
+        for (int i = 0; i < BURSTS; i++) {
+            burst(writes, followers.subList(1, followers.size()));
+        }
+        if (recovery.recoverAndCompare()) {
+            writes.delete(rack.doors());
+            rack.restartAllWith(List.of());
+            recovery.recoverAndCompare();
+        }
+    }
+
+    /** While the other followers are paused, each write occupies a buffer of its own at the leader. */
+    private void burst(BulkWrites writes, List<Seat> others) throws InterruptedException {
+        others.forEach(rack::pause);
+        List<Thread> clients = new ArrayList<>();
+        for (int i = 0; i < BURST_WRITES; i++) {
+            clients.addAll(writes.start(1, 1, SMALL_BYTES));
+            TimeUnit.NANOSECONDS.sleep(BURST_INTERVAL.toNanos());
+        }
+        others.forEach(rack::resume);
+        BulkWrites.await(clients);
+    }
+}
