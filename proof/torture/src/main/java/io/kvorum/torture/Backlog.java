@@ -14,10 +14,14 @@ import java.util.concurrent.TimeUnit;
  */
 final class Backlog {
     private static final List<String> SLOW_LINK_FLAGS = List.of("--heartbeat-interval=300", "--election-timeout=3000");
-    private static final int LARGE_WRITES = 8;
+    /** Per step. More would time out together and close the connection, which clears the queue. */
+    private static final List<Integer> LARGE_WRITES = List.of(4, 1, 1);
+
     private static final int LARGE_BYTES = 1_400_000;
-    private static final Duration LARGE_INTERVAL = Duration.ofMillis(2500);
-    private static final int BURSTS = 20;
+    /** About the time that the link takes for one large value. */
+    private static final Duration STEP = Duration.ofMillis(5000);
+
+    private static final int BURSTS = 15;
     private static final int BURST_WRITES = 60;
     private static final Duration BURST_INTERVAL = Duration.ofMillis(15);
     private static final int SMALL_BYTES = 2000;
@@ -42,10 +46,13 @@ final class Backlog {
         Seat leader = parts.membership().leader().orElse(followers.getLast());
         var writes = new BulkWrites(rack.door(leader.host()), parts.tally(), random);
         parts.tally().fault("Backlog");
-        parts.site().throttle(followers.getFirst().host(), 1700 + random.nextInt(400));
-        for (int i = 0; i < LARGE_WRITES; i++) {
-            writes.put("large" + i, LARGE_BYTES);
-            TimeUnit.NANOSECONDS.sleep(LARGE_INTERVAL.toNanos());
+        parts.site().throttle(followers.getFirst().host(), 2150 + random.nextInt(200));
+        for (int count : LARGE_WRITES) {
+            for (int i = 0; i < count; i++) {
+                writes.put("large" + i, LARGE_BYTES);
+            }
+            writes.put("queued" + random.nextInt(), SMALL_BYTES);
+            TimeUnit.NANOSECONDS.sleep(STEP.toNanos());
         }
         for (int i = 0; i < BURSTS; i++) {
             burst(writes, followers.subList(1, followers.size()));

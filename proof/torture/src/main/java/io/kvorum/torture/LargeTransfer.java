@@ -10,7 +10,8 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /** Checks that writes at the healthy members continue while a follower receives a large state. Used once, by one thread. */
 final class LargeTransfer {
-    private static final int VALUE_BYTES = 1_000_000;
+    private static final int VALUE_BYTES = 100_000;
+    private static final int VALUES_PER_MEGABYTE = 1_000_000 / VALUE_BYTES;
     private static final int SMALL_BYTES = 256;
     private static final Duration WRITE_INTERVAL = Duration.ofMillis(20);
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(2);
@@ -69,7 +70,7 @@ final class LargeTransfer {
     }
 
     private void fill(BulkWrites writes) throws InterruptedException {
-        for (int i = 0; i < plan.megabytes(); i++) {
+        for (int i = 0; i < plan.megabytes() * VALUES_PER_MEGABYTE; i++) {
             String name = "large" + i;
             if (!Recovery.await(() -> writes.put(name, VALUE_BYTES), ALLOWANCE)) {
                 throw new IllegalStateException("the cluster does not accept " + name);
