@@ -43,6 +43,7 @@ final class LargeTransfer {
 
         Thread writer = Thread.ofVirtual().name("steady writes").start(() -> writeSteadily(writes));
         long began = System.nanoTime();
+        parts.diary().accept("the receiver starts");
         rack.restart(receiver);
         boolean hasCaughtUp = Recovery.await(() -> servesReads(receiver), limit());
         Duration taken = Duration.ofNanos(System.nanoTime() - began);

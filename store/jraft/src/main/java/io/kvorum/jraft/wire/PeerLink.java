@@ -1,5 +1,6 @@
 package io.kvorum.jraft.wire;
 
+import java.util.function.Function;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.rpc.RpcRequests;
 import com.google.protobuf.Message;
@@ -42,6 +43,7 @@ final class PeerLink {
     private record Response(long lastIndex, long atNanos) {}
 
     private final PeerNetwork network;
+    private final Function<InetSocketAddress, ManagedChannel> dialer;
     private final PeerId name;
     private final MemberId peer;
     private final Duration patience;
@@ -57,7 +59,12 @@ final class PeerLink {
 
     /** @param patience how long an attempt may take to get through to a member that answers */
     PeerLink(PeerNetwork network, PeerId name, Duration patience, Runnable onReady, Runnable onQuiet) {
+        this(network, network::channelTo, name, patience, onReady, onQuiet);
+    }
+
+    PeerLink(PeerNetwork network, Function<InetSocketAddress, ManagedChannel> dialer, PeerId name, Duration patience, Runnable onReady, Runnable onQuiet) {
         this.network = network;
+        this.dialer = dialer;
         this.name = name;
         this.peer = PeerName.id(name);
         this.traffic = network.trafficWith(peer);
@@ -171,7 +178,13 @@ final class PeerLink {
         private volatile boolean wasReady;
 
         void start() {
-            streams = Map.of(Lane.CONTROL, open(Lane.CONTROL), Lane.BULK, open(Lane.BULK));
+            try {
+                streams = Map.of(Lane.CONTROL, open(Lane.CONTROL), Lane.BULK, open(Lane.BULK));
+            } catch (RuntimeException e) {
+                // The first stream's failure may shut down the second one's channel while that is opened. The consensus library
+                // calls this under a lock that it would not release after an exception.
+                end("failed to open the streams: " + e.getMessage());
+            }
             if (current.get() != this) {
                 hangUp("given up before it began");
             } else if (isReady()) {
@@ -189,7 +202,7 @@ final class PeerLink {
         }
 
         private PeerStream open(Lane lane) {
-            ManagedChannel channel = network.channelTo(address);
+            ManagedChannel channel = dialer.apply(address);
             channels.add(channel);
             var headers = new Metadata();
             headers.put(MEMBER, "%016x".formatted(network.self().value()));
@@ -296,11 +309,11 @@ final class PeerLink {
         }
 
         private void hangUp(String reason) {
-            channels.forEach(ManagedChannel::shutdownNow);
             var both = streams;
             if (both != null) {
                 both.values().forEach(stream -> stream.close(reason));
             }
+            channels.forEach(ManagedChannel::shutdownNow);
         }
     }
 }

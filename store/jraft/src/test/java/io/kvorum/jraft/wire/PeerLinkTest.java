@@ -1,5 +1,9 @@
 package io.kvorum.jraft.wire;
 
+import java.util.function.Function;
+import io.grpc.ManagedChannel;
+import java.util.Random;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.alipay.sofa.jraft.rpc.RpcRequests.PingRequest;
@@ -44,6 +48,30 @@ class PeerLinkTest {
             assertThat(refusalOf(link)).contains("did not answer within PT0.3S");
             link.close();
             network.close();
+        }
+    }
+
+    /** The consensus library connects while it holds a lock that it does not release after an exception. */
+    @Test
+    void aFailureToOpenTheStreamsEndsTheAttemptWithoutAnException() throws Exception {
+        var here = new InetSocketAddress(InetAddress.getLoopbackAddress(), 1);
+        var there = new Member(new MemberId(2), new InetSocketAddress(here.getAddress(), 2), false);
+        try (ScheduledExecutorService timers = Executors.newSingleThreadScheduledExecutor();
+                var network = new PeerNetwork(
+                        new MemberId(1),
+                        here,
+                        new PeerSecurity.PlainOnLoopback(),
+                        timers,
+                        new AddressBook(folder.resolve("addresses"), new MemberId(1), here),
+                        new ClusterName(folder.resolve("cluster"), 7, List.of(there)))) {
+            Function<InetSocketAddress, ManagedChannel> failing = _ -> {
+                throw new IllegalStateException("call was cancelled");
+            };
+            var link = new PeerLink(network, failing, PeerName.of(there), Duration.ofSeconds(20), () -> {}, () -> {});
+
+            link.awaitFirst(Duration.ofSeconds(20));
+
+            assertThat(refusalOf(link)).contains("failed to open the streams");
         }
     }
 
