@@ -73,4 +73,24 @@ class NodeTest {
                 .extracting(pod -> pod.getMetadata().getName())
                 .containsExactly("patient"));
     }
+
+    @Test
+    void aNewRangeDoesNotOverlapOneOfAnotherSize() {
+        api.create(new NodeBuilder()
+                .withNewMetadata()
+                .withName("large")
+                .endMetadata()
+                .withNewSpec()
+                .withPodCIDR("10.42.0.0/22")
+                .withPodCIDRs("10.42.0.0/22")
+                .endSpec()
+                .build());
+        cluster.readyNode("small");
+
+        eventually(() -> assertThat(api.find(Node.class, ObjectKey.ofCluster("small"))
+                        .orElseThrow()
+                        .getSpec()
+                        .getPodCIDR())
+                .isEqualTo("10.42.4.0/24"));
+    }
 }

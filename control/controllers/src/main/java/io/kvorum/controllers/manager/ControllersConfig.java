@@ -28,6 +28,19 @@ public record ControllersConfig(
         return new ControllersConfig(clusterAuthorityPem, signers, clusterCidrs, 24, 64, grace, 12_500, zone, host);
     }
 
+    public ControllersConfig withNodeMaskIpv4(int mask) {
+        return new ControllersConfig(
+                clusterAuthorityPem,
+                signers,
+                clusterCidrs,
+                mask,
+                nodeMaskIpv6,
+                nodeMonitorGrace,
+                endedPodsKept,
+                zone,
+                host);
+    }
+
     public ControllersConfig withNodeMonitorGrace(Duration grace) {
         return new ControllersConfig(
                 clusterAuthorityPem,

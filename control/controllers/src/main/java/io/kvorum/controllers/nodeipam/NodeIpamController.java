@@ -13,8 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Gives each node one free range of pod addresses per cluster range. Reads nodes; writes their podCIDR(s) once. */
 public final class NodeIpamController extends KeyedController {
@@ -63,18 +62,21 @@ public final class NodeIpamController extends KeyedController {
     }
 
     private List<String> choose() {
-        Set<String> taken = nodes.all().stream()
-                .filter(node -> node.getSpec() != null)
-                .flatMap(node -> node.getSpec().getPodCIDRs().stream())
-                .collect(Collectors.toSet());
-        given.values().forEach(taken::addAll);
+        // a node that joined under another node-cidr-mask-size has a range of another size
+        List<IpNetwork> taken = Stream.concat(
+                        nodes.all().stream()
+                                .filter(node -> node.getSpec() != null)
+                                .flatMap(node -> node.getSpec().getPodCIDRs().stream()),
+                        given.values().stream().flatMap(List::stream))
+                .flatMap(text -> IpNetwork.cidr(text).stream())
+                .toList();
         List<String> chosen = new ArrayList<>();
         for (IpNetwork range : ranges) {
             int mask = range.isIpv4() ? maskIpv4 : maskIpv6;
             for (int number = 0; number < range.subnets(mask); number++) {
-                String part = range.subnet(number, mask).toString();
-                if (!taken.contains(part)) {
-                    chosen.add(part);
+                IpNetwork part = range.subnet(number, mask);
+                if (taken.stream().noneMatch(other -> part.contains(other) || other.contains(part))) {
+                    chosen.add(part.toString());
                     break;
                 }
             }

@@ -57,6 +57,8 @@ final class CommandLineFlags {
     private static void add(Map<String, List<String>> values, Option option, String value) {
         if (option.isRepeatable()) {
             values.computeIfAbsent(option.name(), name -> new ArrayList<>()).addAll(Settings.split(option, value));
+        } else if (value.isEmpty()) {
+            values.remove(option.name());
         } else {
             values.put(option.name(), List.of(value));
         }

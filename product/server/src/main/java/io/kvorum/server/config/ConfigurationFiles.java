@@ -95,6 +95,10 @@ public final class ConfigurationFiles {
                     problems.add("%s: %s takes one value, not a list".formatted(file, name));
                 } else if (!given.isEmpty()) {
                     set(option, given, appends);
+                } else if (!appends
+                        && !option.isRepeatable()
+                        && !document.texts(key, value).isEmpty()) {
+                    values.remove(option.name()); // a later file resets it with ""
                 }
             } catch (ConfigurationProblems e) {
                 problems.addAll(e.problems());

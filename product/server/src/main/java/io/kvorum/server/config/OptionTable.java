@@ -171,6 +171,7 @@ public final class OptionTable {
                                 VALUE,
                                 "Its mode, such as 644 (default 600; a restart leaves it as it is)",
                                 "K3S_KUBECONFIG_MODE"),
+                        accepted("write-kubeconfig-name", VALUE, "Name of its cluster, user and context"),
                         acting("write-kubeconfig-group", VALUE, "Its group", "K3S_KUBECONFIG_GROUP")));
     }
 
@@ -234,6 +235,7 @@ public final class OptionTable {
                                         "audit-log-version",
                                         "admission-control-config-file",
                                         "request-timeout",
+                                        "service-node-port-range",
                                         "tls-min-version",
                                         "tls-cipher-suites",
                                         "enable-admission-plugins=NodeRestriction",
@@ -253,9 +255,12 @@ public final class OptionTable {
                                         "tls-min-version",
                                         "cipher-suites"),
                         acting("kube-controller-manager-arg", ARGUMENTS, "key=value for the controllers")
-                                .understanding("node-monitor-grace-period"),
+                                .alias("kube-controller-arg")
+                                .understanding(
+                                        "node-monitor-grace-period", "node-cidr-mask-size", "node-cidr-mask-size-ipv4"),
                         accepted("kube-scheduler-arg", ARGUMENTS, "key=value for the scheduler"),
-                        accepted("kube-cloud-controller-manager-arg", ARGUMENTS, "key=value for the cloud controller"),
+                        accepted("kube-cloud-controller-manager-arg", ARGUMENTS, "key=value for the cloud controller")
+                                .alias("kube-cloud-controller-arg"),
                         acting(
                                         "disable",
                                         LIST,
@@ -334,6 +339,10 @@ public final class OptionTable {
                                 "etcd-snapshot-dir",
                                 VALUE,
                                 "Folder for them (default server/db/snapshots in the data folder)"),
+                        accepted(
+                                "etcd-snapshot-reconcile-interval",
+                                VALUE,
+                                "Interval between checks of the snapshot list"),
                         acting("etcd-snapshot-compress", SWITCH, "Compress them")));
     }
 

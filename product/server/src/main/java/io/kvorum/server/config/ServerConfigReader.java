@@ -81,7 +81,8 @@ public final class ServerConfigReader {
 
     private ServerConfig read() {
         NodeSettings node = node();
-        ClusterNetwork network = network();
+        Map<String, String> apiServerArguments = arguments("kube-apiserver-arg");
+        ClusterNetwork network = network(apiServerArguments);
         Path dataDir =
                 Path.of(settings.text("data-dir", "/var/lib/rancher/k3s")).toAbsolutePath();
         return new ServerConfig(
@@ -97,7 +98,7 @@ public final class ServerConfigReader {
                 leftOut(),
                 localVolumes(dataDir),
                 helmJobs(),
-                arguments("kube-apiserver-arg"),
+                apiServerArguments,
                 arguments("etcd-arg"),
                 arguments("kube-controller-manager-arg"),
                 arguments("kube-scheduler-arg"),
@@ -343,7 +344,7 @@ public final class ServerConfigReader {
         }
     }
 
-    private ClusterNetwork network() {
+    private ClusterNetwork network(Map<String, String> apiServerArguments) {
         IpNetwork pods = settings.parsed(
                 "cluster-cidr",
                 ServerConfigReader::ipv4Network,
@@ -354,16 +355,27 @@ public final class ServerConfigReader {
                 ServerConfigReader::ipv4Network,
                 "an IPv4 range such as 10.43.0.0/16",
                 IpNetwork.parse("10.43.0.0/16"));
-        int[] ports = settings.parsed(
-                "service-node-port-range", ServerConfigReader::portRange, "a range such as 30000-32767", new int[] {
-                    30000, 32767
-                });
+        int[] ports = nodePorts(apiServerArguments);
         String dns = address("cluster-dns", services.addressAt(10));
         if (!IpNetwork.address(dns).map(services::contains).orElse(false)) {
             settings.problem("--cluster-dns %s must be inside --service-cidr %s".formatted(dns, services));
         }
         return new ClusterNetwork(
                 pods, services, ports[0], ports[1], dns, settings.text("cluster-domain", "cluster.local"));
+    }
+
+    /** The argument of the API server overrides the flag, as in K3s. */
+    private int[] nodePorts(Map<String, String> apiServerArguments) {
+        String name = "service-node-port-range";
+        String expected = "a range such as 30000-32767";
+        int[] ofFlag = settings.parsed(name, ServerConfigReader::portRange, expected, new int[] {30000, 32767});
+        String argument = apiServerArguments.get(name);
+        try {
+            return argument == null ? ofFlag : portRange(argument);
+        } catch (IllegalArgumentException e) {
+            settings.problem("--kube-apiserver-arg %s must be %s, not \"%s\"".formatted(name, expected, argument));
+            return ofFlag;
+        }
     }
 
     private static IpNetwork ipv4Network(String text) {

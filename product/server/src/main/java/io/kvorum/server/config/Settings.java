@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * What was set, by option name, after flags, files and environment are merged: a flag beats a file, a file a variable. What
@@ -65,13 +66,14 @@ public final class Settings {
         return found;
     }
 
+    /** An empty text is no value, as templates leave it for a variable that is not set. */
     static List<String> split(Option option, String value) {
         return option.kind() == Kind.LIST
                 ? Arrays.stream(value.split(","))
                         .map(String::strip)
                         .filter(part -> !part.isEmpty())
                         .toList()
-                : List.of(value);
+                : Stream.of(value).filter(text -> !text.isEmpty()).toList();
     }
 
     private void warnOfWhatDoesNothing(OptionTable table) {

@@ -397,4 +397,38 @@ class ServerConfigTest {
                         () -> "0123abcd",
                         card -> Optional.of("10.0.0.7").filter(_ -> card.equals("eth1"))));
     }
+
+    @Test
+    void anEmptySettingIsNotGiven() throws IOException {
+        Path file = Files.writeString(folder.resolve("empty.yaml"), "token: \"\"\ndata-dir: ''\nkubelet-arg: ['']\n");
+
+        ServerConfig config = read(List.of("--config", file.toString(), "--node-name="), Map.of());
+
+        assertThat(config.admission().token()).isNull();
+        assertThat(config.dataDir()).isEqualTo(Path.of("/var/lib/rancher/k3s"));
+        assertThat(config.node().name()).isEqualTo("box");
+    }
+
+    @Test
+    void otherSpellingsOfK3sAreKnown() {
+        List<String> flags = List.of(
+                "--kube-controller-arg=node-cidr-mask-size=22",
+                "--kube-cloud-controller-arg=v=2",
+                "--etcd-snapshot-reconcile-interval=10m",
+                "--write-kubeconfig-name=shop");
+
+        assertThat(settings(flags, Map.of()).list("kube-controller-manager-arg"))
+                .containsExactly("node-cidr-mask-size=22");
+        assertThat(read(flags, Map.of()).listener().port()).isEqualTo(6443);
+    }
+
+    @Test
+    void theNodePortRangeMayBeAnArgumentOfTheApiServer() {
+        assertThat(read(List.of("--kube-apiserver-arg=service-node-port-range=1000-32767"), Map.of())
+                        .network())
+                .isEqualTo(read(List.of("--service-node-port-range=1000-32767"), Map.of())
+                        .network());
+        assertThatThrownBy(() -> read(List.of("--kube-apiserver-arg=service-node-port-range=80"), Map.of()))
+                .hasMessageContaining("must be a range");
+    }
 }
