@@ -2,9 +2,11 @@ package io.kvorum.localstorage;
 
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.PersistentVolume;
+import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.kvorum.client.NodeState;
+import io.kvorum.client.ObjectApi;
 import io.kvorum.client.VolumeAnnotations;
 import io.kvorum.client.VolumeMatch;
 import java.net.HttpURLConnection;
@@ -20,25 +22,44 @@ final class NodeFolders {
 
     private final KubernetesClient client;
     private final StoragePaths paths;
+    private final HelperPods helperPods;
 
     NodeFolders(KubernetesClient client, StoragePaths paths) {
         this.client = client;
         this.paths = paths;
+        this.helperPods = new HelperPods(new ObjectApi(client));
     }
 
     /** @return whether the node can hold the folder to its size */
-    boolean make(String node, Place place, long bytes) {
-        return isLimited(client.raw(path(node, place) + "&bytes=" + bytes, "PUT", Map.of()));
+    boolean make(HelperPods.Target target) {
+        String request = path(target.node(), target.place()) + "&bytes=" + target.bytes();
+        if (helperPods.isCustom(HelperPods.Script.SETUP)) {
+            helperPods.setUp(target);
+            return resize(request);
+        }
+        return isLimited(client.raw(request, "PUT", Map.of()));
     }
 
     /** The folder around it has to be there: it is missing where the share is not mounted. */
-    void makeOnShare(String node, Place place) {
-        client.raw(path(node, place) + "&mounted=true", "PUT", Map.of());
+    void makeOnShare(HelperPods.Target target) {
+        if (helperPods.isCustom(HelperPods.Script.SETUP)) {
+            helperPods.setUp(target);
+        } else {
+            client.raw(path(target.node(), target.place()) + "&mounted=true", "PUT", Map.of());
+        }
     }
 
     /** Fine if it is gone. */
-    void remove(String node, String path) {
-        client.raw(path(node, paths.placeOf(path)), "DELETE", Map.of());
+    void remove(PersistentVolume volume, String node, String path) {
+        Place place = paths.placeOf(path);
+        if (helperPods.isCustom(HelperPods.Script.TEARDOWN)) {
+            long bytes = Quantity.getAmountInBytes(
+                            volume.getSpec().getCapacity().get("storage"))
+                    .longValue();
+            helperPods.tearDown(new HelperPods.Target(volume.getMetadata().getName(), node, place, bytes), volume);
+        } else {
+            client.raw(path(node, place), "DELETE", Map.of());
+        }
     }
 
     /**
@@ -47,8 +68,12 @@ final class NodeFolders {
      * @return whether the node can hold the folder to it
      */
     boolean resize(String node, String path, long bytes) {
+        return resize(path(node, paths.placeOf(path)) + "&bytes=" + bytes);
+    }
+
+    private boolean resize(String request) {
         try {
-            return isLimited(client.raw(path(node, paths.placeOf(path)) + "&bytes=" + bytes, "POST", Map.of()));
+            return isLimited(client.raw(request, "POST", Map.of()));
         } catch (KubernetesClientException e) {
             if (e.getCode() == HttpURLConnection.HTTP_BAD_METHOD) { // an agent of before limits
                 return false;

@@ -100,15 +100,16 @@ final class VolumeMaker {
             refuseWhatIsToBeRemoved(claim, node, place);
         }
         PersistentVolumeBuilder volume = volume(name, claim, storageClass, on);
+        var target = new HelperPods.Target(name, on, place, bytes(claim));
         boolean isLimited = false;
         if (shared.isPresent()) {
             volume.editSpec()
                     .withHostPath(new HostPathVolumeSource(place.path(), "Directory"))
                     .endSpec();
-            folders.makeOnShare(on, place);
+            folders.makeOnShare(target);
         } else {
             place(volume, claim, storageClass, node, place);
-            isLimited = folders.make(on, place, bytes(claim));
+            isLimited = folders.make(target);
         }
         api.createIfAbsent(volume.build());
         events.normal(

@@ -179,7 +179,7 @@ final class VolumeRemover {
         }
         if (path.isPresent() && node.isPresent() && !isNamedByAnother(volume, path.get())) {
             try {
-                folders.remove(node.get().getMetadata().getName(), path.get());
+                folders.remove(volume, node.get().getMetadata().getName(), path.get());
             } catch (RuntimeException e) { // said to whoever looks at the volume, and tried again
                 events.warning(volume, "VolumeFailedDelete", String.valueOf(e.getMessage()));
                 throw e;
