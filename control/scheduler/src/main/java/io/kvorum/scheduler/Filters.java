@@ -5,6 +5,7 @@ import io.fabric8.kubernetes.api.model.NodeSelector;
 import io.fabric8.kubernetes.api.model.Taint;
 import io.fabric8.kubernetes.api.model.TaintBuilder;
 import io.kvorum.client.LabelSelectors;
+import io.kvorum.client.LoadBalancerPorts;
 import io.kvorum.client.Tolerations;
 import java.util.ArrayList;
 import java.util.List;
@@ -110,9 +111,11 @@ final class Filters {
 
     private static List<String> hostPorts(PodView pod, NodeView node) {
         boolean collides = pod.hostPorts().stream()
-                .anyMatch(wanted -> node.pods().stream()
-                        .flatMap(other -> other.hostPorts().stream())
-                        .anyMatch(wanted::collidesWith));
+                .anyMatch(wanted -> LoadBalancerPorts.of(node.node())
+                                .contains(LoadBalancerPorts.entry(wanted.protocol(), wanted.number()))
+                        || node.pods().stream()
+                                .flatMap(other -> other.hostPorts().stream())
+                                .anyMatch(wanted::collidesWith));
         return collides ? List.of("node(s) didn't have free ports for the requested pod ports") : List.of();
     }
 

@@ -26,6 +26,7 @@ import io.kvorum.client.DisruptionTarget;
 import io.kvorum.client.EventRecorder;
 import io.kvorum.client.Informer;
 import io.kvorum.client.Informers;
+import io.kvorum.client.LoadBalancerPorts;
 import io.kvorum.client.ObjectApi;
 import io.kvorum.client.ObjectKey;
 import io.kvorum.client.PodResourceClaims;
@@ -197,6 +198,7 @@ public final class Scheduler implements AutoCloseable {
                 || !Objects.equals(before.getSpec(), after.getSpec())
                 || !Objects.equals(
                         before.getMetadata().getLabels(), after.getMetadata().getLabels())
+                || !LoadBalancerPorts.of(before).equals(LoadBalancerPorts.of(after))
                 || !NodeView.volumesInUse(before).equals(NodeView.volumesInUse(after))
                 || !NodeView.of(before, List.of())
                         .allocatable()

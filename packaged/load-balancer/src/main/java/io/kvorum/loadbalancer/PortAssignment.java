@@ -10,6 +10,7 @@ import io.fabric8.kubernetes.api.model.discovery.v1.Endpoint;
 import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSlice;
 import io.kvorum.client.NodeState;
 import io.kvorum.client.ObjectKey;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -49,6 +50,8 @@ final class PortAssignment {
     private final VirtualAssignment virtual;
     /** Who holds a port, by node. */
     private final Map<String, Map<NodePort, String>> taken = new HashMap<>();
+    /** The ports that Services were given, by node. */
+    private final Map<String, List<NodePort>> served = new HashMap<>();
 
     /** @param services all that may be served */
     PortAssignment(List<Node> all, List<EndpointSlice> slices, List<Service> services, Offer offer) {
@@ -94,6 +97,11 @@ final class PortAssignment {
         return outcomes;
     }
 
+    /** After {@link #serve(List)}. */
+    List<NodePort> servedAt(Node node) {
+        return served.getOrDefault(name(node), List.of());
+    }
+
     private Outcome serve(Service service) {
         List<NodePort> ports = service.getSpec().getPorts().stream()
                 .map(port -> NodePort.of(port.getProtocol(), port.getPort()))
@@ -120,6 +128,7 @@ final class PortAssignment {
                     obstacles.add("%s has port %s of node %s".formatted(held.get(busy.get()), busy.get(), name(node)));
                 } else {
                     ports.forEach(port -> held.put(port, self));
+                    served.computeIfAbsent(name(node), _ -> new ArrayList<>()).addAll(ports);
                     address(node).filter(address -> isOpen(node, service)).ifPresent(addresses::add);
                 }
             }

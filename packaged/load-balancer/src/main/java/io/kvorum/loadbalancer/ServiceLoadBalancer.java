@@ -12,6 +12,7 @@ import io.kvorum.client.ControlLoop;
 import io.kvorum.client.EventRecorder;
 import io.kvorum.client.Informer;
 import io.kvorum.client.Informers;
+import io.kvorum.client.NodeState;
 import io.kvorum.client.ObjectApi;
 import io.kvorum.client.ObjectKey;
 import io.kvorum.client.Result;
@@ -26,7 +27,7 @@ import java.util.stream.Stream;
 
 /**
  * Writes into each Service of type LoadBalancer at which nodes it is reached. One per leadership, begun before the informers
- * start. Reads Services, nodes, EndpointSlices and pods; writes the status of Services.
+ * start. Reads Services, nodes, EndpointSlices and pods; writes the status of Services and {@link PortReservations}.
  */
 public final class ServiceLoadBalancer implements AutoCloseable {
     /** As {@code --disable} names it. */
@@ -41,6 +42,7 @@ public final class ServiceLoadBalancer implements AutoCloseable {
 
     private final ObjectApi api;
     private final Offer offer;
+    private final PortReservations reservations;
     private final Informer<Service> services;
     private final Informer<Node> nodes;
     private final Informer<EndpointSlice> slices;
@@ -60,6 +62,7 @@ public final class ServiceLoadBalancer implements AutoCloseable {
             KubernetesClient client, Informers informers, Offer offer, String host, InstantSource clock) {
         this.api = new ObjectApi(client);
         this.offer = offer;
+        this.reservations = new PortReservations(api);
         this.events = new EventRecorder(api, "service-lb-controller", host, clock);
         this.loop = new ControlLoop(NAME, 1, this::reconcile);
         this.services = informers.of(Service.class).onChange((before, after) -> changed(true));
@@ -101,16 +104,22 @@ public final class ServiceLoadBalancer implements AutoCloseable {
         List<ObjectKey> keys = concerned.stream().map(ObjectKey::of).toList();
         told.keySet().retainAll(keys);
         given.keySet().retainAll(keys);
+        List<Node> allNodes = nodes.all();
+        var assignment = new PortAssignment(allNodes, concerned.isEmpty() ? List.of() : slices.all(), concerned, offer);
         if (!concerned.isEmpty()) {
-            var assignment = new PortAssignment(nodes.all(), slices.all(), concerned, offer);
-            HostPorts.of(pods.all()).forEach(assignment::take);
-            HostPorts.ofNodes(nodes.all()).forEach(assignment::take);
-            HostPorts.ofServices(services.all(), nodes.all()).forEach(assignment::take);
-            assignment.serve(concerned).forEach(this::write);
-            concerned.stream()
-                    .filter(service -> !PortAssignment.isBalanced(service) && PortAssignment.isOurs(service))
-                    .forEach(service -> write(service, PortAssignment.Outcome.NONE));
+            PortReservations.withoutReserved(HostPorts.of(pods.all()), allNodes).forEach(assignment::take);
+            HostPorts.ofNodes(allNodes).forEach(assignment::take);
+            HostPorts.ofServices(services.all(), allNodes).forEach(assignment::take);
         }
+        Map<Service, PortAssignment.Outcome> outcomes = assignment.serve(concerned);
+        // a node that is down keeps its reservations, or the pods of a DaemonSet would take the ports meanwhile
+        allNodes.stream()
+                .filter(NodeState::isReady)
+                .forEach(node -> reservations.write(node, assignment.servedAt(node)));
+        outcomes.forEach(this::write);
+        concerned.stream()
+                .filter(service -> !PortAssignment.isBalanced(service) && PortAssignment.isOurs(service))
+                .forEach(service -> write(service, PortAssignment.Outcome.NONE));
         return Result.done();
     }
 

@@ -6,11 +6,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fabric8.kubernetes.api.model.Event;
 import io.fabric8.kubernetes.api.model.LoadBalancerIngress;
 import io.fabric8.kubernetes.api.model.NamespaceBuilder;
+import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.ServiceBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.kvorum.client.Clients;
 import io.kvorum.client.Informers;
+import io.kvorum.client.LoadBalancerPorts;
 import io.kvorum.client.MemoryApi;
 import io.kvorum.client.ObjectApi;
 import io.kvorum.client.ObjectKey;
@@ -18,6 +21,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -116,6 +120,7 @@ class ServiceLoadBalancerTest {
     void whoHasThePortIsSaidInAnEvent() {
         api.create(Site.node("till", "10.0.0.9"));
         api.create(Site.podWithHostPort("proxy", "till", 80));
+        eventually(() -> assertThat(informers.of(Pod.class).all()).hasSize(1));
         api.create(Site.service("web", 80));
 
         eventually(
@@ -123,5 +128,26 @@ class ServiceLoadBalancerTest {
                         .extracting(Event::getMessage)
                         .contains("no load balancer: pod shop/proxy has port 80/TCP of node till"));
         assertThat(addresses()).isEmpty();
+    }
+
+    private Set<String> reservedPorts() {
+        return LoadBalancerPorts.of(
+                api.find(Node.class, ObjectKey.ofCluster("till")).orElseThrow());
+    }
+
+    @Test
+    void aServiceKeepsItsPortAgainstALaterPodUntilItIsDeleted() {
+        api.create(Site.node("till", "10.0.0.9"));
+        Service web = api.create(Site.service("web", 80));
+        eventually(() -> assertThat(reservedPorts()).containsExactly("TCP/80"));
+        eventually(() -> assertThat(addresses()).containsExactly("10.0.0.9"));
+
+        api.create(Site.podWithHostPort("late", "till", 80));
+        eventually(() -> assertThat(informers.of(Pod.class).all()).hasSize(1));
+        api.create(Site.node("store", "10.0.0.10"));
+        eventually(() -> assertThat(addresses()).containsExactly("10.0.0.9", "10.0.0.10"));
+
+        api.delete(web, ObjectApi.Dependents.BACKGROUND);
+        eventually(() -> assertThat(reservedPorts()).isEmpty());
     }
 }

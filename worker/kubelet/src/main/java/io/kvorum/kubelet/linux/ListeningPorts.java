@@ -7,10 +7,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.Set;
+import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /** Ports of this machine at which programs of its own answer callers from outside. Stateless. */
 public final class ListeningPorts {
@@ -18,6 +20,7 @@ public final class ListeningPorts {
     private static final int FIRST_OF_OTHERS = 30_000;
 
     private static final int MOST = 200;
+    private static final int IPV4_DIGITS = 8;
     /** Address and port in hexadecimal digits, then the state: 0A listens, 07 is what a UDP socket without a peer has. */
     private static final Pattern SOCKET =
             Pattern.compile("\\s*\\d+: ([0-9A-F]{8,32}):([0-9A-F]{4}) [0-9A-F]{8,32}:0000 (0A|07) .*");
@@ -52,6 +55,33 @@ public final class ListeningPorts {
         return String.join(",", all.subList(0, Math.min(all.size(), MOST)));
     }
 
+    /**
+     * Returns the IPv4 sockets that are bound to one address other than those given, such as {@code TCP/127.0.0.1:53}. ServiceLB leaves
+     * these to their programs.
+     */
+    public static String onOtherAddresses(Path procNet, List<String> addresses) {
+        SortedSet<String> found = new TreeSet<>();
+        for (String table : List.of("tcp", "tcp6", "udp", "udp6")) {
+            for (Socket socket : sockets(procNet.resolve(table))) {
+                if (socket.address().length() == IPV4_DIGITS
+                        && !socket.address().matches("0+")) {
+                    String address = dotted(socket.address());
+                    if (!addresses.contains(address)) {
+                        found.add(
+                                "%s/%s:%d".formatted(table.startsWith("tcp") ? "TCP" : "UDP", address, socket.port()));
+                    }
+                }
+            }
+        }
+        return found.stream().limit(MOST).collect(Collectors.joining(","));
+    }
+
+    private static String dotted(String inTable) {
+        return IntStream.of(6, 4, 2, 0)
+                .mapToObj(at -> Integer.toString(Integer.parseInt(inTable, at, at + 2, 16)))
+                .collect(Collectors.joining("."));
+    }
+
     private static boolean isReached(String address, Set<String> own) {
         return address.matches("0+") || own.contains(address);
     }
@@ -64,15 +94,25 @@ public final class ListeningPorts {
     }
 
     private static void read(Path table, Set<String> own, NavigableSet<Integer> ports) {
+        sockets(table).stream()
+                .filter(socket -> isReached(socket.address(), own))
+                .map(Socket::port)
+                .forEach(ports::add);
+    }
+
+    /** @param address in the table's notation */
+    private record Socket(String address, int port) {}
+
+    private static List<Socket> sockets(Path table) {
         try (var lines = Files.lines(table)) {
-            lines.map(SOCKET::matcher)
+            return lines.map(SOCKET::matcher)
                     .filter(Matcher::matches)
-                    .filter(socket -> isReached(socket.group(1).replaceFirst(MAPPED, ""), own))
-                    .map(socket -> Integer.parseInt(socket.group(2), 16))
-                    .filter(port -> port < FIRST_OF_OTHERS)
-                    .forEach(ports::add);
+                    .map(line ->
+                            new Socket(line.group(1).replaceFirst(MAPPED, ""), Integer.parseInt(line.group(2), 16)))
+                    .filter(socket -> socket.port() < FIRST_OF_OTHERS)
+                    .toList();
         } catch (IOException noSuchProtocol) {
-            // a kernel without IPv6 has no table of it
+            return List.of(); // a kernel without IPv6 has no table of it
         }
     }
 }

@@ -94,6 +94,7 @@ final class NodeView {
                         Stream.of(config.identity().address()), config.identity().externalAddresses().stream())
                 .toList();
         annotations.put("kvorum.io/listening-ports", ListeningPorts.text(Path.of("/proc/net"), reachable));
+        annotations.put("kvorum.io/bound-ports", ListeningPorts.onOtherAddresses(Path.of("/proc/net"), reachable));
         return annotations;
     }
 

@@ -48,5 +48,6 @@ class ListeningPortsTest {
         Files.writeString(proc.resolve("tcp6"), HEAD + mapped.formatted(node, "01BB", "0A"));
 
         assertThat(ListeningPorts.text(proc, NODE)).isEqualTo("TCP/80,TCP/443");
+        assertThat(ListeningPorts.onOtherAddresses(proc, NODE)).isEqualTo("UDP/169.254.20.10:53,UDP/192.168.122.1:53");
     }
 }

@@ -15,6 +15,7 @@ import java.util.TreeMap;
  * <pre>
  *   prerouting, output -> services -> map addresses (address . protocol . port) -> chains that choose a backend
  *                                  -> map node-ports (protocol . port), node's own addresses
+ *                                  -> balancers -> map balancer-ports (protocol . port), node's own addresses
  *   postrouting: what carries the mark is masqueraded
  *   loopback: packets of other machines with loopback addresses are dropped
  *   forward, input, output: maps of what has no backend; it is refused or dropped
@@ -27,6 +28,7 @@ final class NftScript {
     private static final SortedMap<String, String> KEYS = new TreeMap<>(Map.of(
             NftTableBuilder.ADDRESSES, ADDRESS_KEY,
             NftTableBuilder.NODE_PORTS, PORT_KEY,
+            NftTableBuilder.BALANCER_PORTS, PORT_KEY,
             NftTableBuilder.REFUSALS, ADDRESS_KEY,
             NftTableBuilder.NODE_PORT_REFUSALS, PORT_KEY));
 
@@ -65,9 +67,13 @@ final class NftScript {
                 "services",
                 List.of(
                         "ip daddr . meta l4proto . th dport vmap @addresses",
-                        "fib daddr type local meta l4proto . th dport vmap @node-ports"));
-        chains.put("prerouting", List.of("type nat hook prerouting priority dstnat; policy accept;", "jump services"));
-        chains.put("output", List.of("type nat hook output priority -100; policy accept;", "jump services"));
+                        "fib daddr type local meta l4proto . th dport vmap @node-ports",
+                        "fib daddr type local jump balancers"));
+        // before the rules of hostPorts, so that a pod that was bound to the node later does not take a load balancer's
+        // port
+        chains.put(
+                "prerouting", List.of("type nat hook prerouting priority dstnat - 1; policy accept;", "jump services"));
+        chains.put("output", List.of("type nat hook output priority -101; policy accept;", "jump services"));
         chains.put(
                 "postrouting",
                 List.of(
@@ -91,6 +97,9 @@ final class NftScript {
                             "ip daddr . meta l4proto . th dport vmap @refusals",
                             "fib daddr type local meta l4proto . th dport vmap @node-port-refusals"));
         }
+        chains.put(
+                "fail-fast-forward",
+                List.of("type filter hook forward priority filter - 11; policy accept;", "jump fail-fast"));
         return chains;
     }
 }

@@ -14,6 +14,7 @@ import java.util.stream.IntStream;
  *
  * <pre>
  *   addresses:  cluster address -> in-X ; external address -> out-X ; load balancer -> lb-X -> out-X
+ *   balancer-ports: any address of the node -> lb-X -> out-X
  *   node-ports: -> out-X ; out-X of a Local Service: callers of the cluster -> all-X
  *   in-X, all-X, out-X -> ep-X-Y: dnat
  * </pre>
@@ -21,6 +22,7 @@ import java.util.stream.IntStream;
 final class NftTableBuilder {
     static final String ADDRESSES = "addresses";
     static final String NODE_PORTS = "node-ports";
+    static final String BALANCER_PORTS = "balancer-ports";
     static final String REFUSALS = "refusals";
     static final String NODE_PORT_REFUSALS = "node-port-refusals";
 
@@ -28,6 +30,9 @@ final class NftTableBuilder {
     private static final String REFUSE = "goto refuse";
 
     private final String clusterCidr;
+    private final ProxyConfig config;
+    private final BalancerScope scope;
+    private final SortedMap<String, String> balancerPorts = new TreeMap<>();
     private final SortedMap<String, String> addresses = new TreeMap<>();
     private final SortedMap<String, String> nodePorts = new TreeMap<>();
     private final SortedMap<String, String> refusals = new TreeMap<>();
@@ -35,12 +40,20 @@ final class NftTableBuilder {
     private final SortedMap<String, List<String>> chains = new TreeMap<>();
     private final SortedMap<String, Integer> affinitySets = new TreeMap<>();
 
-    private NftTableBuilder(String clusterCidr) {
-        this.clusterCidr = clusterCidr;
+    private NftTableBuilder(ProxyConfig config, BalancerScope scope) {
+        this.clusterCidr = config.clusterCidr();
+        this.config = config;
+        this.scope = scope;
     }
 
     static NftTable table(List<ServicePortRules> rules, ProxyConfig config) {
-        NftTableBuilder builder = new NftTableBuilder(config.clusterCidr());
+        return table(rules, config, BalancerScope.ALL, FailFast.NONE);
+    }
+
+    static NftTable table(List<ServicePortRules> rules, ProxyConfig config, BalancerScope scope, FailFast failFast) {
+        NftTableBuilder builder = new NftTableBuilder(config, scope);
+        builder.chains.put("balancers", scope.chain(BALANCER_PORTS));
+        builder.chains.put("fail-fast", failFast.chain());
         config.clusterDns().ifPresent(builder::addDns);
         rules.forEach(builder::add);
         // Two Services may claim one external address: the first has it, and is not refused for the other's sake.
@@ -49,6 +62,7 @@ final class NftTableBuilder {
         SortedMap<String, SortedMap<String, String>> maps = new TreeMap<>();
         maps.put(ADDRESSES, builder.addresses);
         maps.put(NODE_PORTS, builder.nodePorts);
+        maps.put(BALANCER_PORTS, builder.balancerPorts);
         maps.put(REFUSALS, builder.refusals);
         maps.put(NODE_PORT_REFUSALS, builder.nodePortRefusals);
         return new NftTable(builder.chains, maps, builder.affinitySets);
@@ -121,7 +135,14 @@ final class NftTableBuilder {
             balanced = "goto lb-" + id;
         }
         for (String each : outside.balancerAddresses()) {
-            addresses.putIfAbsent(rule.door(each), balanced);
+            boolean isOwn = each.equals(config.nodeAddress())
+                    || config.externalAddresses().contains(each);
+            if (!isOwn || scope.allows(each)) {
+                addresses.putIfAbsent(rule.door(each), balanced);
+            }
+            if (isOwn) {
+                balancerPorts.putIfAbsent(nodePort(rule, rule.port()), balanced);
+            }
         }
     }
 

@@ -70,6 +70,7 @@ public final class ServiceProxy implements AutoCloseable {
         this.slices = informers.of(EndpointSlice.class).onChange((before, after) -> changed.offer(true));
         this.nodes = informers.of(Node.class).onChange((before, after) -> {
             if (!zone(before).equals(zone(after))
+                    || (isOwn(after) && !BalancerScope.of(before).equals(BalancerScope.of(after)))
                     || !EndpointNodes.kubelet(before).equals(EndpointNodes.kubelet(after))) {
                 changed.offer(true);
             }
@@ -79,10 +80,14 @@ public final class ServiceProxy implements AutoCloseable {
         this.nodeChecks = new NodeChecks(() -> changed.offer(true));
     }
 
+    private boolean isOwn(@Nullable Node node) {
+        return node != null && node.getMetadata().getName().equals(config.nodeName());
+    }
+
     /** Only this node's own matters; that of others stands in the EndpointSlices. */
     private Optional<String> zone(@Nullable Node node) {
         return Optional.ofNullable(node)
-                .filter(each -> each.getMetadata().getName().equals(config.nodeName()))
+                .filter(this::isOwn)
                 .flatMap(each -> Optional.ofNullable(each.getMetadata().getLabels()))
                 .map(labels -> labels.get(ZONE));
     }
@@ -133,7 +138,9 @@ public final class ServiceProxy implements AutoCloseable {
             List<Service> overBudget = new ArrayList<>();
             List<ServicePortRules> rules = table.rules(allServices, allSlices, overBudget::add);
             warnings.report(overBudget);
-            load(NftTableBuilder.table(rules, config));
+            FailFast failFast =
+                    silent.isEmpty() ? FailFast.NONE : FailFast.of(config.nodeName(), allServices, allSlices, answers);
+            load(NftTableBuilder.table(rules, config, BalancerScope.of(own), failFast));
             flows.follow(rules, silent.isEmpty() ? Set.of() : addresses(allSlices, answers.negate()));
             nodeChecks.ask(endpointNodes.others(allSlices));
             healthChecks.serve(table.healthChecks(allServices, rules));

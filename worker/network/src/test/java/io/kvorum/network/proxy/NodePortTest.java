@@ -2,11 +2,14 @@ package io.kvorum.network.proxy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fabric8.kubernetes.api.model.NodeBuilder;
 import io.kvorum.network.NodeWithPod;
 import io.kvorum.network.proxy.ServicePortRules.Outside;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -83,5 +86,46 @@ class NodePortTest {
         hosts.in("other", "ip", "route", "add", "127.0.0.0/8", "via", NodeWithPod.NODE);
 
         assertThat(answers("other", "127.0.0.1:7777")).isFalse();
+    }
+
+    private void loadBalancer(Map<String, String> annotations) {
+        var rule = new ServicePortRules(
+                "default/web:80/tcp",
+                "tcp",
+                "10.43.0.7",
+                80,
+                new Outside(Optional.empty(), List.of(), List.of(NodeWithPod.NODE), List.of(), true),
+                List.of(new Backend(NodeWithPod.POD, 8080, true)),
+                false,
+                Optional.empty());
+        var scope = BalancerScope.of(new NodeBuilder()
+                .withNewMetadata()
+                .withAnnotations(annotations)
+                .endMetadata()
+                .build());
+        hosts.load("node", NftScript.whole(NftTableBuilder.table(List.of(rule), CONFIG, scope, FailFast.NONE)));
+    }
+
+    private List<String> answering(String... addresses) {
+        return Stream.of(addresses).filter(address -> answers("node", address)).toList();
+    }
+
+    @Test
+    void aLoadBalancerAnswersOnAllAddressesUnlessTheNodeRestrictsThem() {
+        hosts.in("node", "ip", "address", "add", "100.64.0.1/32", "dev", "lo");
+        awaitServer("node", NodeWithPod.POD + ":8080");
+        String[] all = {"127.0.0.1", "100.64.0.1", NodeWithPod.NODE};
+
+        loadBalancer(Map.of());
+        assertThat(answering(all)).containsExactly(all);
+
+        loadBalancer(Map.of("kvorum.io/servicelb-addresses", "100.64.0.0/10, 127.0.0.1"));
+        assertThat(answering(all)).containsExactly("127.0.0.1", "100.64.0.1");
+
+        loadBalancer(Map.of("kvorum.io/servicelb-addresses", "vpn; flush ruleset"));
+        assertThat(answering(all)).isEmpty();
+
+        loadBalancer(Map.of("kvorum.io/bound-ports", "TCP/127.0.0.1:80,UDP/100.64.0.1:80"));
+        assertThat(answering(all)).containsExactly("100.64.0.1", NodeWithPod.NODE);
     }
 }

@@ -1,0 +1,85 @@
+package io.kvorum.network.proxy;
+
+import io.fabric8.kubernetes.api.model.Service;
+import io.fabric8.kubernetes.api.model.discovery.v1.Endpoint;
+import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSlice;
+import io.kvorum.client.ObjectKey;
+import io.kvorum.network.RuleValues;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * Resets new connections from an ingress controller to pods on nodes that do not answer. Such a proxy connects to the pods of a
+ * Service directly, and would otherwise wait for each of them until its node is marked as not ready.
+ *
+ * @param callers this node's pods of the Services that have the annotation
+ * @param unreachable pods that all their Services can do without
+ */
+record FailFast(List<String> callers, List<String> unreachable) {
+    static final FailFast NONE = new FailFast(List.of(), List.of());
+
+    private static final String ANNOTATION = "kvorum.io/fail-fast";
+
+    FailFast {
+        callers = List.copyOf(callers);
+        unreachable = List.copyOf(unreachable);
+    }
+
+    static FailFast of(String node, List<Service> services, List<EndpointSlice> slices, Predicate<Endpoint> answers) {
+        Map<ObjectKey, List<Endpoint>> endpoints = new HashMap<>();
+        slices.forEach(slice -> ServiceTable.service(slice)
+                .ifPresent(service -> endpoints
+                        .computeIfAbsent(service, _ -> new ArrayList<>())
+                        .addAll(Objects.requireNonNullElse(slice.getEndpoints(), List.of()))));
+        SortedSet<String> unreachable = new TreeSet<>();
+        Set<String> needed = new HashSet<>();
+        for (List<Endpoint> ofService : endpoints.values()) {
+            boolean hasAlternative =
+                    ofService.stream().filter(FailFast::isReady).anyMatch(answers);
+            (hasAlternative ? unreachable : needed)
+                    .addAll(addresses(ofService.stream().filter(answers.negate())));
+        }
+        unreachable.removeAll(needed);
+        Stream<Endpoint> callers = services.stream()
+                .filter(FailFast::isRequestedBy)
+                .flatMap(service -> endpoints.getOrDefault(ObjectKey.of(service), List.of()).stream())
+                .filter(endpoint -> node.equals(endpoint.getNodeName()));
+        return new FailFast(addresses(callers), List.copyOf(unreachable));
+    }
+
+    /** Only in kube-system, because whoever writes EndpointSlices could name the pods of others. */
+    private static boolean isRequestedBy(Service service) {
+        Map<String, String> annotations =
+                Objects.requireNonNullElse(service.getMetadata().getAnnotations(), Map.of());
+        return "kube-system".equals(service.getMetadata().getNamespace()) && "true".equals(annotations.get(ANNOTATION));
+    }
+
+    private static boolean isReady(Endpoint endpoint) {
+        return endpoint.getConditions() == null
+                || !Boolean.FALSE.equals(endpoint.getConditions().getReady());
+    }
+
+    private static List<String> addresses(Stream<Endpoint> endpoints) {
+        return RuleValues.addresses(endpoints
+                .flatMap(endpoint -> endpoint.getAddresses().stream())
+                .distinct()
+                .sorted()
+                .toList());
+    }
+
+    List<String> chain() {
+        return callers.isEmpty() || unreachable.isEmpty()
+                ? List.of("return")
+                : List.of("ip saddr { %s } ip daddr { %s } tcp flags syn reject with tcp reset"
+                        .formatted(String.join(", ", callers), String.join(", ", unreachable)));
+    }
+}
