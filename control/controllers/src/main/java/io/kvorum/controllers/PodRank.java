@@ -18,22 +18,30 @@ public final class PodRank {
 
     /** The first to go in front; {@code related} are the pods whose crowding on a node counts. */
     public static List<Pod> leastWantedFirst(List<Pod> pods, List<Pod> related) {
-        Map<String, Integer> crowd = new HashMap<>();
-        related.stream()
-                .filter(PodState::isActive)
-                .filter(PodState::isScheduled)
-                .forEach(pod -> crowd.merge(pod.getSpec().getNodeName(), 1, Integer::sum));
+        Map<String, Integer> crowd = countByNode(related);
+        Map<String, Integer> readyCrowd =
+                countByNode(related.stream().filter(PodState::isReady).toList());
         List<Pod> sorted = new ArrayList<>(pods);
         sorted.sort(Comparator.comparing(PodState::isScheduled)
                 .thenComparingInt(PodRank::phaseRank)
                 .thenComparing(PodState::isReady)
                 .thenComparingInt(PodRank::cost)
                 .thenComparingInt(pod -> -crowd.getOrDefault(pod.getSpec().getNodeName(), 0))
+                .thenComparingInt(pod -> -readyCrowd.getOrDefault(pod.getSpec().getNodeName(), 0))
                 .thenComparing(pod -> PodState.readySince(pod).orElse(Instant.MAX), Comparator.reverseOrder())
                 .thenComparingInt(pod -> -restarts(pod))
                 .thenComparing(pod -> Values.time(pod.getMetadata().getCreationTimestamp()), Comparator.reverseOrder())
                 .thenComparing(pod -> pod.getMetadata().getName()));
         return sorted;
+    }
+
+    private static Map<String, Integer> countByNode(List<Pod> pods) {
+        Map<String, Integer> counts = new HashMap<>();
+        pods.stream()
+                .filter(PodState::isActive)
+                .filter(PodState::isScheduled)
+                .forEach(pod -> counts.merge(pod.getSpec().getNodeName(), 1, Integer::sum));
+        return counts;
     }
 
     private static int phaseRank(Pod pod) {

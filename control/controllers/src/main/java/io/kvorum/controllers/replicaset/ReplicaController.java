@@ -156,7 +156,7 @@ public final class ReplicaController<T extends HasMetadata> extends KeyedControl
         if (count == 0) {
             return Optional.empty();
         }
-        for (Pod pod : PodRank.leastWantedFirst(active, active).subList(0, count)) {
+        for (Pod pod : PodRank.leastWantedFirst(active, related(owner, active)).subList(0, count)) {
             try {
                 if (expectations.delete(key, pod, context.api())) {
                     context.events()
@@ -171,6 +171,16 @@ public final class ReplicaController<T extends HasMetadata> extends KeyedControl
             }
         }
         return Optional.empty();
+    }
+
+    /** The pods of all ReplicaSets of a Deployment, so that a rolling update first removes a pod whose node has a new one. */
+    private List<Pod> related(T owner, List<Pod> active) {
+        return Owners.controllerOf(owner)
+                .map(parent -> owners.controlledBy(parent.getUid()).stream()
+                        .flatMap(sibling ->
+                                pods.controlledBy(sibling.getMetadata().getUid()).stream())
+                        .toList())
+                .orElse(active);
     }
 
     private ReplicaStatus status(T owner, List<Pod> active, Optional<ReplicaStatus.Failure> failure) {
