@@ -8,17 +8,9 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>ingress</artifactId>
-  <description>Ingresses at ports 80 and 443 of the nodes, by nginx.</description>
+  <description>Installs and configures the packaged Traefik.</description>
 
   <dependencies>
-    <dependency>
-      <groupId>io.kvorum</groupId>
-      <artifactId>pki</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.kvorum</groupId>
-      <artifactId>model</artifactId>
-    </dependency>
     <dependency>
       <groupId>io.kvorum</groupId>
       <artifactId>client</artifactId>
@@ -30,12 +22,6 @@
     <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.kvorum</groupId>
-      <artifactId>client</artifactId>
-      <type>test-jar</type>
-      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>org.junit.jupiter</groupId>

@@ -119,8 +119,8 @@
 
   <properties>
     <conformance.groups/>
-    <!-- The long suites: ./dev ha, ./dev clients, ./dev runbook and ./dev pages run them. -->
-    <conformance.excluded>ha | languages | runbook | pages</conformance.excluded>
+    <!-- The long suites: ./dev ha, ./dev clients, ./dev runbook, ./dev pages and ./dev traefik run them. -->
+    <conformance.excluded>ha | languages | runbook | pages | traefik</conformance.excluded>
     <conformance.quiet>true</conformance.quiet>
     <!-- Servers here live for minutes and are never measured: the second compiler would take half of their processor time. -->
     <conformance.jvm>-XX:TieredStopAtLevel=1</conformance.jvm>

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
+import tools.jackson.databind.JsonNode;
 
 /**
  * The few verbs our controllers write with, each against the exact object they looked at: updates carry its
@@ -188,6 +189,22 @@ public final class ObjectApi {
     /** A JSON merge patch of what stands at a path; false when it is gone. */
     public boolean mergePatchAt(String path, String json) {
         return RawRequest.mergePatch(client, path, json).isPresent();
+    }
+
+    /** Reads the object or list at a path; empty if it or its resource does not exist. */
+    public Optional<JsonNode> findAt(String path) {
+        return RawRequest.get(client, path).map(Json::parse);
+    }
+
+    /**
+     * Applies an object on the server, taking over conflicting fields and rejecting unknown ones.
+     *
+     * @return false if its resource or namespace does not exist
+     */
+    public boolean applyAt(String path, JsonNode object, String fieldManager, boolean isDryRun) {
+        String query =
+                "?force=true&fieldValidation=Strict&fieldManager=" + fieldManager + (isDryRun ? "&dryRun=All" : "");
+        return RawRequest.apply(client, path + query, object.toString()).isPresent();
     }
 
     private <T extends HasMetadata> Resource<T> at(Class<T> kind, ObjectKey key) {

@@ -1,5 +1,7 @@
 package io.kvorum.client;
 
+import io.fabric8.kubernetes.api.model.Status;
+import io.fabric8.kubernetes.api.model.StatusBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.fabric8.kubernetes.client.http.HttpRequest;
@@ -14,6 +16,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 
 /**
@@ -29,6 +32,15 @@ final class RawRequest {
 
     static Optional<String> mergePatch(KubernetesClient client, String path, String json) {
         return send(client, "PATCH", path, request(client).method("PATCH", "application/merge-patch+json", json));
+    }
+
+    static Optional<String> apply(KubernetesClient client, String pathAndQuery, String json) {
+        return send(
+                client, "PATCH", pathAndQuery, request(client).method("PATCH", "application/apply-patch+yaml", json));
+    }
+
+    static Optional<String> get(KubernetesClient client, String path) {
+        return send(client, "GET", path, request(client));
     }
 
     /** Lists the metadata of objects. */
@@ -87,7 +99,17 @@ final class RawRequest {
     }
 
     private static KubernetesClientException rejected(String what, int code, String body) {
-        return new KubernetesClientException("%s was answered %d: %s".formatted(what, code, body), code, null);
+        return new KubernetesClientException("%s was answered %d: %s".formatted(what, code, body), code, status(body));
+    }
+
+    private static @Nullable Status status(String body) {
+        try {
+            return new StatusBuilder()
+                    .withMessage(Json.parse(body).path("message").asString(body))
+                    .build();
+        } catch (JacksonException e) {
+            return null;
+        }
     }
 
     static <T> HttpResponse<T> send(KubernetesClient client, String what, HttpRequest.Builder request, Class<T> body) {

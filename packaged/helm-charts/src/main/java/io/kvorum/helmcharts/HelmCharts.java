@@ -39,7 +39,7 @@ public final class HelmCharts implements AutoCloseable {
     private static final Duration SECRETS = Duration.ofSeconds(15);
 
     private static final Duration CHART_FOLLOWS = Duration.ofSeconds(20);
-    /** What K3s's users configure most, and what is no chart here. */
+    /** The packaged Traefik reads its HelmChartConfig without a HelmChart. */
     private static final ObjectKey TRAEFIK = new ObjectKey("kube-system", "traefik");
 
     private final ObjectApi api;
@@ -136,12 +136,9 @@ public final class HelmCharts implements AutoCloseable {
         if (age.compareTo(CHART_FOLLOWS) < 0) {
             return Result.again(CHART_FOLLOWS);
         }
-        events.warning(
-                config,
-                "NoHelmChart",
-                ObjectKey.of(config).equals(TRAEFIK)
-                        ? "there is no HelmChart of this name: nginx serves Ingresses, and takes what it can of the values"
-                        : "there is no HelmChart of this name, so these values do nothing");
+        if (!ObjectKey.of(config).equals(TRAEFIK)) {
+            events.warning(config, "NoHelmChart", "there is no HelmChart of this name, so these values have no effect");
+        }
         return Result.done();
     }
 

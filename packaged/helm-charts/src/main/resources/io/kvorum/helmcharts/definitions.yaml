@@ -49,8 +49,8 @@ spec:
                   type: object
                   properties:
                     name: {type: string}
-                    keys: {type: array, items: {type: string}, description: Whose contents are used, in this order.}
-                    ignoreUpdates: {type: boolean, description: The Secret may be missing, and a change of it does nothing.}
+                    keys: {type: array, items: {type: string}, description: 'Keys whose contents are used, in this order.'}
+                    ignoreUpdates: {type: boolean, description: 'The Secret may be missing, and changes to it are ignored.'}
               failurePolicy:
                 type: string
                 default: reinstall
@@ -110,8 +110,8 @@ spec:
                   type: object
                   properties:
                     name: {type: string}
-                    keys: {type: array, items: {type: string}, description: Whose contents are used, in this order.}
-                    ignoreUpdates: {type: boolean, description: The Secret may be missing, and a change of it does nothing.}
+                    keys: {type: array, items: {type: string}, description: 'Keys whose contents are used, in this order.'}
+                    ignoreUpdates: {type: boolean, description: 'The Secret may be missing, and changes to it are ignored.'}
               failurePolicy:
                 type: string
                 enum: [abort, reinstall, retry]

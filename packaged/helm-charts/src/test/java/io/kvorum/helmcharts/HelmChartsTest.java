@@ -12,6 +12,7 @@ import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.api.model.SecretBuilder;
 import io.fabric8.kubernetes.api.model.ServiceAccount;
 import io.fabric8.kubernetes.api.model.ServiceAccountBuilder;
+import io.fabric8.kubernetes.api.model.apiextensions.v1.CustomResourceDefinition;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.api.model.batch.v1.JobBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
@@ -354,15 +355,15 @@ class HelmChartsTest {
     void valuesForAChartThatIsNotThereSayThatTheyDoNothing() {
         now = now.minusSeconds(60);
         api.create(Serialization.unmarshal(
-                "---\n{apiVersion: helm.cattle.io/v1, kind: HelmChartConfig, metadata: {name: traefik, namespace: kube-system}}",
+                "---\n{apiVersion: helm.cattle.io/v1, kind: HelmChartConfig, metadata: {name: missing, namespace: kube-system}}",
                 HelmChartConfig.class));
         now = now.plusSeconds(60);
         api.mergePatch(
                 HelmChartConfig.class,
-                new ObjectKey("kube-system", "traefik"),
+                new ObjectKey("kube-system", "missing"),
                 "{\"spec\":{\"valuesContent\":\"a: 1\"}}");
-        eventually(
-                () -> assertThat(events()).anyMatch(event -> event.getMessage().contains("nginx serves Ingresses")));
+        eventually(() ->
+                assertThat(events()).anyMatch(event -> event.getMessage().contains("these values have no effect")));
     }
 
     private List<Event> events() {
@@ -384,5 +385,16 @@ class HelmChartsTest {
                 .addToData("pin", "NDI=")
                 .build());
         assertThat(ChartHash.of(chart, api)).isNotEqualTo(without);
+    }
+
+    @Test
+    void aStrictClientReadsTheDefinitions() {
+        for (String document : HelmCharts.definitions().split("(?m)^---$")) {
+            assertThat(Serialization.unmarshal(document, CustomResourceDefinition.class)
+                            .getSpec()
+                            .getGroup())
+                    .isEqualTo("helm.cattle.io");
+            assertThat(document).doesNotContainPattern("\\{.*description: [^'].*,.*}");
+        }
     }
 }

@@ -1,32 +1,194 @@
 package io.kvorum.ingress;
 
-import java.util.Collection;
-import java.util.EnumSet;
+import io.kvorum.client.Json;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
 import java.util.Set;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
-/** A port of the nodes, by Traefik's names. */
-enum EntryPoint {
-    /** Port 80. */
-    WEB,
-    /** Port 443. */
-    WEBSECURE;
+/**
+ * One entry of {@code ports}: a listener of Traefik, a port of its container, and possibly a port of its Service. Used by one thread.
+ */
+final class EntryPoint {
+    /** Serves the probes and the dashboard. */
+    static final String INTERNAL = "traefik";
 
-    /** Ports of Traefik's own pods: what is for its dashboard there is no business of others' hosts. */
-    private static final Set<String> INSIDE = Set.of("traefik", "metrics");
+    private static final ObjectNode DEFAULTS = Trees.ofYaml("""
+            traefik: {port: 8080, exposedPort: 8080}
+            metrics: {port: 9100, exposedPort: 9100}
+            web: {port: 8000, exposedPort: 80, expose: {default: true}}
+            websecure: {port: 8443, exposedPort: 443, expose: {default: true}}
+            """);
+    /** Values with the names of Traefik's options. */
+    private static final List<String> OPTIONS = List.of(
+            "asDefault",
+            "allowACMEByPass",
+            "reusePort",
+            "forwardedHeaders",
+            "proxyProtocol",
+            "transport",
+            "observability",
+            "http2",
+            "http3",
+            "udp");
 
-    /** Those among the names, where none means all; empty for what nobody outside reaches. */
-    static Set<EntryPoint> named(Collection<String> names) {
-        Set<EntryPoint> found = EnumSet.noneOf(EntryPoint.class);
-        if (names.isEmpty() || names.contains("web")) {
-            found.add(WEB);
+    private final String name;
+    private final Values values;
+    private final JsonNode defaults;
+    private final int port;
+    private final String protocol;
+
+    private EntryPoint(String name, Values values) {
+        this.name = name;
+        this.values = values;
+        this.defaults = DEFAULTS.path(name);
+        this.port = values.at("port").number(defaults.path("port").asInt(0));
+        this.protocol = values.at("protocol").text("TCP").toUpperCase(Locale.ROOT);
+        if (port < 1 || port > 65_535) {
+            throw values.at("port").invalid("a port from 1 to 65535");
         }
-        if (names.isEmpty() || names.contains("websecure")) {
-            found.add(WEBSECURE);
+        if (!name.matches("[A-Za-z0-9-]+")) {
+            throw values.invalid("named with letters, digits and dashes");
         }
-        if (found.isEmpty() && !INSIDE.containsAll(names)) {
-            throw new UnservableException(
-                    "there is no entry point %s, only web and websecure".formatted(String.join(", ", names)));
+    }
+
+    /** As in Helm, null removes a default entry point. */
+    static List<EntryPoint> all(Values ports) {
+        Set<String> names = new LinkedHashSet<>(DEFAULTS.propertyNames());
+        names.addAll(ports.peek().propertyNames());
+        return names.stream()
+                .filter(name -> name.equals(INTERNAL) || !ports.at(name).peek().isNull())
+                .map(name -> new EntryPoint(name, ports.at(name)))
+                .toList();
+    }
+
+    String name() {
+        return name;
+    }
+
+    int port() {
+        return port;
+    }
+
+    String option(String suffix) {
+        return "entryPoints." + name + "." + suffix;
+    }
+
+    /** True if routes of applications are usually attached to it. */
+    boolean servesHttp() {
+        return protocol.equals("TCP") && !name.equals(INTERNAL) && !name.equals("metrics");
+    }
+
+    /** Empty for all addresses. Outside the host's network, {@code hostIP} restricts the hostPort instead. */
+    String listenAddress(boolean isOnHostNetwork) {
+        return isOnHostNetwork ? values.at("hostIP").text("") : "";
+    }
+
+    void addArguments(Arguments arguments, List<EntryPoint> all, boolean isOnHostNetwork) {
+        arguments.add(
+                option("address"),
+                "%s:%d/%s".formatted(listenAddress(isOnHostNetwork), port, protocol.toLowerCase(Locale.ROOT)));
+        OPTIONS.forEach(key -> arguments.addTree(option(key), values.at(key)));
+        // the chart has had these both below http and beside it
+        for (Values section : List.of(values, values.at("http"))) {
+            for (String key : List.of(
+                    "middlewares",
+                    "tls",
+                    "encodedCharacters",
+                    "sanitizePath",
+                    "maxHeaderBytes",
+                    "encodeQuerySemicolons")) {
+                arguments.addTree(option("http." + key), section.at(key));
+            }
+            redirect(arguments, section.at("redirections").at("entryPoint"), "to", all);
         }
-        return found;
+        redirect(arguments, values.at("redirectTo"), "port", all);
+        boolean hasTls = values.at("tls").at("enabled").flag(true)
+                && values.at("http").at("tls").at("enabled").flag(true);
+        if (name.equals("websecure") && hasTls) {
+            arguments.addIfAbsent(option("http.tls"), true);
+        }
+    }
+
+    private void redirect(Arguments arguments, Values redirection, String targetKey, List<EntryPoint> all) {
+        boolean isMap = redirection.peek().isObject();
+        String target = (isMap ? redirection.at(targetKey) : redirection).text("");
+        if (target.isEmpty()) {
+            return;
+        }
+        String prefix = option("http.redirections.entryPoint.");
+        arguments.add(
+                prefix + "to",
+                externalAddress(target, all).orElseThrow(() -> redirection.invalid("the name of an entry point")));
+        List.of("scheme", "permanent", "priority").forEach(key -> arguments.addTree(prefix + key, redirection.at(key)));
+    }
+
+    /** Given a name, Traefik would redirect clients to its container's port. */
+    static Optional<String> externalAddress(String target, List<EntryPoint> all) {
+        if (target.matches(":\\d+")) {
+            return Optional.of(target);
+        }
+        return all.stream().filter(each -> each.name.equals(target)).findFirst().map(each -> ":" + each.exposedPort());
+    }
+
+    private int exposedPort() {
+        return values.at("exposedPort").number(defaults.path("exposedPort").asInt(port));
+    }
+
+    private boolean isExposed() {
+        Values expose = values.at("expose");
+        return (expose.peek().isObject() ? expose.at("default") : expose)
+                .flag(defaults.path("expose").path("default").asBoolean(false));
+    }
+
+    private List<String> protocols() {
+        return values.at("http3").at("enabled").flag(false) ? List.of(protocol, "UDP") : List.of(protocol);
+    }
+
+    /** Names of ports have at most 15 characters. */
+    private String portName(String ofProtocol) {
+        String full = name.toLowerCase(Locale.ROOT) + (ofProtocol.equals(protocol) ? "" : "-http3");
+        return full.substring(0, Math.min(15, full.length())).replaceFirst("-+$", "");
+    }
+
+    /** @param isBalanced true if ServiceLB opens the exposed port on the nodes, so that a hostPort for it could not be scheduled */
+    List<ObjectNode> containerPorts(boolean isBalanced) {
+        int hostPort = values.at("hostPort").number(0);
+        String hostIp = values.at("hostIP").text("");
+        boolean hasHostPort = hostPort != 0 && !(isBalanced && isExposed() && hostPort == exposedPort());
+        List<ObjectNode> ports = new ArrayList<>();
+        for (String each : protocols()) {
+            ObjectNode one = Json.object()
+                    .put("name", portName(each))
+                    .put("containerPort", values.at("containerPort").number(port))
+                    .put("protocol", each);
+            if (hasHostPort) {
+                one.put("hostPort", hostPort);
+            }
+            if (hasHostPort && !hostIp.isEmpty()) {
+                one.put("hostIP", hostIp);
+            }
+            ports.add(one);
+        }
+        return ports;
+    }
+
+    List<ObjectNode> servicePorts() {
+        List<ObjectNode> ports = new ArrayList<>();
+        for (String each : protocols()) {
+            ObjectNode one = Json.object()
+                    .put("name", portName(each))
+                    .put("port", exposedPort())
+                    .put("targetPort", portName(each))
+                    .put("protocol", each);
+            List.of("targetPort", "nodePort", "appProtocol")
+                    .forEach(key -> values.at(key).copyTo(one));
+            ports.add(one);
+        }
+        return isExposed() ? ports : List.of();
     }
 }

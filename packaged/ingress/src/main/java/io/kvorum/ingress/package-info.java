@@ -1,7 +1,4 @@
-/**
- * Serves Ingresses of the class {@code traefik}: the leader turns them into the configuration of nginx, which runs as a pod on
- * each node.
- */
+/** Installs Traefik as K3s does, configured by the HelmChartConfig {@code traefik}. */
 @NullMarked
 package io.kvorum.ingress;
 

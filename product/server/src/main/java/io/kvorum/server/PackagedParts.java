@@ -4,9 +4,9 @@ import io.fabric8.kubernetes.client.KubernetesClient;
 import io.kvorum.client.Informers;
 import io.kvorum.controlplane.ControlPlaneSettings;
 import io.kvorum.controlplane.EtcdStart;
-import io.kvorum.ingress.IngressProxy;
-import io.kvorum.ingress.IngressRemoval;
+import io.kvorum.ingress.TraefikController;
 import io.kvorum.loadbalancer.Offer;
+import io.kvorum.loadbalancer.PortReservations;
 import io.kvorum.loadbalancer.ServiceLoadBalancer;
 import io.kvorum.localstorage.LocalStorage;
 import io.kvorum.model.Parts;
@@ -37,15 +37,18 @@ final class PackagedParts {
         if (isWanted(ServiceLoadBalancer.NAME)) {
             tasks.started(ServiceLoadBalancer.NAME, new ServiceLoadBalancer(client, informers, offer(), host, clock))
                     .start();
+        } else {
+            tasks.started(ServiceLoadBalancer.NAME, PortReservations.startRelease(client));
         }
         if (isWanted(RuntimeClasses.NAME) && !isSkipped(RuntimeClasses.NAME)) {
             tasks.started(RuntimeClasses.NAME, new RuntimeClasses(client)).start();
         }
         new HelmController(config).lead(tasks, client, informers, clock);
-        if (!isWanted(IngressProxy.NAME)) {
-            tasks.started(IngressProxy.NAME, new IngressRemoval(client)).start();
-        } else if (!isSkipped(IngressProxy.NAME) || IngressProxy.isThere(client)) {
-            tasks.started(IngressProxy.NAME, new IngressProxy(client, informers, host, clock))
+        if (!isWanted(TraefikController.NAME)) {
+            tasks.started(TraefikController.NAME, TraefikController.startRemoval(client));
+        } else if (!isSkipped(TraefikController.NAME) || TraefikController.isInstalled(client)) {
+            boolean hasServiceLb = isWanted(ServiceLoadBalancer.NAME);
+            tasks.started(TraefikController.NAME, new TraefikController(client, informers, hasServiceLb, host, clock))
                     .start();
         }
     }

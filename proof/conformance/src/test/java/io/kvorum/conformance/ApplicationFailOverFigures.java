@@ -63,7 +63,8 @@ class ApplicationFailOverFigures {
     private static final Lab lab = new Lab("ha", "10.94.0", 3);
 
     private static final String VIRTUAL_ADDRESS = lab.subnet() + ".100";
-    private static final ServerCluster cluster = new ServerCluster(lab, List.of("--virtual-ip", VIRTUAL_ADDRESS));
+    private static final ServerCluster cluster =
+            new ServerCluster(lab, List.of("--virtual-ip", VIRTUAL_ADDRESS)).withTraefik();
 
     @BeforeAll
     static void start() {

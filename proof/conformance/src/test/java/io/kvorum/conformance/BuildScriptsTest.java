@@ -90,22 +90,23 @@ final class BuildScriptsTest {
     }
 
     @Test
-    void helmThatDidNotComeIsTriedAgainByTheNextBuild() throws IOException {
+    void programsThatCouldNotBeFetchedAreTriedAgainByTheNextBuild() throws IOException {
         for (String name : List.of("build", "helm", "k3s", "k3s-upgrade", "pause.c")) {
             copy("dist/images/" + name);
         }
         program("programs/gcc", "");
         program("proof/lab/mkimage", "while [ \"$1\" != --out ]; do shift; done; echo image >\"$2\"");
-        program("dist/tools/nginx", "exit 1");
+        program("dist/tools/traefik", "test -e network");
         program("dist/tools/helm", "test -e network");
 
-        assertThat(run("dist/images/build images 2>&1").expectSuccess()).contains("no helm");
+        assertThat(run("dist/images/build images 2>&1").expectSuccess()).contains("no helm", "no Traefik");
         assertThat(root.resolve("images/nginx.tar")).exists();
         assertThat(root.resolve("images/on-demand/helm.tar")).doesNotExist();
 
         Files.createFile(root.resolve("network"));
         run("dist/images/build images").expectSuccess();
         assertThat(root.resolve("images/on-demand/helm.tar")).exists();
+        assertThat(root.resolve("images/on-demand/traefik.tar")).exists();
     }
 
     @Test

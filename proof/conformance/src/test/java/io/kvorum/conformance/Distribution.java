@@ -14,6 +14,10 @@ final class Distribution {
 
     private Distribution() {}
 
+    static boolean hasTraefik() {
+        return Files.exists(FOLDER.resolve("images/on-demand/traefik.tar"));
+    }
+
     /** One of its programs, such as kvorum or etcdctl. */
     static Path program(String name) {
         return FOLDER.resolve("bin").resolve(name);

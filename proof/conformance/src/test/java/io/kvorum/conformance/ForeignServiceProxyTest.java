@@ -29,8 +29,7 @@ class ForeignServiceProxyTest {
                   "ipam": {"type": "host-local", "ranges": [[{"subnet": "10.42.0.0/24"}]]}
                 }]}
                 """);
-        server = OneServer.start(
-                lab, "--flannel-backend=none", "--disable-network-policy", "--disable-kube-proxy", "--disable=traefik");
+        server = OneServer.start(lab, "--flannel-backend=none", "--disable-network-policy", "--disable-kube-proxy");
         server.kubectl("run", "web", "--image=nginx", "--port=80", "--expose");
         server.kubectl("run", "asker", "--image=busybox:1", "--", "sleep", "3600");
         server.kubectl("wait", "--for=condition=Ready", "pod/web", "pod/asker", "--timeout=60s");

@@ -1,14 +1,18 @@
 package io.kvorum.conformance;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.WebSocket;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -28,14 +32,38 @@ final class IngressClients {
         this.server = server;
     }
 
+    /** Skips the test where the build could not get Traefik. */
+    void awaitTraefik() {
+        assumeTrue(Distribution.hasTraefik(), "the image of Traefik needs micromamba and amd64");
+        Await.until(
+                "Traefik",
+                Duration.ofMinutes(4),
+                () -> server.tryKubectl("-n", "kube-system", "rollout", "status", "deployment/traefik", "--timeout=20s")
+                                .exitCode()
+                        == 0,
+                () -> server.tryKubectl("-n", "kube-system", "describe", "pods").out() + server.log());
+    }
+
+    /** Returns a line of htpasswd. */
+    static String user(String name, String password) {
+        try {
+            byte[] digest = MessageDigest.getInstance("SHA-1").digest(password.getBytes(StandardCharsets.UTF_8));
+            return name + ":{SHA}" + Base64.getEncoder().encodeToString(digest);
+        } catch (NoSuchAlgorithmException e) {
+            throw new AssertionError(e);
+        }
+    }
+
     /** What a caller gets who takes the node for this host, whatever its certificate. */
     String asked(String url, String... options) {
-        String host = url.replaceFirst("https?://([^/]*)/.*", "$1");
+        String host = url.replaceFirst("https?://([^/:]*).*", "$1");
         List<String> nodes = List.of(":80:", ":443:").stream()
                 .flatMap(port -> List.of("--resolve", host + port + lab.address("h1")).stream())
                 .toList();
         List<String> command = new ArrayList<>(List.of("curl", "-sk", "--max-time", "5"));
-        command.addAll(nodes);
+        if (host.endsWith(".example")) {
+            command.addAll(nodes);
+        }
         command.addAll(List.of(options));
         command.add(url);
         return lab.exec("h1", SOON, command).out();
@@ -46,7 +74,7 @@ final class IngressClients {
             apiVersion: v1
             kind: Secret
             metadata: {name: till-users}
-            stringData: {users: "anna:{PLAIN}%s"}
+            stringData: {users: "%s"}
             ---
             apiVersion: traefik.io/v1alpha1
             kind: Middleware
@@ -70,20 +98,20 @@ final class IngressClients {
                 middlewares: [{name: till-password}, {name: till-strip}]
             """;
 
-    /** For a moment after a change, nginx may still give a connection to a process that has the old routes. */
     private boolean isRefused(String url, String... options) {
-        return asked(url, options).contains("401 Authorization Required");
+        return asked(url, options).contains("401 Unauthorized");
     }
 
-    void aRouteOfTraefikAsksForThePasswordThatCountsNow() {
-        server.apply(TILL.formatted("first"));
+    void anIngressRouteRequiresTheCurrentPassword() {
+        awaitTraefik();
+        server.apply(TILL.formatted(user("anna", "first")));
         Await.until(
                 "the till",
                 SOON,
                 () -> asked("http://till.example/till/", "-u", "anna:first").contains("Welcome"));
         Await.until("a request for the password", SOON, () -> isRefused("http://till.example/till/"));
 
-        server.apply(TILL.formatted("second"));
+        server.apply(TILL.formatted(user("anna", "second")));
         Await.until(
                 "the new password",
                 SOON,
@@ -92,9 +120,9 @@ final class IngressClients {
 
         server.kubectl("delete", "middleware", "till-password");
         Await.until(
-                "a closed till", SOON, () -> asked("http://till.example/till/").contains("503"));
-        assertThat(server.kubectl("describe", "ingressroute", "till"))
-                .contains("there is no Middleware default/till-password, so this is not served");
+                "a closed till", SOON, () -> asked("http://till.example/till/").contains("404 page not found"));
+        assertThat(server.kubectl("-n", "kube-system", "logs", "deployment/traefik"))
+                .contains("default-till-password@kubernetescrd");
         server.kubectl("delete", "ingressroute", "till");
     }
 
@@ -111,6 +139,7 @@ final class IngressClients {
     }
 
     void aRenewedCertificateCountsFromTheNextConnectionOn() {
+        awaitTraefik();
         for (String name : List.of("first", "second")) {
             lab.exec(
                     "h1",
@@ -161,13 +190,20 @@ final class IngressClients {
 
     /** The API's own watch is there as one. */
     void aWebSocketGoesThroughTheIngress() throws Exception {
+        awaitTraefik();
         server.apply("""
-                apiVersion: networking.k8s.io/v1
-                kind: Ingress
+                apiVersion: traefik.io/v1alpha1
+                kind: ServersTransport
+                metadata: {name: api}
+                spec: {rootCAs: [{configMap: kube-root-ca.crt}], serverName: kubernetes.default.svc}
+                ---
+                apiVersion: traefik.io/v1alpha1
+                kind: IngressRoute
                 metadata: {name: api}
                 spec:
-                  rules:
-                  - http: {paths: [{path: /api, pathType: Prefix, backend: {service: {name: kubernetes, port: {number: 443}}}}]}
+                  routes:
+                  - match: PathPrefix(`/api`)
+                    services: [{name: kubernetes, port: 443, serversTransport: api}]
                 """);
         String url = "/api/v1/namespaces/default/pods/asker/exec?container=main&command=echo&command=hello&stdout=true";
         server.kubectl(
@@ -186,7 +222,7 @@ final class IngressClients {
             assertThat(heard.get(20, TimeUnit.SECONDS)).contains("hello");
             socket.abort();
         }
-        server.kubectl("delete", "ingress", "api");
+        server.kubectl("delete", "ingressroute", "api");
         server.kubectl("delete", "clusterrolebinding", "socket");
     }
 
@@ -209,6 +245,7 @@ final class IngressClients {
 
     /** A real etcd and its own client speak through the ingress. */
     void aBackEndOfGrpcIsServedOverHttp2() {
+        awaitTraefik();
         String address = lab.address("h1");
         String url = "http://" + address + ":2399";
         lab.spawn(
@@ -274,6 +311,7 @@ final class IngressClients {
     }
 
     void aRollingUpdateBehindTheIngressLosesNoRequest() throws Exception {
+        awaitTraefik();
         server.apply("""
                 apiVersion: apps/v1
                 kind: Deployment
@@ -313,9 +351,7 @@ final class IngressClients {
         Await.until("an answer", SOON, () -> asked("http://any.example/rolling").contains("Welcome"));
 
         try (var callers = new SteadyCallers(URI.create("http://" + lab.address("h1") + "/rolling"))) {
-            // workers of nginx that knew no such route may have taken connections until now, and close them
             Await.until("steady answers", SOON, () -> callers.answered() > 500);
-            callers.failures().clear();
             server.kubectl("rollout", "restart", "deployment/rolling");
             server.kubectl("rollout", "status", "deployment/rolling", "--timeout=90s");
             long answered = callers.answered();

@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** One server on the lab host h1, and kubectl for it. */
@@ -27,12 +28,24 @@ final class OneServer {
         this.kubeconfig = lab.disk("h1").resolve("kubeconfig");
     }
 
+    /** Without Traefik, whose image takes each node seconds to unpack. */
     static OneServer start(Lab lab, String... flags) throws IOException {
+        return startWithTraefik(
+                lab,
+                Stream.concat(Stream.of(flags), Stream.of("--disable=traefik")).toArray(String[]::new));
+    }
+
+    static OneServer startWithTraefik(Lab lab, String... flags) throws IOException {
         var server = new OneServer(lab, List.of(flags));
         Distribution.provideImages(lab, "h1");
         server.start();
         server.awaitReady();
         return server;
+    }
+
+    /** For a server that the caller starts. */
+    static OneServer on(Lab lab) {
+        return new OneServer(lab, List.of());
     }
 
     /** Starts the process without waiting for it. */

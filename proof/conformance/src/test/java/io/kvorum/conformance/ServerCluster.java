@@ -12,6 +12,7 @@ import java.util.TreeMap;
 
 /** Servers on lab hosts that form one cluster, and kubectl for each of them; one thread, but for kubectl. */
 final class ServerCluster {
+    private static final String NO_TRAEFIK = "--disable=traefik";
     /** Three servers may start at a time on a machine of two cores that does much else. */
     static final Duration START_LIMIT = Duration.ofMinutes(5);
 
@@ -34,7 +35,14 @@ final class ServerCluster {
     /** @param sharedFlags that all servers have */
     ServerCluster(Lab lab, List<String> sharedFlags) {
         this.lab = lab;
-        this.sharedFlags = List.copyOf(sharedFlags);
+        this.sharedFlags = new ArrayList<>(sharedFlags);
+        this.sharedFlags.add(NO_TRAEFIK);
+    }
+
+    /** Before the servers start. By default they run without Traefik, whose image takes each node seconds to unpack. */
+    ServerCluster withTraefik() {
+        sharedFlags.remove(NO_TRAEFIK);
+        return this;
     }
 
     void begin(String host) {

@@ -21,7 +21,7 @@ class ServiceNetworkTest {
 
     @BeforeAll
     static void start() throws IOException {
-        server = OneServer.start(lab);
+        server = OneServer.startWithTraefik(lab);
         ingress = new IngressClients(lab, server);
         server.apply(OBJECTS);
         server.kubectl("wait", "--for=condition=Ready", "pod/asker", "pod/db-0", "--timeout=60s");
@@ -165,7 +165,7 @@ class ServiceNetworkTest {
 
     @Test
     void anIngressIsServedAtThePortsOfTheWeb() {
-        server.kubectl("-n", "kube-system", "rollout", "status", "deployment/traefik", "--timeout=60s");
+        ingress.awaitTraefik();
         server.apply("""
                 apiVersion: networking.k8s.io/v1
                 kind: Ingress
@@ -190,13 +190,13 @@ class ServiceNetworkTest {
         Await.until(
                 "the shop", SOON, () -> ingress.asked("http://shop.example/").contains("Welcome to nginx!"));
         assertThat(ingress.asked("https://shop.example/")).contains("Welcome to nginx!");
-        assertThat(ingress.asked("http://shop.example/BSD")).contains("502");
+        assertThat(ingress.asked("http://shop.example/BSD")).contains("no available server");
         assertThat(ingress.asked("http://another.example/")).contains("404 page not found");
     }
 
     @Test
-    void aRouteOfTraefikAsksForThePasswordThatCountsNow() {
-        ingress.aRouteOfTraefikAsksForThePasswordThatCountsNow();
+    void anIngressRouteRequiresTheCurrentPassword() {
+        ingress.anIngressRouteRequiresTheCurrentPassword();
     }
 
     @Test

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 final class ShellCheckTest {
     private static final String OLDER_SCRIPTS =
             "check|dev|quickstart|\\.ci/run|examples/.*|proof/(bench|conformance|lab|member|torture)/.*"
-                    + "|dist/(assemble|release|train|tools/nginx|(images|install|launcher)/.*)";
+                    + "|dist/(assemble|release|train|(images|install|launcher)/.*)";
 
     @Test
     void scriptsHaveNoFindings() {

@@ -28,8 +28,12 @@ final class SteadyCallers implements AutoCloseable {
     private volatile boolean isOpen = true;
 
     SteadyCallers(URI address) {
+        this(address, CALLERS);
+    }
+
+    SteadyCallers(URI address, int count) {
         HttpRequest get = HttpRequest.newBuilder(address).timeout(PATIENCE).build();
-        for (int i = 0; i < CALLERS; i++) {
+        for (int i = 0; i < count; i++) {
             callers.execute(() -> {
                 while (isOpen) {
                     ask(get);
@@ -51,10 +55,7 @@ final class SteadyCallers implements AutoCloseable {
         }
     }
 
-    /**
-     * On a connection of its own: nginx ends those that wait whenever routes change, and nobody may send an order a second time on
-     * his own account.
-     */
+    /** On a connection of its own, so that no client library repeats it unnoticed. */
     private void order(URI address) {
         try {
             var connection = (HttpURLConnection) address.toURL().openConnection();
@@ -73,7 +74,7 @@ final class SteadyCallers implements AutoCloseable {
     }
 
     private void note(String method, int status) {
-        if (status >= 500) {
+        if (status >= 500 || status == 404) {
             failures.add(method + ": " + status);
         }
         answered.incrementAndGet();

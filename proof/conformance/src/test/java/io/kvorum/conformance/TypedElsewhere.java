@@ -63,7 +63,11 @@ final class TypedElsewhere {
                 "kubectl explain helmchart.spec")) {
             why.put(command, "ApiBreadthTest types it, and has the page's HelmChart");
         }
-        why.put("kubectl describe ingress web", "ServiceNetworkTest describes an Ingress of its own");
+        why.put("kubectl logs -n kube-system deployment/traefik", "ServiceNetworkTest types it");
+        why.put("kubectl describe helmchartconfig -n kube-system traefik", "TraefikValuesTest types it");
+        why.put(
+                "kubectl annotate node till-1 kvorum.io/servicelb-addresses=100.64.0.0/10,127.0.0.1",
+                "TraefikRoutesTest annotates a node of its own");
         why.put(
                 "kubectl label node till-1 svccontroller.k3s.cattle.io/enablelb=true",
                 "ServiceNetworkTest types it for a node that it has");

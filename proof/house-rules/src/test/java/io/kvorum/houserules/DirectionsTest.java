@@ -76,7 +76,7 @@ class DirectionsTest {
         rooms.put("localstorage", Set.of("model", "client"));
         rooms.put("loadbalancer", Set.of("model", "client"));
         rooms.put("helmcharts", Set.of("model", "client"));
-        rooms.put("ingress", Set.of("model", "pki", "client"));
+        rooms.put("ingress", Set.of("client"));
         rooms.put("metrics", Set.of("http", "client"));
         rooms.put("etcdctl", Set.of("model", "files", "pki", "snapshot"));
         rooms.put("crictl", Set.of("model", "files", "spdy", "cri", "etcdctl"));

@@ -22,7 +22,7 @@ final class ObjectSource {
     /** Built-in resources of which no informer holds whole objects. */
     private static final Set<String> NOT_DECODED = Set.of("secrets", "configmaps", "events");
     /** Groups of custom resources that packaged components watch. */
-    private static final Set<String> DECODED_GROUPS = Set.of("traefik.io", "helm.cattle.io");
+    private static final Set<String> DECODED_GROUPS = Set.of("helm.cattle.io");
 
     private final Store store;
     private final ValueReader values;

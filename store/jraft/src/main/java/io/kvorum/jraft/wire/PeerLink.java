@@ -1,6 +1,5 @@
 package io.kvorum.jraft.wire;
 
-import java.util.function.Function;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.rpc.RpcRequests;
 import com.google.protobuf.Message;
@@ -18,6 +17,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -62,7 +62,13 @@ final class PeerLink {
         this(network, network::channelTo, name, patience, onReady, onQuiet);
     }
 
-    PeerLink(PeerNetwork network, Function<InetSocketAddress, ManagedChannel> dialer, PeerId name, Duration patience, Runnable onReady, Runnable onQuiet) {
+    PeerLink(
+            PeerNetwork network,
+            Function<InetSocketAddress, ManagedChannel> dialer,
+            PeerId name,
+            Duration patience,
+            Runnable onReady,
+            Runnable onQuiet) {
         this.network = network;
         this.dialer = dialer;
         this.name = name;
@@ -181,7 +187,8 @@ final class PeerLink {
             try {
                 streams = Map.of(Lane.CONTROL, open(Lane.CONTROL), Lane.BULK, open(Lane.BULK));
             } catch (RuntimeException e) {
-                // The first stream's failure may shut down the second one's channel while that is opened. The consensus library
+                // The first stream's failure may shut down the second one's channel while that is opened. The consensus
+                // library
                 // calls this under a lock that it would not release after an exception.
                 end("failed to open the streams: " + e.getMessage());
             }

@@ -1,13 +1,10 @@
 package io.kvorum.jraft.wire;
 
-import java.util.function.Function;
-import io.grpc.ManagedChannel;
-import java.util.Random;
-import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.alipay.sofa.jraft.rpc.RpcRequests.PingRequest;
 import com.google.protobuf.Message;
+import io.grpc.ManagedChannel;
 import io.kvorum.raft.Member;
 import io.kvorum.raft.MemberId;
 import java.net.InetAddress;
@@ -20,6 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 

@@ -1,0 +1,138 @@
+package io.kvorum.ingress;
+
+import io.kvorum.client.Json;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import tools.jackson.databind.JsonNode;
+
+/** Traefik's command line, whose option names ignore case. Used by one thread. */
+final class Arguments {
+    private record Argument(String name, String value) {
+        boolean isAtOrBelow(String prefix) {
+            return (name + ".").toLowerCase(Locale.ROOT).startsWith(prefix.toLowerCase(Locale.ROOT) + ".");
+        }
+    }
+
+    private final List<Argument> arguments = new ArrayList<>();
+
+    void add(String name, Object value) {
+        arguments.add(new Argument(name, value.toString()));
+    }
+
+    /** Adds a default, unless the user has set the option. */
+    void addIfAbsent(String name, Object value) {
+        if (value(name).isEmpty()) {
+            add(name, value);
+        }
+    }
+
+    /** Adds an element to a list, which all earlier occurrences of the option form together. */
+    void append(String name, String element) {
+        List<String> elements = new ArrayList<>(values(name));
+        elements.add(element);
+        arguments.removeIf(argument -> argument.name().equalsIgnoreCase(name));
+        add(name, String.join(",", elements));
+    }
+
+    /** Adds the values that have the names of options below the prefix. The others remain unread. */
+    void addTree(String prefix, Values values) {
+        JsonNode node = values.peek();
+        if (node.isObject()) {
+            addMap(prefix, values);
+        } else if (node.isArray() && node.path(0).isObject()) {
+            addMaps(prefix, values);
+        } else if (values.isSet() && KnownOptions.contain(prefix) && !isSwitchedOff(values)) {
+            add(prefix, node.isArray() ? joined(values.take()) : values.take().asString());
+        }
+    }
+
+    /** Any option of a section such as proxyProtocol turns the section on. */
+    private static boolean isSwitchedOff(Values values) {
+        return values.key().equals("insecure") && Values.isFalse(values.peek());
+    }
+
+    private void addMap(String prefix, Values values) {
+        Values enabled = values.at("enabled");
+        if (!enabled.flag(true)) {
+            return;
+        }
+        if (enabled.isSet() || values.key().equals("tlsChallenge")) {
+            if (!KnownOptions.contain(prefix)) {
+                throw new InvalidValues(values.name() + " is not an option of Traefik");
+            }
+            add(prefix, true);
+        }
+        values.children().stream()
+                .filter(child -> !child.key().equals("enabled"))
+                .forEach(child -> addTree(prefix + "." + child.key(), child));
+    }
+
+    private void addMaps(String prefix, Values list) {
+        List<JsonNode> items = list.items();
+        for (int i = 0; i < items.size(); i++) {
+            Values item = new Values(Json.object().set("item", items.get(i))).at("item");
+            addTree(prefix + "[" + i + "]", item);
+            if (!item.unread().isEmpty()) {
+                throw new InvalidValues(
+                        "%s has fields that Traefik does not know: %s".formatted(list.name(), item.unread()));
+            }
+        }
+    }
+
+    private static String joined(JsonNode list) {
+        return list.valueStream().map(item -> item.asString("")).collect(Collectors.joining(","));
+    }
+
+    /**
+     * Adds a list of {@code --name=value}, {@code --name value} and {@code --name}.
+     *
+     * @return the names that the packaged Traefik does not know, which are left out unless another image may know them
+     */
+    List<String> addLiterally(Values list, boolean isPackagedImage) {
+        List<Argument> given = new ArrayList<>();
+        for (JsonNode item : list.items()) {
+            String text = item.asString("").strip();
+            if (text.startsWith("-")) {
+                String[] parts = text.replaceFirst("^--?", "").split("=|\\s+", 2);
+                given.add(new Argument(parts[0], parts.length == 2 ? parts[1] : "true"));
+            } else if (!given.isEmpty() && given.getLast().value().equals("true") && !text.isEmpty()) {
+                given.add(new Argument(given.removeLast().name(), text));
+            } else {
+                throw list.invalid("a list of options that begin with --");
+            }
+        }
+        Predicate<Argument> isKnown = argument -> !isPackagedImage || KnownOptions.contain(argument.name());
+        given.stream().filter(isKnown).forEach(arguments::add);
+        return given.stream()
+                .filter(isKnown.negate())
+                .map(argument -> list.name() + " --" + argument.name())
+                .toList();
+    }
+
+    Optional<String> value(String name) {
+        return values(name).stream().reduce((_, later) -> later);
+    }
+
+    private List<String> values(String name) {
+        return arguments.stream()
+                .filter(argument -> argument.name().equalsIgnoreCase(name))
+                .map(Argument::value)
+                .toList();
+    }
+
+    /** True if the section is switched on, by itself or by one of its options. */
+    boolean has(String section) {
+        return arguments.stream().anyMatch(argument -> argument.isAtOrBelow(section))
+                && !value(section).equals(Optional.of("false"));
+    }
+
+    List<String> commandLine() {
+        return arguments.stream()
+                .map(argument -> "--" + argument.name() + "=" + argument.value())
+                .toList();
+    }
+}

@@ -1,0 +1,167 @@
+package io.kvorum.ingress;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** Turns the values into Traefik's command line. Used once, by one thread. */
+final class InstallConfiguration {
+    static final String RETRY_MIDDLEWARE = "kvorum-retry";
+    /** Defines that middleware for the file provider. */
+    static final String RETRY_FILE = "kvorum.yml";
+
+    private static final String CRD = "providers.kubernetescrd";
+    private static final String INGRESS = "providers.kubernetesingress";
+    private static final String GATEWAY = "providers.kubernetesgateway";
+
+    private final Values values;
+    private final List<EntryPoint> entryPoints;
+    private final Arguments arguments = new Arguments();
+    private final List<String> unknown = new ArrayList<>();
+    private final boolean hasOwnFileProvider;
+
+    InstallConfiguration(Values values, List<EntryPoint> entryPoints, boolean trustsBackends) {
+        this.values = values;
+        this.entryPoints = entryPoints;
+        boolean isOnHostNetwork = values.at("hostNetwork").flag(false);
+        entryPoints.forEach(entryPoint -> entryPoint.addArguments(arguments, entryPoints, isOnHostNetwork));
+        addProviders(values.at("providers"));
+        addLogs();
+        addMetrics(values.at("metrics"));
+        arguments.add("ping", true);
+        arguments.add("api.dashboard", values.at("api").at("dashboard").flag(true));
+        for (String section : List.of("api", "global", "core", "ocsp", "certificatesResolvers", "experimental")) {
+            arguments.addTree(section, values.at(section));
+        }
+        if (values.at("tracing").at("otlp").at("enabled").flag(false)) {
+            arguments.addTree("tracing", values.at("tracing"));
+        }
+        boolean isPackagedImage = Workload.image(values).equals(Workload.IMAGE);
+        unknown.addAll(arguments.addLiterally(values.at("globalArguments"), isPackagedImage));
+        unknown.addAll(arguments.addLiterally(values.at("additionalArguments"), isPackagedImage));
+        hasOwnFileProvider = arguments.has("providers.file") || arguments.has("configfile");
+        addDefaults(trustsBackends);
+    }
+
+    private void addProviders(Values providers) {
+        addProvider(CRD, providers.at("kubernetesCRD"), true);
+        Values ingress = providers.at("kubernetesIngress");
+        Values published = ingress.at("publishedService");
+        boolean isPublished =
+                published.at("enabled").flag(values.at("service").at("enabled").flag(true));
+        String service = published.at("pathOverride").text(Names.KEY.toString());
+        if (addProvider(INGRESS, ingress, true) && isPublished && !arguments.has(INGRESS + ".ingressendpoint")) {
+            arguments.add(INGRESS + ".ingressendpoint.publishedservice", service);
+        }
+        if (addProvider(GATEWAY, providers.at("kubernetesGateway"), false)
+                && !arguments.has(GATEWAY + ".statusaddress")) {
+            arguments.add(GATEWAY + ".statusaddress.service.name", Names.TRAEFIK);
+            arguments.add(GATEWAY + ".statusaddress.service.namespace", Names.NAMESPACE);
+        }
+        arguments.addTree("providers.precedence", providers.at("precedence"));
+    }
+
+    private boolean addProvider(String option, Values provider, boolean isDefault) {
+        if (!provider.at("enabled").flag(isDefault)) {
+            provider.take();
+            return false;
+        }
+        arguments.add(option, true);
+        provider.children().stream()
+                .filter(child -> !Set.of("enabled", "publishedService").contains(child.key()))
+                .forEach(child -> arguments.addTree(option + "." + child.key(), child));
+        if (!option.equals(GATEWAY)) {
+            arguments.addIfAbsent(option + ".allowEmptyServices", true);
+        }
+        return true;
+    }
+
+    /** The chart has had two forms: {@code logs.general} and {@code logs.access}, and {@code log} and {@code accessLog}. */
+    private void addLogs() {
+        arguments.addTree("log", values.at("logs").at("general"));
+        arguments.addTree("log", values.at("log"));
+        for (Values accessLog : List.of(values.at("logs").at("access"), values.at("accessLog"))) {
+            if (accessLog.at("enabled").flag(false)) {
+                arguments.addTree("accesslog", accessLog);
+                arguments.addTree("accesslog.fields", accessLog.at("fields").at("general"));
+            }
+        }
+    }
+
+    private void addMetrics(Values metrics) {
+        Values prometheus = metrics.at("prometheus");
+        if (!prometheus.peek().isNull()
+                && entryPoints.stream().anyMatch(each -> each.name().equals("metrics"))) {
+            arguments.add("metrics.prometheus", true);
+            arguments.add("metrics.prometheus.entrypoint", "metrics");
+        }
+        for (Values child : prometheus.children()) {
+            if (!Set.of("service", "serviceMonitor", "prometheusRule").contains(child.key())) {
+                arguments.addTree("metrics.prometheus." + child.key(), child);
+            }
+        }
+        metrics.children().stream()
+                .filter(child -> !child.key().equals("prometheus"))
+                .forEach(child -> arguments.addTree("metrics." + child.key(), child));
+    }
+
+    /** The reasons are in docs/decisions/traefik.md. */
+    private void addDefaults(boolean trustsBackends) {
+        arguments.addIfAbsent("log.level", "INFO");
+        arguments.addIfAbsent("global.checkNewVersion", false);
+        arguments.addIfAbsent("global.sendAnonymousUsage", false);
+        arguments.addIfAbsent("serversTransport.forwardingTimeouts.dialTimeout", "3s");
+        arguments.addIfAbsent("serversTransport.forwardingTimeouts.idleConnTimeout", "1s");
+        if (trustsBackends) {
+            arguments.addIfAbsent("serversTransport.insecureSkipVerify", true);
+        }
+        if (!hasOwnFileProvider) {
+            // in a directory Traefik finds each file of a ConfigMap twice, and warns of it
+            boolean hasContent = values.at("providers").at("file").at("enabled").flag(false);
+            arguments.add(
+                    hasContent ? "providers.file.directory" : "providers.file.filename",
+                    Workload.FILE_PROVIDER_DIRECTORY + (hasContent ? "" : "/" + RETRY_FILE));
+        }
+        for (EntryPoint entryPoint : entryPoints) {
+            arguments.addIfAbsent(entryPoint.option("transport.lifeCycle.requestAcceptGraceTimeout"), "5s");
+            String redirect = entryPoint.option("http.redirections.entryPoint.to");
+            arguments
+                    .value(redirect)
+                    .filter(target -> !target.startsWith(":"))
+                    .flatMap(target -> EntryPoint.externalAddress(target, entryPoints))
+                    .ifPresent(address -> arguments.add(redirect, address));
+            if (entryPoint.servesHttp() && !hasOwnFileProvider) {
+                arguments.append(entryPoint.option("http.middlewares"), RETRY_MIDDLEWARE + "@file");
+            }
+        }
+    }
+
+    List<String> commandLine() {
+        return arguments.commandLine();
+    }
+
+    List<String> unknownArguments() {
+        return List.copyOf(unknown);
+    }
+
+    boolean hasOwnFileProvider() {
+        return hasOwnFileProvider;
+    }
+
+    boolean hasGatewayApi() {
+        return arguments.has(GATEWAY);
+    }
+
+    boolean hasAcme() {
+        return arguments.has("certificatesresolvers");
+    }
+
+    /** True if Traefik serves an IngressRoute in its own namespace that has no class and no further labels. */
+    boolean servesOwnRoutes() {
+        return arguments.has(CRD)
+                && !arguments.has("configfile")
+                && Stream.of("namespaces", "labelselector", "ingressclass", "crossprovidernamespaces")
+                        .noneMatch(filter -> arguments.has(CRD + "." + filter));
+    }
+}

@@ -1,0 +1,179 @@
+package io.kvorum.ingress;
+
+import io.fabric8.kubernetes.client.KubernetesClientException;
+import io.kvorum.client.Json;
+import io.kvorum.client.ObjectApi;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/**
+ * Traefik's objects in the cluster. A Secret records the accepted values and the paths of the objects, so that any leader can remove
+ * those that are no longer wanted. Used by one thread.
+ */
+final class Installation {
+    private static final String RECORD_NAME = "traefik-release";
+    private static final String RECORD =
+            Manifest.of("v1", "Secret", RECORD_NAME).path();
+    /** The objects that show whose Traefik a cluster has. The nginx ingress had them too, without a record. */
+    private static final List<String> MAIN_OBJECTS = Stream.of(
+                    Manifest.of("apps/v1", "Deployment", Names.TRAEFIK),
+                    Manifest.of("apps/v1", "DaemonSet", Names.TRAEFIK),
+                    Manifest.of("v1", "Service", Names.TRAEFIK),
+                    Manifest.of("networking.k8s.io/v1", "IngressClass", Names.TRAEFIK))
+            .map(Manifest::path)
+            .toList();
+    /** Never changed or deleted: it holds the ACME account and certificates. */
+    private static final String CLAIM = "PersistentVolumeClaim";
+
+    private static final Set<Integer> REJECTED = Set.of(400, 422);
+
+    private final ObjectApi api;
+    /** By path, what this leader has applied. */
+    private final Map<String, ObjectNode> applied = new HashMap<>();
+
+    /** Thrown while a definition is not served yet. */
+    static final class NotServedYet extends RuntimeException {
+        private static final long serialVersionUID = 1;
+    }
+
+    Installation(ObjectApi api) {
+        this.api = api;
+    }
+
+    boolean exists() {
+        return api.findAt(RECORD).isPresent() || mainObjects().anyMatch(Names::isOwned);
+    }
+
+    /** True if the cluster has a Traefik that came from K3s or that a user installed. */
+    boolean isForeign() {
+        // the values may leave the Service and the IngressClass to the user
+        boolean hasRecord = api.findAt(RECORD).isPresent();
+        return mainObjects()
+                .filter(object ->
+                        !hasRecord || object.path("apiVersion").asString("").equals("apps/v1"))
+                .anyMatch(object -> !Names.isOwned(object));
+    }
+
+    private Stream<JsonNode> mainObjects() {
+        return MAIN_OBJECTS.stream().flatMap(path -> api.findAt(path).stream());
+    }
+
+    Optional<AcceptedValues> acceptedValues() {
+        return recorded("values").map(AcceptedValues::ofJson);
+    }
+
+    private Optional<JsonNode> recorded(String key) {
+        return api.findAt(RECORD)
+                .flatMap(secret -> secret.path("data").optional(key))
+                .map(encoded ->
+                        Json.parse(new String(Base64.getDecoder().decode(encoded.asString()), StandardCharsets.UTF_8)));
+    }
+
+    private SortedSet<String> recordedPaths() {
+        SortedSet<String> paths = new TreeSet<>();
+        recorded("objects")
+                .ifPresentOrElse(
+                        list -> list.forEach(path -> paths.add(path.asString())), () -> paths.addAll(MAIN_OBJECTS));
+        return paths;
+    }
+
+    /** @throws InvalidValues if the API rejects an object, or a user has one of that name */
+    void validate(List<Manifest> manifests) {
+        for (Manifest manifest : manifests) {
+            Optional<JsonNode> live = api.findAt(manifest.path());
+            if (live.isPresent() && manifest.kind().equals(CLAIM)) {
+                continue;
+            }
+            boolean isCustomResource =
+                    manifest.path().matches("/apis/(traefik\\.io|gateway\\.networking\\.k8s\\.io)/.*");
+            if (isCustomResource
+                    && live.filter(object -> !Names.isOwned(object)).isPresent()) {
+                throw new InvalidValues(
+                        "the %s exists already; delete it or remove the value".formatted(manifest.title()));
+            }
+            dryRun(manifest);
+        }
+    }
+
+    private void dryRun(Manifest manifest) {
+        try {
+            send(manifest, true);
+        } catch (KubernetesClientException e) {
+            if (!REJECTED.contains(e.getCode()) || e.getStatus() == null) {
+                throw e;
+            }
+            throw new InvalidValues("the API rejects the %s: %s"
+                    .formatted(manifest.title(), e.getStatus().getMessage()));
+        }
+    }
+
+    /**
+     * Applies the objects that have changed or are missing, and deletes those that the release no longer has.
+     *
+     * @param isDeferred selects objects that stay as they are for now
+     */
+    void apply(AcceptedValues values, List<Manifest> manifests, Predicate<Manifest> isDeferred) {
+        SortedSet<String> wanted = new TreeSet<>();
+        manifests.stream()
+                .filter(manifest -> !manifest.kind().equals(CLAIM))
+                .forEach(manifest -> wanted.add(manifest.path()));
+        SortedSet<String> known = recordedPaths();
+        known.addAll(wanted);
+        record(values, known);
+        manifests.stream().filter(isDeferred.negate()).forEach(this::apply);
+        known.removeAll(wanted);
+        known.forEach(this::delete);
+        record(values, wanted);
+    }
+
+    private void apply(Manifest manifest) {
+        boolean isCurrent = manifest.kind().equals(CLAIM) || manifest.object().equals(applied.get(manifest.path()));
+        if (!isCurrent || api.findAt(manifest.path()).isEmpty()) {
+            send(manifest, false);
+            applied.put(manifest.path(), manifest.object());
+        }
+    }
+
+    private void send(Manifest manifest, boolean isDryRun) {
+        if (!api.applyAt(manifest.path(), manifest.object(), Names.KVORUM, isDryRun)) {
+            throw new NotServedYet();
+        }
+    }
+
+    private void record(AcceptedValues values, SortedSet<String> paths) {
+        Manifest secret = Manifest.of("v1", "Secret", RECORD_NAME);
+        secret.object()
+                .putObject("data")
+                .put("values", values.toJson().toString().getBytes(StandardCharsets.UTF_8))
+                .put("objects", Json.text(paths).getBytes(StandardCharsets.UTF_8));
+        apply(secret);
+    }
+
+    void remove() {
+        recordedPaths().forEach(this::delete);
+        delete(RECORD);
+    }
+
+    private void delete(String path) {
+        applied.remove(path);
+        api.findAt(path).filter(Names::isOwned).ifPresent(object -> {
+            Map<String, Object> options = new HashMap<>(Map.of("apiVersion", "v1", "kind", "DeleteOptions"));
+            options.put("propagationPolicy", "Background");
+            options.put(
+                    "preconditions",
+                    Map.of("uid", object.path("metadata").path("uid").asString()));
+            api.deleteAt(path, options);
+        });
+    }
+}

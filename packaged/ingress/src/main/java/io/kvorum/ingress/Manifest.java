@@ -1,0 +1,67 @@
+package io.kvorum.ingress;
+
+import io.kvorum.client.Json;
+import java.util.Locale;
+import java.util.Set;
+import java.util.regex.Pattern;
+import tools.jackson.databind.node.ObjectNode;
+
+/** An object to apply, and its path in the API. */
+record Manifest(String path, ObjectNode object) {
+    private static final Pattern NAME = Pattern.compile("[a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?");
+    private static final Set<String> CLUSTER_SCOPED =
+            Set.of("ClusterRole", "ClusterRoleBinding", "IngressClass", "GatewayClass");
+
+    /**
+     * Returns an object with metadata only.
+     *
+     * @throws InvalidValues if the name, which may come from the values, is not valid
+     */
+    static Manifest of(String apiVersion, String kind, String name) {
+        if (!isName(name)) {
+            throw new InvalidValues("\"%s\" is not a valid name for a %s".formatted(name, kind));
+        }
+        ObjectNode object = Json.object().put("apiVersion", apiVersion).put("kind", kind);
+        ObjectNode metadata = object.putObject("metadata").put("name", name);
+        metadata.set("labels", Names.podLabels().put(Names.MANAGER_LABEL, Names.KVORUM));
+        String path = (apiVersion.equals("v1") ? "/api/" : "/apis/") + apiVersion;
+        if (!CLUSTER_SCOPED.contains(kind)) {
+            metadata.put("namespace", Names.NAMESPACE);
+            path += "/namespaces/" + Names.NAMESPACE;
+        }
+        String plural = kind.toLowerCase(Locale.ROOT) + (kind.endsWith("s") ? "es" : "s");
+        return new Manifest(path + "/" + plural + "/" + name, object);
+    }
+
+    static boolean isName(String text) {
+        return NAME.matcher(text).matches();
+    }
+
+    String kind() {
+        return object.path("kind").asString();
+    }
+
+    String title() {
+        return kind() + " " + object.path("metadata").path("name").asString();
+    }
+
+    ObjectNode spec() {
+        return object.withObject("/spec");
+    }
+
+    /** Adds the {@code labels} and {@code annotations} of a section of the values. */
+    Manifest describedBy(Values section) {
+        addLabels(section.at("labels").strings());
+        ObjectNode annotations = section.at("annotations").strings();
+        if (!annotations.isEmpty()) {
+            object.withObject("/metadata/annotations").setAll(annotations);
+        }
+        return this;
+    }
+
+    /** The labels that identify the object remain. */
+    void addLabels(ObjectNode labels) {
+        labels.properties()
+                .forEach(label -> object.withObject("/metadata/labels").putIfAbsent(label.getKey(), label.getValue()));
+    }
+}

@@ -1,0 +1,104 @@
+package io.kvorum.ingress;
+
+import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.api.model.PodSpec;
+import io.fabric8.kubernetes.api.model.Toleration;
+import io.kvorum.client.Json;
+import io.kvorum.client.LabelSelectors;
+import io.kvorum.client.Tolerations;
+import java.util.List;
+import java.util.Set;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/** Decides how many Traefik pods run, and where. Used by one thread. */
+final class Placement {
+    private static final List<String> TOLERATED =
+            List.of("node-role.kubernetes.io/control-plane", "node-role.kubernetes.io/master", "CriticalAddonsOnly");
+
+    private final Values values;
+    private final boolean isDaemonSet;
+    private final boolean isOnePerNode;
+
+    /** @param hasAcme several instances cannot share an ACME account and its challenges */
+    Placement(Values values, boolean hasAcme) {
+        this.values = values;
+        Values kind = values.at("deployment").at("kind");
+        this.isDaemonSet = switch (kind.text("Deployment")) {
+            case "Deployment" -> false;
+            case "DaemonSet" -> true;
+            default -> throw kind.invalid("Deployment or DaemonSet");
+        };
+        this.isOnePerNode = !isDaemonSet
+                && !hasAcme
+                && !values.at("deployment").at("replicas").isSet()
+                && !values.at("persistence").at("enabled").flag(false)
+                && !values.at("affinity").isSet();
+    }
+
+    boolean isDaemonSet() {
+        return isDaemonSet;
+    }
+
+    /** True if every node that serves ports 80 and 443 has a pod, so that traffic need not leave the node. */
+    boolean coversAllNodes() {
+        return (isOnePerNode || isDaemonSet)
+                && !values.at("nodeSelector").isSet()
+                && !values.at("affinity").isSet();
+    }
+
+    void addTo(ObjectNode podSpec) {
+        values.at("affinity").copyTo(podSpec);
+        values.at("topologySpreadConstraints").copyTo(podSpec);
+        if (values.at("nodeSelector").isSet()) {
+            podSpec.set("nodeSelector", values.at("nodeSelector").strings());
+        }
+        ArrayNode tolerations = podSpec.putArray("tolerations");
+        TOLERATED.forEach(key -> tolerations.addObject().put("key", key).put("operator", "Exists"));
+        tolerations.addAll(values.at("tolerations").items());
+        if (isOnePerNode) {
+            ObjectNode term = podSpec.withArray(
+                            "/affinity/podAntiAffinity/requiredDuringSchedulingIgnoredDuringExecution")
+                    .addObject()
+                    .put("topologyKey", "kubernetes.io/hostname");
+            term.putObject("labelSelector").set("matchLabels", Names.podLabels());
+            // an update starts a node's new pod beside its old one
+            term.putArray("matchLabelKeys").add("pod-template-hash");
+        }
+    }
+
+    /**
+     * A node that is cordoned or lost counts while it has a pod: with fewer replicas, the pod of any other node might be removed.
+     *
+     * @param nodesWithPod names of nodes
+     */
+    int replicas(ObjectNode podSpec, List<Node> nodes, Set<String> nodesWithPod) {
+        int given = values.at("deployment").at("replicas").number(1);
+        if (!isOnePerNode) {
+            return given;
+        }
+        PodSpec spec = constraints(podSpec);
+        return (int) nodes.stream()
+                .filter(node -> LabelSelectors.matches(
+                        spec.getNodeSelector(), node.getMetadata().getLabels()))
+                .filter(node ->
+                        nodesWithPod.contains(node.getMetadata().getName()) || isOpen(node, spec.getTolerations()))
+                .count();
+    }
+
+    private PodSpec constraints(ObjectNode podSpec) {
+        try {
+            return Json.read(
+                    podSpec.deepCopy().retain("nodeSelector", "tolerations").toString(), PodSpec.class);
+        } catch (RuntimeException e) { // of the client library's JSON reader
+            throw values.at("tolerations").invalid("a list of tolerations");
+        }
+    }
+
+    private static boolean isOpen(Node node, List<Toleration> tolerations) {
+        return !Boolean.TRUE.equals(node.getSpec().getUnschedulable())
+                && node.getSpec().getTaints().stream()
+                        .allMatch(taint -> "PreferNoSchedule".equals(taint.getEffect())
+                                || Tolerations.tolerate(tolerations, taint));
+    }
+}

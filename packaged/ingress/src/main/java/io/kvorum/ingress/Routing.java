@@ -1,0 +1,164 @@
+package io.kvorum.ingress;
+
+import io.kvorum.client.Json;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/** Builds the routing objects that come with Traefik: classes, its own routes, TLS settings and the Gateway. Used once. */
+final class Routing {
+    private static final String TRAEFIK_API = "traefik.io/v1alpha1";
+    private static final String GATEWAY_API = "gateway.networking.k8s.io/v1";
+    private static final int RETRY_ATTEMPTS = 10;
+
+    private final Values values;
+    private final List<Manifest> manifests = new ArrayList<>();
+
+    private Routing(Values values) {
+        this.values = values;
+    }
+
+    static List<Manifest> of(Values values, InstallConfiguration configuration, Site site) {
+        var routing = new Routing(values);
+        routing.addIngressClass(values.at("ingressClass"), !site.hasOtherIngressClass());
+        if (!configuration.hasOwnFileProvider()) {
+            routing.addFileProvider(values.at("providers").at("file"));
+        }
+        if (configuration.servesOwnRoutes()) {
+            routing.route("traefik-startup", "Path(`" + Workload.STARTUP_PATH + "`)", "ping@internal");
+        }
+        routing.addOptionalRoute("dashboard", "PathPrefix(`/dashboard`) || PathPrefix(`/api`)", "api@internal");
+        routing.addOptionalRoute("healthcheck", "PathPrefix(`/ping`)", "ping@internal");
+        routing.addEach("tlsOptions", "TLSOption");
+        routing.addEach("tlsStore", "TLSStore");
+        if (configuration.hasGatewayApi()) {
+            routing.addGateway(values.at("gatewayClass"), values.at("gateway"));
+        } else {
+            List.of("gatewayClass", "gateway").forEach(key -> values.at(key).take());
+        }
+        return routing.manifests;
+    }
+
+    private Manifest add(String apiVersion, String kind, String name) {
+        Manifest manifest = Manifest.of(apiVersion, kind, name);
+        manifests.add(manifest);
+        return manifest;
+    }
+
+    /** A default class is written into new Ingresses, and would take them from a controller that serves those without a class. */
+    private void addIngressClass(Values ingressClass, boolean isOnlyClass) {
+        if (ingressClass.at("enabled").flag(true)) {
+            Manifest manifest = add(
+                    "networking.k8s.io/v1",
+                    "IngressClass",
+                    ingressClass.at("name").text(Names.TRAEFIK));
+            manifest.spec().put("controller", "traefik.io/ingress-controller");
+            if (ingressClass.at("isDefaultClass").flag(isOnlyClass)) {
+                manifest.object()
+                        .withObject("/metadata/annotations")
+                        .put("ingressclass.kubernetes.io/is-default-class", "true");
+            }
+        }
+    }
+
+    private void addFileProvider(Values file) {
+        ObjectNode retry = Json.object();
+        retry.withObject("/http/middlewares/" + InstallConfiguration.RETRY_MIDDLEWARE + "/retry")
+                .put("attempts", RETRY_ATTEMPTS);
+        ObjectNode files =
+                add("v1", "ConfigMap", Workload.FILE_PROVIDER).object().putObject("data");
+        files.put(InstallConfiguration.RETRY_FILE, retry.toString());
+        if (file.at("enabled").flag(false)) {
+            file.at("watch").take();
+            JsonNode content = file.at("content").take();
+            files.put("config.yml", content.isObject() ? content.toString() : content.asString(""));
+        }
+    }
+
+    private Manifest route(String name, String rule, String service) {
+        Manifest manifest = add(TRAEFIK_API, "IngressRoute", name);
+        manifest.spec().putArray("entryPoints").add(EntryPoint.INTERNAL);
+        manifest.spec()
+                .putArray("routes")
+                .addObject()
+                .put("kind", "Rule")
+                .put("match", rule)
+                .putArray("services")
+                .addObject()
+                .put("kind", "TraefikService")
+                .put("name", service);
+        return manifest;
+    }
+
+    private void addOptionalRoute(String name, String rule, String service) {
+        Values route = values.at("ingressRoute").at(name);
+        if (!route.at("enabled").flag(false)) {
+            route.take();
+            return;
+        }
+        ObjectNode spec = route("traefik-" + name, route.at("matchRule").text(rule), service)
+                .describedBy(route)
+                .spec();
+        List.of("entryPoints", "tls").forEach(key -> route.at(key).copyTo(spec));
+        List.of("middlewares", "services").forEach(key -> route.at(key).copyTo((ObjectNode) spec.at("/routes/0")));
+    }
+
+    private void addEach(String section, String kind) {
+        for (Values each : values.at(section).children()) {
+            if (!each.peek().isNull()) {
+                Manifest manifest = add(TRAEFIK_API, kind, each.key()).describedBy(each);
+                manifest.spec().setAll(Trees.withoutNulls(each.map()).remove(List.of("labels", "annotations")));
+            }
+        }
+    }
+
+    private void addGateway(Values gatewayClass, Values gateway) {
+        String className = gatewayClass.at("name").text(Names.TRAEFIK);
+        if (gatewayClass.at("enabled").flag(true)) {
+            add(GATEWAY_API, "GatewayClass", className)
+                    .describedBy(gatewayClass)
+                    .spec()
+                    .put("controllerName", "traefik.io/gateway-controller");
+        }
+        if (!gateway.at("enabled").flag(true)) {
+            return;
+        }
+        ObjectNode spec = add(GATEWAY_API, "Gateway", gateway.at("name").text("traefik-gateway"))
+                .describedBy(gateway)
+                .spec();
+        spec.put("gatewayClassName", className);
+        gateway.at("infrastructure").copyTo(spec);
+        Values listeners = gateway.at("listeners");
+        Set<String> names = new LinkedHashSet<>(List.of("web"));
+        names.addAll(listeners.peek().propertyNames());
+        names.stream()
+                .filter(name -> !listeners.at(name).peek().isNull())
+                .forEach(name -> spec.withArray("/listeners").add(listener(listeners.at(name))));
+    }
+
+    private static ObjectNode listener(Values given) {
+        ObjectNode listener = Json.object()
+                .put("name", given.key())
+                .put("port", given.at("port").number(8000))
+                .put("protocol", given.at("protocol").text("HTTP"));
+        given.at("hostname").copyTo(listener);
+        Values policy = given.at("namespacePolicy");
+        if (policy.isSet()) {
+            listener.withObject("/allowedRoutes")
+                    .set(
+                            "namespaces",
+                            policy.peek().isObject()
+                                    ? policy.map()
+                                    : Json.object().put("from", policy.text("")));
+        }
+        for (String key : List.of("certificateRefs", "mode")) {
+            if (given.at(key).isSet()) {
+                given.at(key).copyTo(listener.withObject("/tls"));
+            }
+        }
+        return listener;
+    }
+}

@@ -1,0 +1,200 @@
+package io.kvorum.ingress;
+
+import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.networking.v1.IngressClass;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.kvorum.client.ApiResource;
+import io.kvorum.client.ControlLoop;
+import io.kvorum.client.EventRecorder;
+import io.kvorum.client.Informer;
+import io.kvorum.client.Informers;
+import io.kvorum.client.LabelSelectors;
+import io.kvorum.client.ObjectApi;
+import io.kvorum.client.PodState;
+import io.kvorum.client.Result;
+import io.kvorum.client.Scope;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps Traefik installed as the HelmChartConfig {@code traefik} describes it. One per leadership, created before the informers start.
+ * Reads nodes, pods and that configuration; writes Traefik's objects and events.
+ */
+public final class TraefikController implements AutoCloseable {
+    /** As {@code --disable} names it. */
+    public static final String NAME = Names.TRAEFIK;
+
+    private static final Duration UNTIL_SERVED = Duration.ofMillis(200);
+    private static final Duration DURING_UPGRADE = Duration.ofSeconds(2);
+    /** Watching all Secrets would take much memory. */
+    private static final Duration SECRET_POLL = Duration.ofSeconds(15);
+    /** For objects that somebody has deleted. */
+    private static final Duration RESYNC = Duration.ofMinutes(1);
+
+    private final ObjectApi api;
+    private final boolean hasServiceLb;
+    private final Installation installation;
+    private final NginxUpgrade upgrade;
+    private final Definitions traefikKinds;
+    private final Definitions gatewayKinds;
+    private final Informer<Node> nodes;
+    private final Informer<Pod> pods;
+    /** Apart from the informers that controllers wait for, because the Helm controller and its kinds may be disabled. */
+    private final Informers optionalInformers;
+
+    private final EventRecorder events;
+    private final ValuesReview review;
+    private final ControlLoop loop;
+
+    /** @param host the leading server, for events */
+    public TraefikController(
+            KubernetesClient client, Informers informers, boolean hasServiceLb, String host, InstantSource clock) {
+        this.api = new ObjectApi(client);
+        this.hasServiceLb = hasServiceLb;
+        this.installation = new Installation(api);
+        this.upgrade = new NginxUpgrade(api);
+        this.traefikKinds = Definitions.ofTraefik(api);
+        this.gatewayKinds = Definitions.ofGatewayApi(api);
+        this.events = new EventRecorder(api, "traefik-controller", host, clock);
+        this.review = new ValuesReview(api, installation, gatewayKinds, events);
+        this.loop = new ControlLoop(NAME, 1, _ -> reconcile());
+        this.nodes =
+                informers.of(Node.class).onChange((before, after) -> enqueueIf(!isSameForPlacement(before, after)));
+        this.pods = informers
+                .of(Pod.class)
+                .onChange((before, after) ->
+                        enqueueIf(before != null && isTraefik(before) && (after == null || !PodState.isActive(after))));
+        this.optionalInformers = new Informers(client);
+        optionalInformers
+                .of(HelmChartConfig.class, Scope.namespace(Names.NAMESPACE))
+                .onChange((before, after) -> enqueueIf(true));
+    }
+
+    /** True if the cluster has the packaged ingress, of this or an earlier release. */
+    public static boolean isInstalled(KubernetesClient client) {
+        return new Installation(new ObjectApi(client)).exists();
+    }
+
+    /** Starts removing the packaged ingress, for {@code --disable traefik}. */
+    public static ControlLoop startRemoval(KubernetesClient client) {
+        var api = new ObjectApi(client);
+        var loop = new ControlLoop("traefik-removal", 1, _ -> {
+            new Installation(api).remove();
+            var upgrade = new NginxUpgrade(api);
+            if (upgrade.isPending()) {
+                upgrade.removeNginx();
+            }
+            Definitions.ofTraefik(api).release();
+            return Result.done();
+        });
+        loop.start();
+        loop.enqueue(Names.KEY);
+        return loop;
+    }
+
+    public void start() {
+        loop.start();
+        loop.enqueue(Names.KEY);
+    }
+
+    static boolean isTraefik(Pod pod) {
+        Map<String, String> labels = pod.getMetadata().getLabels();
+        return Names.NAMESPACE.equals(pod.getMetadata().getNamespace())
+                && LabelSelectors.matches(
+                        Map.of(Names.NAME_LABEL, Names.TRAEFIK, Names.INSTANCE_LABEL, Names.INSTANCE), labels)
+                && !labels.containsKey(Names.MANAGER_LABEL);
+    }
+
+    private static boolean isSameForPlacement(@Nullable Node before, @Nullable Node after) {
+        return before != null
+                && after != null
+                && Objects.equals(before.getSpec(), after.getSpec())
+                && Objects.equals(
+                        before.getMetadata().getLabels(), after.getMetadata().getLabels());
+    }
+
+    private void enqueueIf(boolean matters) {
+        if (matters) {
+            loop.enqueue(Names.KEY);
+        }
+    }
+
+    private Result reconcile() {
+        if (!nodes.isListed() || !pods.isListed()) {
+            return Result.again(UNTIL_SERVED);
+        }
+        if (installation.isForeign()) {
+            return Result.again(RESYNC);
+        }
+        watchConfiguration();
+        traefikKinds.ensure();
+        boolean isUpgrading = upgrade.isPending();
+        if (isUpgrading && !upgrade.releaseDeployment()) {
+            return Result.again(UNTIL_SERVED);
+        }
+        Optional<HelmChartConfig> config = api.find(HelmChartConfig.class, Names.KEY);
+        Site site = site();
+        try {
+            review.choose(config, site, isUpgrading).ifPresent(values -> install(values, site, isUpgrading));
+        } catch (Installation.NotServedYet e) {
+            return Result.again(UNTIL_SERVED);
+        }
+        if (isUpgrading) {
+            return Result.again(DURING_UPGRADE);
+        }
+        return Result.again(config.filter(HelmChartConfig::readsSecrets).isPresent() ? SECRET_POLL : RESYNC);
+    }
+
+    private void watchConfiguration() {
+        try {
+            optionalInformers.start(Duration.ZERO);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private Site site() {
+        Set<String> nodesWithPod = pods.inNamespace(Names.NAMESPACE).stream()
+                .filter(pod -> isTraefik(pod) && PodState.isActive(pod) && PodState.isScheduled(pod))
+                .map(pod -> pod.getSpec().getNodeName())
+                .collect(Collectors.toSet());
+        boolean hasOtherClass = api.findAt(ApiResource.of(IngressClass.class).path()).stream()
+                .flatMap(list -> list.path("items").valueStream())
+                .anyMatch(each -> !Names.isOwned(each));
+        return new Site(nodes.all(), nodesWithPod, hasOtherClass, hasServiceLb);
+    }
+
+    private void install(AcceptedValues values, Site site, boolean isUpgrading) {
+        Release release = Release.of(values, site);
+        if (release.hasGatewayApi()) {
+            gatewayKinds.ensure();
+        }
+        if (!isUpgrading) {
+            installation.apply(values, release.manifests(), _ -> false);
+            return;
+        }
+        upgrade.route(pods.inNamespace(Names.NAMESPACE));
+        boolean holdsService = upgrade.holdsService();
+        installation.apply(
+                values,
+                release.manifests(),
+                manifest -> holdsService && manifest.kind().equals("Service"));
+        if (!holdsService && upgrade.isTraefikAvailable()) {
+            upgrade.removeNginx();
+        }
+    }
+
+    @Override
+    public void close() {
+        loop.close();
+        optionalInformers.close();
+        events.close();
+    }
+}

@@ -1,0 +1,138 @@
+package io.kvorum.ingress;
+
+import io.kvorum.client.Json;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/** A position in the chart values that records which values were read, so that the others can be reported. Used by one thread. */
+final class Values {
+    private final JsonNode node;
+    private final List<String> path;
+    private final Set<List<String>> read;
+
+    Values(JsonNode root) {
+        this(root, List.of(), new HashSet<>());
+    }
+
+    private Values(JsonNode node, List<String> path, Set<List<String>> read) {
+        this.node = node;
+        this.path = path;
+        this.read = read;
+    }
+
+    Values at(String key) {
+        return new Values(
+                node.path(key), Stream.concat(path.stream(), Stream.of(key)).toList(), read);
+    }
+
+    String key() {
+        return path.getLast();
+    }
+
+    String name() {
+        return String.join(".", path);
+    }
+
+    /** The value, without marking it as read. */
+    JsonNode peek() {
+        return node;
+    }
+
+    /** The value, which counts as read with everything below it. */
+    JsonNode take() {
+        read.add(path);
+        return node;
+    }
+
+    /** Null and empty values are not set, as in the chart's own defaults. */
+    boolean isSet() {
+        boolean isEmpty = node.isContainer()
+                ? node.isEmpty()
+                : node.isString() && node.asString().isEmpty();
+        return !node.isMissingNode() && !node.isNull() && !isEmpty;
+    }
+
+    List<Values> children() {
+        return node.propertyNames().stream().map(this::at).toList();
+    }
+
+    boolean flag(boolean otherwise) {
+        return switch (text(Boolean.toString(otherwise))) {
+            case "true" -> true;
+            case "false" -> false;
+            default -> throw invalid("true or false");
+        };
+    }
+
+    int number(int otherwise) {
+        try {
+            return Integer.parseInt(text(Integer.toString(otherwise)));
+        } catch (NumberFormatException e) {
+            throw invalid("a number");
+        }
+    }
+
+    String text(String otherwise) {
+        if (isSet() && node.isContainer()) {
+            throw invalid("a single value");
+        }
+        return isSet() ? take().asString() : otherwise;
+    }
+
+    List<JsonNode> items() {
+        if (isSet() && !node.isArray()) {
+            throw invalid("a list");
+        }
+        return take().valueStream().toList();
+    }
+
+    ObjectNode map() {
+        if (isSet() && !node.isObject()) {
+            throw invalid("a map");
+        }
+        return take() instanceof ObjectNode map ? map.deepCopy() : Json.object();
+    }
+
+    /** A map for labels and annotations, in which YAML's numbers and booleans become strings. */
+    ObjectNode strings() {
+        ObjectNode strings = Json.object();
+        Trees.withoutNulls(map())
+                .properties()
+                .forEach(field -> strings.put(
+                        field.getKey(),
+                        field.getValue().isContainer()
+                                ? field.getValue().toString()
+                                : field.getValue().asString()));
+        return strings;
+    }
+
+    /** Copies the value into a field of the same name, if it is set. */
+    void copyTo(ObjectNode target) {
+        if (isSet()) {
+            target.set(key(), take().deepCopy());
+        }
+    }
+
+    InvalidValues invalid(String expected) {
+        return new InvalidValues("%s must be %s".formatted(name(), expected));
+    }
+
+    /** The names of the values that nothing has read, except those that only switch something off. */
+    List<String> unread() {
+        boolean isOff = isFalse(node) || isFalse(node.path("enabled"));
+        if (read.contains(path) || !isSet() || (isOff && !path.isEmpty())) {
+            return List.of();
+        }
+        return node.isObject()
+                ? children().stream().flatMap(child -> child.unread().stream()).toList()
+                : List.of(name());
+    }
+
+    static boolean isFalse(JsonNode value) {
+        return value.isBoolean() && !value.booleanValue();
+    }
+}

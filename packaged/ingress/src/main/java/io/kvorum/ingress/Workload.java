@@ -1,0 +1,253 @@
+package io.kvorum.ingress;
+
+import io.kvorum.client.Json;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/** Builds the Deployment or DaemonSet that runs Traefik. Used once, by one thread. */
+final class Workload {
+    /** dist/images/build gives the bundled image this name. */
+    static final String IMAGE = "docker.io/library/traefik:3.7.1";
+
+    static final String FILE_PROVIDER_DIRECTORY = "/etc/traefik/dynamic";
+    static final String FILE_PROVIDER = "traefik-file-provider";
+    /** Served by an IngressRoute, so it answers only when Traefik has read its custom resources. */
+    static final String STARTUP_PATH = "/started";
+
+    private static final String DEFAULTS = """
+            podSecurityContext: {runAsNonRoot: true, runAsUser: 65532, runAsGroup: 65532, seccompProfile: {type: RuntimeDefault}}
+            securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}}
+            startupProbe: {initialDelaySeconds: 2, periodSeconds: 1, timeoutSeconds: 2, failureThreshold: 600}
+            readinessProbe: {initialDelaySeconds: 3, periodSeconds: 3, timeoutSeconds: 5}
+            livenessProbe: {periodSeconds: 10, timeoutSeconds: 5, failureThreshold: 6}
+            """;
+    private static final List<String> POD_FIELDS = List.of(
+            "dnsPolicy",
+            "dnsConfig",
+            "hostAliases",
+            "hostUsers",
+            "imagePullSecrets",
+            "initContainers",
+            "runtimeClassName",
+            "shareProcessNamespace",
+            "terminationGracePeriodSeconds");
+
+    private final Values values;
+    private final Values deployment;
+    private final List<EntryPoint> entryPoints;
+    private final InstallConfiguration configuration;
+    private final Placement placement;
+    private final ObjectNode defaults = Trees.ofYaml(DEFAULTS);
+    private final ObjectNode podSpec = Json.object();
+    private final ObjectNode container = podSpec.putArray("containers").addObject();
+
+    Workload(Values values, List<EntryPoint> entryPoints, InstallConfiguration configuration, Placement placement) {
+        this.values = values;
+        this.deployment = values.at("deployment");
+        this.entryPoints = entryPoints;
+        this.configuration = configuration;
+        this.placement = placement;
+    }
+
+    static String image(Values values) {
+        Values image = values.at("image");
+        String repository = image.at("repository").text(image.at("name").text("library/traefik"));
+        boolean namesRegistry = repository.matches("([^/]*[.:][^/]*|localhost)/.*");
+        String registry = image.at("registry").text(namesRegistry ? "" : "docker.io");
+        String digest = image.at("digest").text("");
+        return (registry.isEmpty() ? "" : registry + "/")
+                + repository
+                + ":"
+                + image.at("tag").text(IMAGE.substring(IMAGE.lastIndexOf(':') + 1))
+                + (digest.isEmpty() ? "" : "@" + digest);
+    }
+
+    /** @param isBalanced see {@link EntryPoint#containerPorts} */
+    Manifest build(Site site, boolean isBalanced) {
+        buildContainer(isBalanced);
+        buildVolumes();
+        buildPod();
+        Manifest manifest = Manifest.of("apps/v1", placement.isDaemonSet() ? "DaemonSet" : "Deployment", Names.TRAEFIK)
+                .describedBy(deployment);
+        ObjectNode spec = manifest.spec();
+        spec.putObject("selector").set("matchLabels", Names.podLabels());
+        int replicas = placement.replicas(podSpec, site.nodes(), site.nodesWithPod());
+        if (!placement.isDaemonSet()) {
+            spec.put("replicas", replicas);
+        }
+        spec.set(placement.isDaemonSet() ? "updateStrategy" : "strategy", strategy());
+        deployment.at("minReadySeconds").copyTo(spec);
+        deployment.at("revisionHistoryLimit").copyTo(spec);
+        ObjectNode template = spec.putObject("template");
+        template.set("metadata", podMetadata());
+        template.set("spec", podSpec);
+        return manifest;
+    }
+
+    private void buildContainer(boolean isBalanced) {
+        container
+                .put("name", Names.TRAEFIK)
+                .put("image", image(values))
+                .put("imagePullPolicy", values.at("image").at("pullPolicy").text("IfNotPresent"))
+                .put("terminationMessagePolicy", "FallbackToLogsOnError");
+        configuration.commandLine().forEach(container.putArray("args")::add);
+        ArrayNode ports = container.putArray("ports");
+        entryPoints.forEach(entryPoint -> ports.addAll(entryPoint.containerPorts(isBalanced)));
+        container.set("securityContext", withDefaults("securityContext"));
+        container.putObject("resources").putObject("requests").put("cpu", "10m").put("memory", "16Mi");
+        List.of("resources", "envFrom").forEach(key -> values.at(key).copyTo(container));
+        deployment.at("lifecycle").copyTo(container);
+        buildEnvironment();
+        container.set("startupProbe", probe("startupProbe", configuration.servesOwnRoutes() ? STARTUP_PATH : "/ping"));
+        container.set("readinessProbe", probe("readinessProbe", "/ping"));
+        container.set("livenessProbe", probe("livenessProbe", "/ping"));
+    }
+
+    private void buildEnvironment() {
+        List<JsonNode> given = values.at("env").items();
+        ArrayNode variables = container.putArray("env");
+        // Traefik reads its own pod to label traces and metrics
+        for (String field : List.of("name", "namespace")) {
+            String name = "POD_" + field.toUpperCase(Locale.ROOT);
+            if (given.stream()
+                    .noneMatch(variable -> variable.path("name").asString("").equals(name))) {
+                variables
+                        .addObject()
+                        .put("name", name)
+                        .withObject("/valueFrom/fieldRef")
+                        .put("fieldPath", "metadata." + field);
+            }
+        }
+        variables.addAll(given);
+    }
+
+    private ObjectNode probe(String name, String path) {
+        EntryPoint internal = entryPoints.stream()
+                .filter(each -> each.name().equals(EntryPoint.INTERNAL))
+                .findFirst()
+                .orElseThrow();
+        ObjectNode probe = withDefaults(name);
+        if (Stream.of("httpGet", "tcpSocket", "exec").noneMatch(probe::has)) {
+            ObjectNode request = probe.putObject("httpGet").put("path", path).put("port", internal.port());
+            String host = internal.listenAddress(values.at("hostNetwork").flag(false));
+            if (!host.isEmpty()) {
+                request.put("host", host);
+            }
+        }
+        return probe;
+    }
+
+    private ObjectNode withDefaults(String key) {
+        return Trees.withoutNulls(
+                Trees.merge(defaults.withObjectProperty(key), values.at(key).map()));
+    }
+
+    /** By default there is no emptyDir, for which kubectl drain would need a further flag. */
+    private void buildVolumes() {
+        if (!configuration.hasOwnFileProvider()) {
+            mount("file-provider", FILE_PROVIDER_DIRECTORY)
+                    .putObject("configMap")
+                    .put("name", FILE_PROVIDER);
+        }
+        buildDataVolume(values.at("persistence"));
+        if (container.path("securityContext").path("readOnlyRootFilesystem").asBoolean(false)) {
+            mount("tmp", "/tmp").putObject("emptyDir");
+        }
+        if (configuration.commandLine().stream()
+                .anyMatch(word -> word.toLowerCase(Locale.ROOT).startsWith("--experimental.plugins."))) {
+            mount("plugins", "/plugins-storage").putObject("emptyDir");
+        }
+        for (JsonNode volume : values.at("volumes").items()) {
+            String name = volume.path("name").asString("");
+            ObjectNode source =
+                    mount(name.replace('.', '-'), volume.path("mountPath").asString(""));
+            switch (volume.path("type").asString("")) {
+                case "secret" -> source.putObject("secret").put("secretName", name);
+                case "configMap" -> source.putObject("configMap").put("name", name);
+                default -> throw values.at("volumes").invalid("a list of volumes of type secret or configMap");
+            }
+        }
+        podSpec.withArray("/volumes").addAll(deployment.at("additionalVolumes").items());
+        container
+                .withArray("/volumeMounts")
+                .addAll(values.at("additionalVolumeMounts").items());
+    }
+
+    private void buildDataVolume(Values persistence) {
+        boolean isPersistent = persistence.at("enabled").flag(false);
+        String name = persistence.at("name").text("data");
+        String path = persistence.at("path").text("/data");
+        // init containers from K3s runbooks mount it to set the mode of acme.json
+        if (!isPersistent
+                && !configuration.hasAcme()
+                && !deployment.at("initContainers").isSet()) {
+            return;
+        }
+        ObjectNode source = mount(name, path);
+        if (isPersistent) {
+            source.putObject("persistentVolumeClaim")
+                    .put("claimName", persistence.at("existingClaim").text(Names.TRAEFIK));
+            ArrayNode mounts = container.withArray("/volumeMounts");
+            persistence.at("subPath").copyTo((ObjectNode) mounts.get(mounts.size() - 1));
+        } else {
+            source.putObject("emptyDir");
+        }
+    }
+
+    /** Returns the volume, which still needs its source. */
+    private ObjectNode mount(String name, String path) {
+        container.withArray("/volumeMounts").addObject().put("name", name).put("mountPath", path);
+        return podSpec.withArray("/volumes").addObject().put("name", name);
+    }
+
+    private void buildPod() {
+        podSpec.put("serviceAccountName", Access.serviceAccount(values))
+                .put("priorityClassName", values.at("priorityClassName").text("system-cluster-critical"))
+                .put("enableServiceLinks", false)
+                .put("terminationGracePeriodSeconds", 60)
+                .set("securityContext", withDefaults("podSecurityContext"));
+        if (values.at("hostNetwork").flag(false)) {
+            podSpec.put("hostNetwork", true).put("dnsPolicy", "ClusterFirstWithHostNet");
+        }
+        POD_FIELDS.forEach(key -> deployment.at(key).copyTo(podSpec));
+        podSpec.withArray("/containers")
+                .addAll(deployment.at("additionalContainers").items());
+        placement.addTo(podSpec);
+    }
+
+    private ObjectNode podMetadata() {
+        ObjectNode metadata = Json.object();
+        ObjectNode labels = values.at("commonLabels").strings();
+        labels.setAll(deployment.at("podLabels").strings());
+        labels.remove(Names.MANAGER_LABEL);
+        metadata.set("labels", labels.setAll(Names.podLabels()));
+        ObjectNode annotations = metadata.putObject("annotations");
+        entryPoints.stream()
+                .filter(each -> each.name().equals("metrics"))
+                .forEach(metrics -> annotations
+                        .put("prometheus.io/scrape", "true")
+                        .put("prometheus.io/path", "/metrics")
+                        .put("prometheus.io/port", Integer.toString(metrics.port())));
+        annotations.setAll(deployment.at("podAnnotations").strings());
+        return metadata;
+    }
+
+    /** A node's new pod starts beside the old one, unless both need the same port of the host. */
+    private ObjectNode strategy() {
+        ObjectNode strategy = values.at("updateStrategy").map();
+        if (!strategy.path("type").asString("RollingUpdate").equals("RollingUpdate")) {
+            return strategy.retain("type");
+        }
+        boolean usesHostPorts =
+                podSpec.has("hostNetwork") || container.path("ports").findValue("hostPort") != null;
+        ObjectNode usual = Json.object().put("type", "RollingUpdate");
+        usual.putObject("rollingUpdate")
+                .put("maxSurge", usesHostPorts ? 0 : 1)
+                .put("maxUnavailable", usesHostPorts ? 1 : 0);
+        return Trees.withoutNulls(Trees.merge(usual, strategy));
+    }
+}

@@ -1,0 +1,203 @@
+package io.kvorum.ingress;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.fabric8.kubernetes.api.model.Node;
+import io.kvorum.client.Json;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
+
+class ReleaseTest {
+    private static final Site SITE = new Site(List.of(node("a", "{}"), node("b", "{}")), Set.of(), false, true);
+
+    private static Node node(String name, String spec) {
+        return Json.read("metadata: {name: %s, labels: {name: %s}}\nspec: %s".formatted(name, name, spec), Node.class);
+    }
+
+    private static Release release(String values) {
+        return Release.of(new AcceptedValues(Trees.ofYaml(values), false, false), SITE);
+    }
+
+    private static JsonNode object(Release release, String title) {
+        return release.manifests().stream()
+                .filter(each -> each.title().equals(title))
+                .findFirst()
+                .orElseThrow()
+                .object();
+    }
+
+    private static JsonNode container(Release release) {
+        return object(release, "Deployment traefik").at("/spec/template/spec/containers/0");
+    }
+
+    private static List<String> arguments(Release release) {
+        return container(release)
+                .path("args")
+                .valueStream()
+                .map(JsonNode::asString)
+                .toList();
+    }
+
+    private static int replicas(Release release) {
+        return object(release, "Deployment traefik").at("/spec/replicas").asInt();
+    }
+
+    private static String trafficPolicy(Release release) {
+        return object(release, "Service traefik")
+                .at("/spec/externalTrafficPolicy")
+                .asString("Cluster");
+    }
+
+    @Test
+    void byDefaultEachNodeHasAPodThatSeesTheClients() {
+        Release release = release("");
+
+        assertThat(replicas(release)).isEqualTo(2);
+        assertThat(trafficPolicy(release)).isEqualTo("Local");
+        assertThat(release.unsupported()).isEmpty();
+        assertThat(arguments(release)).allMatch(word -> KnownOptions.contain(word.substring(2, word.indexOf('='))));
+        assertThat(object(release, "Deployment traefik").findValue("emptyDir"))
+                .as("it would block kubectl drain")
+                .isNull();
+    }
+
+    @Test
+    void aCordonedNodeCountsWhileItHasAPod() {
+        List<Node> nodes = List.of(
+                node("with", "{unschedulable: true}"),
+                node("without", "{unschedulable: true}"),
+                node("tainted", "{taints: [{key: gpu, effect: NoSchedule}]}"),
+                node("server", "{taints: [{key: CriticalAddonsOnly, effect: NoExecute}]}"));
+
+        assertThat(replicas(Release.of(
+                        new AcceptedValues(Json.object(), false, false), new Site(nodes, Set.of("with"), false, true))))
+                .isEqualTo(2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "deployment: {replicas: 1}",
+                "persistence: {enabled: true}",
+                "nodeSelector: {name: a}",
+                "additionalArguments: [--certificatesresolvers.le.acme.tlschallenge]"
+            })
+    void withFewerPodsEveryNodeForwards(String values) {
+        assertThat(replicas(release(values))).isEqualTo(1);
+        assertThat(trafficPolicy(release(values))).isEqualTo("Cluster");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        ports: {web: {redirectTo: websecure}}                                      | --entryPoints.web.http.redirections.entryPoint.to=:443
+        ports: {web: {redirectTo: {port: websecure}}, websecure: {exposedPort: 9}} | --entryPoints.web.http.redirections.entryPoint.to=:9
+        ports: {web: {http: {redirections: {entryPoint: {to: websecure}}}}}        | --entryPoints.web.http.redirections.entryPoint.to=:443
+        additionalArguments: [--entrypoints.web.http.redirections.entrypoint.to=websecure] | --entryPoints.web.http.redirections.entryPoint.to=:443
+        ports: {web: {middlewares: [a@file, b@file]}}                              | --entryPoints.web.http.middlewares=a@file,b@file,kvorum-retry@file
+        additionalArguments: [--entrypoints.web.http.middlewares, a@file]          | --entryPoints.web.http.middlewares=a@file,kvorum-retry@file
+        ports: {web: {forwardedHeaders: {trustedIPs: [10.0.0.0/8, 10.1.1.1]}}}     | --entryPoints.web.forwardedHeaders.trustedIPs=10.0.0.0/8,10.1.1.1
+        ports: {websecure: {tls: {domains: [{main: a.example, sans: [b, c]}]}}}    | --entryPoints.websecure.http.tls.domains[0].sans=b,c
+        ports: {websecure: {http3: {enabled: true}}}                               | --entryPoints.websecure.http3=true
+        ports: {dns: {port: 5353, protocol: UDP}}                                  | --entryPoints.dns.address=:5353/udp
+        certificatesResolvers: {le: {acme: {tlsChallenge: {}}}}                    | --certificatesResolvers.le.acme.tlsChallenge=true
+        logs: {access: {enabled: true, fields: {general: {defaultmode: drop}}}}    | --accesslog.fields.defaultmode=drop
+        log: {level: DEBUG}                                                        | --log.level=DEBUG
+        providers: {kubernetesCRD: {allowCrossNamespace: true}}                    | --providers.kubernetescrd.allowCrossNamespace=true
+        experimental: {plugins: {demo: {moduleName: example.com/demo}}}            | --experimental.plugins.demo.moduleName=example.com/demo
+        """)
+    void valuesBecomeArguments(String values, String argument) {
+        Release release = release(values);
+
+        assertThat(arguments(release)).contains(argument);
+        assertThat(release.unsupported()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        ports: {web: {middleware: [a]}}                         | ports.web.middleware                  | true
+        providers: {kubernetesCRD: {namespace: a}}              | providers.kubernetesCRD.namespace     | true
+        additionalArguments: [--entrypoint.web.http.middlewares=a] | additionalArguments --entrypoint.web.http.middlewares | true
+        extraObjects: [{kind: NetworkPolicy}]                   | extraObjects                          | true
+        rbac: {namespaced: true}                                | rbac.namespaced                       | true
+        metrics: {prometheus: {serviceMonitor: {enabled: true}}} | metrics.prometheus.serviceMonitor.enabled | false
+        ports: {web: {expose: {internal: true}}}                | ports.web.expose.internal             | false
+        unknown: 1                                              | unknown                               | false
+        """)
+    void unsupportedValuesAreNamed(String values, String name, boolean couldRestrict) {
+        Release release = release(values);
+
+        assertThat(release.unsupported()).containsExactly(name);
+        assertThat(release.restricting().contains(name)).isEqualTo(couldRestrict);
+    }
+
+    @Test
+    void valuesThatAreEmptyOrSwitchedOffAreNotReported() {
+        Release release = release("""
+                autoscaling: {enabled: false, maxReplicas: 3}
+                extraObjects: []
+                hub: {token: ""}
+                ports: {web: {proxyProtocol: {insecure: false, trustedIPs: []}, nodePort: null}}
+                """);
+
+        assertThat(release.unsupported()).isEmpty();
+        assertThat(arguments(release)).noneMatch(word -> word.contains("proxyProtocol"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "ports: {web: {port: http}}",
+                "ports: {extra: {expose: true}}",
+                "ports: {'a=b': {port: 1}}",
+                "ports: {web: {redirectTo: nowhere}}",
+                "additionalArguments: --ping",
+                "deployment: {kind: Job}",
+                "tlsOptions: {'../x': {sniStrict: true}}",
+                "tolerations: [7]"
+            })
+    void invalidValuesAreRejected(String values) {
+        assertThatThrownBy(() -> release(values)).isInstanceOf(InvalidValues.class);
+    }
+
+    @Test
+    void aHostPortIsLeftOutWhereServiceLbHasThePort() {
+        assertThat(container(release("ports: {web: {hostPort: 80}}")).findValue("hostPort"))
+                .isNull();
+
+        Release direct = release("{ports: {web: {hostPort: 80}}, service: {type: ClusterIP}}");
+        assertThat(container(direct).findValue("hostPort").asInt()).isEqualTo(80);
+        assertThat(object(direct, "Deployment traefik")
+                        .at("/spec/strategy/rollingUpdate/maxSurge")
+                        .asInt())
+                .isZero();
+    }
+
+    @Test
+    void anUpgradeKeepsPlacementUntilTheValuesChange() {
+        var upgraded = new AcceptedValues(Trees.ofYaml("deployment: {replicas: 1}"), true, true);
+        AcceptedValues stored =
+                AcceptedValues.ofJson(Json.parse(upgraded.toJson().toString()));
+
+        Release same = Release.of(stored.changedTo(Trees.ofYaml("deployment: {replicas: 1}")), SITE);
+        Release changed = Release.of(stored.changedTo(Trees.ofYaml("deployment: {replicas: 3}")), SITE);
+
+        assertThat(trafficPolicy(same)).isEqualTo("Local");
+        assertThat(replicas(changed)).isEqualTo(3);
+        assertThat(arguments(changed)).contains("--serversTransport.insecureSkipVerify=true");
+        assertThat(arguments(release(""))).noneMatch(word -> word.contains("insecureSkipVerify"));
+    }
+
+    @Test
+    void anotherImageMayKnowOtherOptions() {
+        Release release = release("{image: {repository: ghcr.io/a/traefik, tag: v4}, additionalArguments: [--new=1]}");
+
+        assertThat(container(release).path("image").asString()).isEqualTo("ghcr.io/a/traefik:v4");
+        assertThat(arguments(release)).contains("--new=1");
+    }
+}
