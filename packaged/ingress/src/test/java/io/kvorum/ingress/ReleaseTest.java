@@ -5,8 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fabric8.kubernetes.api.model.Node;
 import io.kvorum.client.Json;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -199,5 +203,19 @@ class ReleaseTest {
 
         assertThat(container(release).path("image").asString()).isEqualTo("ghcr.io/a/traefik:v4");
         assertThat(arguments(release)).contains("--new=1");
+    }
+
+    @Test
+    void theExamplesOfTheManualAreSupported() throws IOException {
+        List<String> examples = Pattern.compile("(?s)```yaml\\n(.*?)```")
+                .matcher(Files.readString(Path.of("../../docs/operating/ingress.md")))
+                .results()
+                .map(fence ->
+                        Trees.ofYaml(fence.group(1)).at("/spec/valuesContent").asString(fence.group(1)))
+                .toList();
+
+        assertThat(examples)
+                .hasSize(3)
+                .allSatisfy(values -> assertThat(release(values).unsupported()).isEmpty());
     }
 }

@@ -36,7 +36,6 @@ final class HelperPods {
         private final String key;
         private final String action;
         /** What the node does without a pod. */
-        @SuppressWarnings("ImmutableEnumChecker") // from Set.of
         private final Set<String> builtInCommands;
 
         Script(String key, String action, Set<String> builtInCommands) {

@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 
 /** A server with Traefik and the application of echo.yaml, and requests to it. Used by one thread. */
 final class EchoSite {
-    static final Duration SOON = Duration.ofSeconds(120);
+    static final Duration SOON = Duration.ofMinutes(2);
 
     private final Lab lab;
     private final OneServer server;

@@ -154,6 +154,8 @@ final class IngressClients {
                     "9",
                     "-subj",
                     "/CN=" + name,
+                    "-addext",
+                    "subjectAltName=DNS:safe.example",
                     "-keyout",
                     "/run/tls.key",
                     "-out",

@@ -80,6 +80,7 @@ final class OperatingPagesTest {
                 "--etcd-arg=quota-backend-bytes=2147483648",
                 "--etcd-arg=heartbeat-interval=300 --etcd-arg=election-timeout=3000",
                 "--kube-controller-manager-arg=node-monitor-grace-period=16s",
+                "--kube-controller-manager-arg=node-cidr-mask-size=22",
                 "--kubelet-arg=\"eviction-hard=memory.available<200Mi,nodefs.available<5%,imagefs.available<5%\"",
                 "--kubelet-arg=system-reserved=cpu=250m,memory=512Mi",
                 "--node-taint node-role.kubernetes.io/control-plane=true:NoSchedule")) {
@@ -366,7 +367,10 @@ final class OperatingPagesTest {
     void noCommandWasLeftOut() {
         TypedElsewhere.commands().keySet().forEach(commands::text);
         // ApiBreadthTest installs this one
-        commands.file("apiVersion: helm.cattle.io/v1");
+        commands.file("apiVersion: helm.cattle.io/v1\nkind: HelmChart\n");
+        // ReleaseTest renders these values, and TraefikValuesTest runs their like
+        List.of("apiVersion: helm.cattle.io/v1\nkind: HelmChartConfig\n", "persistence:", "ingressRoute:")
+                .forEach(commands::file);
         assertThat(pages.left()).isEmpty();
         String usage = new Shell()
                 .run(COMMAND, List.of(Lab.repository().resolve("dev").toString()))

@@ -23,6 +23,8 @@ final class TypedElsewhere {
                 "./dev runbook",
                 "./dev pages",
                 "./dev upgrade",
+                "./dev postgres",
+                "./dev traefik",
                 "./dev clients",
                 "./dev helm",
                 "./dev torture",

@@ -19,7 +19,7 @@ final class Backlog {
 
     private static final int LARGE_BYTES = 1_400_000;
     /** About the time that the link takes for one large value. */
-    private static final Duration STEP = Duration.ofMillis(5000);
+    private static final Duration STEP = Duration.ofSeconds(5);
 
     private static final int BURSTS = 15;
     private static final int BURST_WRITES = 60;
