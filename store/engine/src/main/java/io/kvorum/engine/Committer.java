@@ -80,11 +80,9 @@ final class Committer implements AutoCloseable {
         }
     }
 
-    /** After compacted history was removed. In an idle cluster that frees little space. */
+    /** After compacted history was removed. In an idle cluster that frees little space, and waits for the heartbeats' flush. */
     void swept() {
-        if (isIdleSinceSweep.getAndSet(true)) {
-            flushEventually();
-        } else {
+        if (!isIdleSinceSweep.getAndSet(true)) {
             schedule.swept(this::flushInBackground);
         }
     }
