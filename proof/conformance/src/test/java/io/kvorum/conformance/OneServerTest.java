@@ -60,7 +60,8 @@ class OneServerTest {
         assertThat(server.kubectl("get", "node", "h1", "-o", "jsonpath={.spec.providerID}"))
                 .isEqualTo("k3s://h1");
         assertThat(server.kubectl("get", "node", "h1", "-o", "jsonpath={.metadata.annotations.k3s\\.io/node-args}"))
-                .isEqualTo("[\"server\",\"--prefer-bundled-bin\",\"--write-kubeconfig-mode\",\"644\"]");
+                .isEqualTo("[\"server\",\"--prefer-bundled-bin\",\"--write-kubeconfig-mode\",\"644\","
+                        + "\"--disable\",\"traefik\"]");
     }
 
     @Test
