@@ -38,7 +38,7 @@ final class Definitions {
         return new Definitions(api, "gateway-kinds.yaml", false);
     }
 
-    /** Definitions that somebody else has installed remain as they are. */
+    /** Definitions that a user or a chart installed remain as they are. */
     void ensure() {
         if (isInstalled) {
             return;

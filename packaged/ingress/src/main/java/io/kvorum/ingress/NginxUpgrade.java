@@ -10,10 +10,12 @@ import io.kvorum.client.LabelSelectors;
 import io.kvorum.client.ObjectApi;
 import io.kvorum.client.ObjectKey;
 import io.kvorum.client.PodState;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
@@ -30,10 +32,26 @@ final class NginxUpgrade {
     /** Of the first releases. The new Service cannot select these pods. */
     private static final Map<String, String> OLDEST_LABELS = Map.of(Names.NAME_LABEL, "ingress");
 
-    private final ObjectApi api;
+    static final Duration STALL_REPORT_INTERVAL = Duration.ofMinutes(5);
 
-    NginxUpgrade(ObjectApi api) {
+    private final ObjectApi api;
+    private final LongSupplier nanoTime;
+    private long reportedAt;
+
+    NginxUpgrade(ObjectApi api, LongSupplier nanoTime) {
         this.api = api;
+        this.nanoTime = nanoTime;
+        this.reportedAt = nanoTime.getAsLong();
+    }
+
+    /** Called while the upgrade is pending; returns true once per interval. */
+    boolean isStallReportDue() {
+        long now = nanoTime.getAsLong();
+        if (now - reportedAt < STALL_REPORT_INTERVAL.toNanos()) {
+            return false;
+        }
+        reportedAt = now;
+        return true;
     }
 
     boolean isPending() {

@@ -2,6 +2,7 @@ package io.kvorum.ingress;
 
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.networking.v1.IngressClass;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.kvorum.client.ApiResource;
@@ -22,6 +23,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Keeps Traefik installed as the HelmChartConfig {@code traefik} describes it. One per leadership, created before the informers start.
@@ -31,11 +34,14 @@ public final class TraefikController implements AutoCloseable {
     /** As {@code --disable} names it. */
     public static final String NAME = Names.TRAEFIK;
 
+    private static final Logger LOG = LoggerFactory.getLogger(TraefikController.class);
+    private static final String STALLED =
+            "Traefik is not ready on all nodes, and nginx does not apply route changes on the others; check the Traefik pods in kube-system";
     private static final Duration UNTIL_SERVED = Duration.ofMillis(200);
     private static final Duration DURING_UPGRADE = Duration.ofSeconds(2);
     /** Watching all Secrets would take much memory. */
     private static final Duration SECRET_POLL = Duration.ofSeconds(15);
-    /** For objects that somebody has deleted. */
+    /** Recreates deleted objects. */
     private static final Duration RESYNC = Duration.ofMinutes(1);
 
     private final ObjectApi api;
@@ -59,7 +65,7 @@ public final class TraefikController implements AutoCloseable {
         this.api = new ObjectApi(client);
         this.hasServiceLb = hasServiceLb;
         this.installation = new Installation(api);
-        this.upgrade = new NginxUpgrade(api);
+        this.upgrade = new NginxUpgrade(api, System::nanoTime);
         this.traefikKinds = Definitions.ofTraefik(api);
         this.gatewayKinds = Definitions.ofGatewayApi(api);
         this.events = new EventRecorder(api, "traefik-controller", host, clock);
@@ -87,7 +93,7 @@ public final class TraefikController implements AutoCloseable {
         var api = new ObjectApi(client);
         var loop = new ControlLoop("traefik-removal", 1, _ -> {
             new Installation(api).remove();
-            var upgrade = new NginxUpgrade(api);
+            var upgrade = new NginxUpgrade(api, System::nanoTime);
             if (upgrade.isPending()) {
                 upgrade.removeNginx();
             }
@@ -142,14 +148,22 @@ public final class TraefikController implements AutoCloseable {
         Optional<HelmChartConfig> config = api.find(HelmChartConfig.class, Names.KEY);
         Site site = site();
         try {
-            review.choose(config, site, isUpgrading).ifPresent(values -> install(values, site, isUpgrading));
+            review.choose(config, site, isUpgrading).ifPresent(choice -> install(choice, isUpgrading));
         } catch (Installation.NotServedYet e) {
             return Result.again(UNTIL_SERVED);
         }
         if (isUpgrading) {
+            reportStalledUpgrade();
             return Result.again(DURING_UPGRADE);
         }
         return Result.again(config.filter(HelmChartConfig::readsSecrets).isPresent() ? SECRET_POLL : RESYNC);
+    }
+
+    private void reportStalledUpgrade() {
+        if (upgrade.isStallReportDue()) {
+            LOG.atWarn().log(STALLED);
+            api.find(Service.class, Names.KEY).ifPresent(service -> events.warning(service, "UpgradeStalled", STALLED));
+        }
     }
 
     private void watchConfiguration() {
@@ -171,8 +185,9 @@ public final class TraefikController implements AutoCloseable {
         return new Site(nodes.all(), nodesWithPod, hasOtherClass, hasServiceLb);
     }
 
-    private void install(AcceptedValues values, Site site, boolean isUpgrading) {
-        Release release = Release.of(values, site);
+    private void install(ValuesReview.Choice choice, boolean isUpgrading) {
+        AcceptedValues values = choice.values();
+        Release release = choice.release();
         if (release.hasGatewayApi()) {
             gatewayKinds.ensure();
         }

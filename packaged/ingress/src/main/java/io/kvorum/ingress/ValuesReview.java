@@ -29,30 +29,50 @@ final class ValuesReview {
         this.events = events;
     }
 
+    /** Values and the objects that they describe. */
+    record Choice(AcceptedValues values, Release release) {
+        static Choice of(AcceptedValues values, Site site) {
+            return new Choice(values, Release.of(values, site));
+        }
+    }
+
     /** Returns the configured values if they can be applied, or else the previous ones. Without either, Traefik is not installed. */
-    Optional<AcceptedValues> choose(Optional<HelmChartConfig> config, Site site, boolean isUpgrading) {
+    Optional<Choice> choose(Optional<HelmChartConfig> config, Site site, boolean isUpgrading) {
         Optional<AcceptedValues> previous = installation.acceptedValues();
         if (config.isEmpty() && previous.isPresent() && !isConfigurationServed()) {
-            return previous;
+            return previous.map(values -> Choice.of(values, site));
         }
-        ObjectNode given = Json.object();
+        Optional<ObjectNode> readable = Optional.empty();
         try {
-            config.ifPresent(object -> given.setAll(object.chartValues(api)));
+            ObjectNode given = config.map(object -> object.chartValues(api)).orElseGet(Json::object);
+            readable = Optional.of(given);
             AcceptedValues values = previous.map(accepted -> accepted.changedTo(given))
                     .orElseGet(() -> new AcceptedValues(given, isUpgrading, isUpgrading));
-            Release release = Release.of(values, site);
+            Choice choice = Choice.of(values, site);
             if (!previous.equals(Optional.of(values))) {
-                validate(release, values);
+                validate(choice.release(), values);
             }
-            report(config, "UnsupportedValues", remarks(release, values));
-            return Optional.of(values);
+            report(config, "UnsupportedValues", remarks(choice.release(), values));
+            return Optional.of(choice);
         } catch (InvalidValues e) {
-            String outcome = previous.isPresent() || isUpgrading
-                    ? "the previous configuration stays"
-                    : "Traefik is not installed";
-            report(config, "ValuesRejected", e.getMessage() + "; " + outcome + " until the values are corrected");
-            return previous.isEmpty() && isUpgrading ? ifValid(AcceptedValues.asNginxReadThem(given), site) : previous;
+            // unreadable values may restrict access, so they are never replaced by the defaults
+            Optional<Choice> fallback = previous.isEmpty() && isUpgrading
+                    ? readable.flatMap(given -> ifValid(AcceptedValues.asNginxReadThem(given), site))
+                    : previous.map(values -> Choice.of(values, site));
+            report(
+                    config,
+                    "ValuesRejected",
+                    "%s; %s until the values are corrected"
+                            .formatted(e.getMessage(), outcome(fallback.isPresent(), isUpgrading)));
+            return fallback;
         }
+    }
+
+    private static String outcome(boolean hasFallback, boolean isUpgrading) {
+        if (hasFallback) {
+            return "the previous configuration stays";
+        }
+        return isUpgrading ? "nginx keeps serving its last routes" : "Traefik is not installed";
     }
 
     /** While the kind is not served, a missing object does not mean that the user has deleted it. */
@@ -61,10 +81,11 @@ final class ValuesReview {
                 .isPresent();
     }
 
-    private Optional<AcceptedValues> ifValid(AcceptedValues values, Site site) {
+    private Optional<Choice> ifValid(AcceptedValues values, Site site) {
         try {
-            validate(Release.of(values, site), values);
-            return Optional.of(values);
+            Choice choice = Choice.of(values, site);
+            validate(choice.release(), values);
+            return Optional.of(choice);
         } catch (InvalidValues e) {
             return Optional.empty();
         }

@@ -1,0 +1,114 @@
+package io.kvorum.ingress;
+
+import static io.kvorum.client.Eventually.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fabric8.kubernetes.api.model.NamespaceBuilder;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.kvorum.client.Clients;
+import io.kvorum.client.EventRecorder;
+import io.kvorum.client.Json;
+import io.kvorum.client.MemoryApi;
+import io.kvorum.client.ObjectApi;
+import io.kvorum.http.Exchange;
+import java.io.IOException;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The upgrade from nginx, against an in-memory API that accepts every dry run. */
+@Timeout(60)
+class UpgradeTest {
+    private static final Site SITE = new Site(List.of(), Set.of(), false, true);
+
+    private final MemoryApi server = new MemoryApi(InstantSource.system());
+
+    @AutoClose
+    private final KubernetesClient client = Clients.inProcess(this::handle, List.of());
+
+    private final ObjectApi api = new ObjectApi(client);
+
+    @AutoClose
+    private final EventRecorder events = new EventRecorder(api, "traefik-controller", "test", InstantSource.system());
+
+    @BeforeEach
+    void createNamespace() {
+        api.create(new NamespaceBuilder()
+                .withNewMetadata()
+                .withName("kube-system")
+                .endMetadata()
+                .build());
+    }
+
+    private void handle(Exchange exchange) throws IOException {
+        if (exchange.query().first("dryRun").isPresent()) {
+            exchange.respond(200, "application/json", exchange.body().readAllBytes());
+        } else {
+            server.handle(exchange);
+        }
+    }
+
+    private Optional<ValuesReview.Choice> choose(String spec) {
+        HelmChartConfig config = Json.read("""
+                apiVersion: helm.cattle.io/v1
+                kind: HelmChartConfig
+                metadata: {name: traefik, namespace: kube-system, resourceVersion: "1"}
+                spec: %s
+                """.formatted(spec), HelmChartConfig.class);
+        return new ValuesReview(api, new Installation(api), Definitions.ofGatewayApi(api), events)
+                .choose(Optional.of(config), SITE, true);
+    }
+
+    private List<String> messages() {
+        return client.v1().events().inNamespace("kube-system").list().getItems().stream()
+                .map(event -> event.getReason() + ": " + event.getMessage())
+                .toList();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "{valuesContent: 'service: {loadBalancerSourceRanges: [10.0.0.0/8'}",
+                "{valuesSecrets: [{name: missing, keys: [values.yaml]}]}"
+            })
+    void unreadableValuesKeepNginxRunning(String spec) {
+        assertThat(choose(spec)).isEmpty();
+
+        eventually(() -> assertThat(messages())
+                .singleElement()
+                .asString()
+                .startsWith("ValuesRejected: ")
+                .contains("nginx keeps serving its last routes"));
+    }
+
+    @Test
+    void sectionsThatNginxReadApplyWhileAnotherSectionIsInvalid() {
+        Optional<ValuesReview.Choice> choice =
+                choose("{values: {service: {loadBalancerSourceRanges: [10.0.0.0/8]}, volumes: [{name: v, type: x}]}}");
+
+        assertThat(choice.orElseThrow().release().manifests())
+                .filteredOn(manifest -> manifest.kind().equals("Service"))
+                .extracting(manifest ->
+                        manifest.spec().path("loadBalancerSourceRanges").toString())
+                .containsExactly("[\"10.0.0.0/8\"]");
+    }
+
+    @Test
+    void anUpgradeThatDoesNotFinishIsReported() {
+        var nanos = new AtomicLong();
+        var upgrade = new NginxUpgrade(api, nanos::get);
+
+        assertThat(upgrade.isStallReportDue()).isFalse();
+        nanos.set(NginxUpgrade.STALL_REPORT_INTERVAL.toNanos());
+        assertThat(upgrade.isStallReportDue()).isTrue();
+        assertThat(upgrade.isStallReportDue()).isFalse();
+    }
+}
