@@ -55,7 +55,7 @@ final class HelperPods {
     }
 
     /** The directory that a script runs for. */
-    record Target(String volume, String node, Place place, long bytes) {}
+    record Target(String volume, String node, Place place, long bytes, boolean isOnShare) {}
 
     private final ObjectApi api;
 
@@ -144,7 +144,8 @@ final class HelperPods {
                 .put("name", "data")
                 .putObject("hostPath")
                 .put("path", target.place().root())
-                .put("type", "DirectoryOrCreate");
+                // the root of a share is missing where the share is not mounted
+                .put("type", target.isOnShare() ? "Directory" : "DirectoryOrCreate");
         spec.withArray("/volumes")
                 .addObject()
                 .put("name", "script")

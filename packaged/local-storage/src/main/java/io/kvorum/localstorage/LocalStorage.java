@@ -23,7 +23,7 @@ public final class LocalStorage implements AutoCloseable {
     /** As {@code --disable} names it. */
     public static final String NAME = "local-storage";
 
-    private static final int MAKERS = 4;
+    private static final int WORKERS = 4;
 
     private final EventRecorder events;
     private final ControlLoop firstObjects;
@@ -43,8 +43,8 @@ public final class LocalStorage implements AutoCloseable {
         events = new EventRecorder(api, LocalPathClass.PROVISIONER, host, clock);
         var maker = new VolumeMaker(api, informers, paths, folders, events);
         var remover = new VolumeRemover(api, informers, folders, events, clock);
-        makers = new ControlLoop("local-path-provisioner", MAKERS, maker::make);
-        removers = new ControlLoop("local-path-remover", 1, remover::remove);
+        makers = new ControlLoop("local-path-provisioner", WORKERS, maker::make);
+        removers = new ControlLoop("local-path-remover", WORKERS, remover::remove);
         growers = new ControlLoop("local-path-resizer", 1, new VolumeGrower(api, informers, folders, events)::grow);
         firstObjects = new ControlLoop("local-path-objects", 1, key -> {
             new FirstObjects(api, paths).settle();

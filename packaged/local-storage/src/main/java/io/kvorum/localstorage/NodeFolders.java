@@ -56,7 +56,9 @@ final class NodeFolders {
             long bytes = Quantity.getAmountInBytes(
                             volume.getSpec().getCapacity().get("storage"))
                     .longValue();
-            helperPods.tearDown(new HelperPods.Target(volume.getMetadata().getName(), node, place, bytes), volume);
+            boolean isOnShare = VolumeMatch.requiredNodes(volume).isEmpty();
+            helperPods.tearDown(
+                    new HelperPods.Target(volume.getMetadata().getName(), node, place, bytes, isOnShare), volume);
         } else {
             client.raw(path(node, place), "DELETE", Map.of());
         }

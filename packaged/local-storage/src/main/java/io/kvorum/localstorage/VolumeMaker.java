@@ -100,7 +100,7 @@ final class VolumeMaker {
             refuseWhatIsToBeRemoved(claim, node, place);
         }
         PersistentVolumeBuilder volume = volume(name, claim, storageClass, on);
-        var target = new HelperPods.Target(name, on, place, bytes(claim));
+        var target = new HelperPods.Target(name, on, place, bytes(claim), shared.isPresent());
         boolean isLimited = false;
         if (shared.isPresent()) {
             volume.editSpec()

@@ -65,6 +65,34 @@ class HelperPodsTest {
     }
 
     @Test
+    void aSetupScriptDoesNotCreateTheRootOfAShare() {
+        cluster.configure("{'sharedFileSystemPath': '/mnt/share/volumes'}");
+        script("setup", "mkdir -m 0700 $VOL_DIR");
+
+        String uid = api.create(claim("data", "ReadWriteMany")).getMetadata().getUid();
+
+        eventually(() -> assertThat(api.find(Pod.class, new ObjectKey("kube-system", "helper-pod-create-pvc-" + uid)))
+                .map(pod -> pod.getSpec().getVolumes().getFirst().getHostPath().getType())
+                .hasValue("Directory"));
+    }
+
+    @Test
+    void aTeardownThatDoesNotFinishDoesNotDelayAnother() {
+        ObjectKey stuck = cluster.volumeOf(api.create(claim("stuck", "ReadWriteOnce")));
+        ObjectKey other = cluster.volumeOf(api.create(claim("other", "ReadWriteOnce")));
+        script("teardown", "rm -r $VOL_DIR");
+        cluster.release(stuck);
+        eventually(
+                () -> assertThat(cluster.client.pods().inAnyNamespace().list().getItems())
+                        .hasSize(1));
+
+        cluster.release(other);
+        finishTeardown(other, "Succeeded");
+
+        eventually(() -> assertThat(api.find(PersistentVolume.class, other)).isEmpty());
+    }
+
+    @Test
     void theScriptsOfK3sNeedNoPod() {
         assertThat(HelperPods.Script.TEARDOWN.isCustom("#!/bin/sh\nset -eu\nrm -rf \"${VOL_DIR}\"\n"))
                 .isFalse();
