@@ -3,6 +3,8 @@ package io.kvorum.ingress;
 import io.kvorum.client.Json;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
@@ -18,13 +20,20 @@ final class Workload {
     /** Served by an IngressRoute, so it answers only when Traefik has read its custom resources. */
     static final String STARTUP_PATH = "/started";
 
-    private static final String DEFAULTS = """
+    private static final ObjectNode DEFAULTS = Trees.ofYaml("""
             podSecurityContext: {runAsNonRoot: true, runAsUser: 65532, runAsGroup: 65532, seccompProfile: {type: RuntimeDefault}}
             securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}}
             startupProbe: {initialDelaySeconds: 2, periodSeconds: 1, timeoutSeconds: 2, failureThreshold: 600}
             readinessProbe: {initialDelaySeconds: 3, periodSeconds: 3, timeoutSeconds: 5}
             livenessProbe: {periodSeconds: 10, timeoutSeconds: 5, failureThreshold: 6}
-            """;
+            env:
+            # Traefik reads its own pod to label traces and metrics
+            - {name: POD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
+            - {name: POD_NAMESPACE, valueFrom: {fieldRef: {fieldPath: metadata.namespace}}}
+            # with client-go's defaults, watches on a server that lost power deliver no endpoints for 45 s
+            - {name: HTTP2_READ_IDLE_TIMEOUT_SECONDS, value: "2"}
+            - {name: HTTP2_PING_TIMEOUT_SECONDS, value: "3"}
+            """);
     private static final List<String> POD_FIELDS = List.of(
             "dnsPolicy",
             "dnsConfig",
@@ -41,7 +50,7 @@ final class Workload {
     private final List<EntryPoint> entryPoints;
     private final InstallConfiguration configuration;
     private final Placement placement;
-    private final ObjectNode defaults = Trees.ofYaml(DEFAULTS);
+    private final ObjectNode defaults = DEFAULTS.deepCopy();
     private final ObjectNode podSpec = Json.object();
     private final ObjectNode container = podSpec.putArray("containers").addObject();
 
@@ -109,19 +118,14 @@ final class Workload {
 
     private void buildEnvironment() {
         List<JsonNode> given = values.at("env").items();
+        Set<String> names = given.stream()
+                .map(variable -> variable.path("name").asString(""))
+                .collect(Collectors.toSet());
         ArrayNode variables = container.putArray("env");
-        // Traefik reads its own pod to label traces and metrics
-        for (String field : List.of("name", "namespace")) {
-            String name = "POD_" + field.toUpperCase(Locale.ROOT);
-            if (given.stream()
-                    .noneMatch(variable -> variable.path("name").asString("").equals(name))) {
-                variables
-                        .addObject()
-                        .put("name", name)
-                        .withObject("/valueFrom/fieldRef")
-                        .put("fieldPath", "metadata." + field);
-            }
-        }
+        defaults.path("env")
+                .valueStream()
+                .filter(variable -> !names.contains(variable.path("name").asString()))
+                .forEach(variables::add);
         variables.addAll(given);
     }
 

@@ -34,13 +34,15 @@ record FailFast(List<String> callers, List<String> unreachable) {
         unreachable = List.copyOf(unreachable);
     }
 
-    static FailFast of(String node, List<Service> services, List<EndpointSlice> slices, Predicate<Endpoint> answers) {
+    /** Addresses that have left the EndpointSlices stay unreachable, because the callers learn of that later than this node. */
+    FailFast next(String node, List<Service> services, List<EndpointSlice> slices, Predicate<Endpoint> answers) {
         Map<ObjectKey, List<Endpoint>> endpoints = new HashMap<>();
         slices.forEach(slice -> ServiceTable.service(slice)
                 .ifPresent(service -> endpoints
                         .computeIfAbsent(service, _ -> new ArrayList<>())
                         .addAll(Objects.requireNonNullElse(slice.getEndpoints(), List.of()))));
-        SortedSet<String> unreachable = new TreeSet<>();
+        SortedSet<String> unreachable = new TreeSet<>(this.unreachable);
+        addresses(endpoints.values().stream().flatMap(List::stream)).forEach(unreachable::remove);
         Set<String> needed = new HashSet<>();
         for (List<Endpoint> ofService : endpoints.values()) {
             boolean hasAlternative =

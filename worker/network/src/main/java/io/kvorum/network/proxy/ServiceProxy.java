@@ -56,6 +56,7 @@ public final class ServiceProxy implements AutoCloseable {
     /** What the kernel has; null when that is not known. */
     private @Nullable NftTable loaded;
 
+    private FailFast failFast = FailFast.NONE;
     private final RememberedFlows flows = new RememberedFlows();
     private final NodeChecks nodeChecks;
     private volatile boolean closed;
@@ -138,8 +139,9 @@ public final class ServiceProxy implements AutoCloseable {
             List<Service> overBudget = new ArrayList<>();
             List<ServicePortRules> rules = table.rules(allServices, allSlices, overBudget::add);
             warnings.report(overBudget);
-            FailFast failFast =
-                    silent.isEmpty() ? FailFast.NONE : FailFast.of(config.nodeName(), allServices, allSlices, answers);
+            failFast = silent.isEmpty()
+                    ? FailFast.NONE
+                    : failFast.next(config.nodeName(), allServices, allSlices, answers);
             load(NftTableBuilder.table(rules, config, BalancerScope.of(own), failFast));
             flows.follow(rules, silent.isEmpty() ? Set.of() : addresses(allSlices, answers.negate()));
             nodeChecks.ask(endpointNodes.others(allSlices));

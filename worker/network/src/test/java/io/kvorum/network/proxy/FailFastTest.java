@@ -35,7 +35,7 @@ class FailFastTest {
     }
 
     private static FailFast withSilentH2(EndpointSlice... slices) {
-        return FailFast.of(
+        return FailFast.NONE.next(
                 "h1",
                 List.of(PROXY),
                 List.of(slices),
@@ -57,5 +57,18 @@ class FailFastTest {
         assertThat(withSilentH2(slice("all", "10.42.1.5", "10.42.2.5"), slice("primary", "10.42.2.5"))
                         .unreachable())
                 .isEmpty();
+    }
+
+    @Test
+    void anAddressThatLeftTheEndpointSlicesStaysUnreachable() {
+        FailFast before = withSilentH2(slice("web", "10.42.1.5", "10.42.2.5"));
+
+        FailFast after = before.next(
+                "h1",
+                List.of(PROXY),
+                List.of(slice("web", "10.42.1.5")),
+                endpoint -> !endpoint.getNodeName().equals("h2"));
+
+        assertThat(after.unreachable()).containsExactly("10.42.2.5");
     }
 }
