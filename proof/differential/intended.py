@@ -1,0 +1,46 @@
+"""Reads intended.yaml: the differences from upstream that are not bugs."""
+import pathlib
+import re
+
+import yaml
+
+
+def _load():
+    sections = {"newerFields": [], "fields": [], "cases": [], "observations": []}
+    for file in sorted(pathlib.Path(__file__).parent.glob("intended*.yaml")):
+        for name, entries in (yaml.safe_load(file.read_text()) or {}).items():
+            for entry in entries:
+                if not entry.get("reason") or not entry.get("source"):
+                    raise ValueError(f"{file.name}: {entry} needs a reason and a source")
+            sections[name] += entries
+    return sections
+
+
+_SECTIONS = _load()
+_NEWER = {name for entry in _SECTIONS["newerFields"] for name in entry["names"]}
+
+
+def _patterns(section, *keys):
+    return [[re.compile(entry.get(key, "")) for key in keys] for entry in _SECTIONS[section]]
+
+
+_FIELDS = _patterns("fields", "case", "path", "values")
+_CASES = _patterns("cases", "case", "responses")
+_OBSERVATIONS = _patterns("observations", "name")
+
+
+def is_newer(type_name, field):
+    return field in _NEWER or f"{type_name}.{field}" in _NEWER
+
+
+def explains(case, path, theirs, ours):
+    return any(name.search(case) and where.search(path) and value.search(f"{theirs} | {ours}") for name, where, value in _FIELDS)
+
+
+def explains_case(case, theirs, ours):
+    messages = " | ".join("accepted" if answer.ok else str(answer.body) for answer in (theirs, ours))
+    return any(name.search(case) and message.search(messages) for name, message in _CASES)
+
+
+def explains_observation(name):
+    return any(pattern.search(name) for pattern, in _OBSERVATIONS)

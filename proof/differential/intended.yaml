@@ -1,0 +1,40 @@
+# Differences from upstream Kubernetes 1.34 that are intended. Values other than reason and source are regular expressions.
+
+# Fields that apidiff never sends.
+newerFields:
+- names: [restartPolicyRules, fileKeyRef, hostnameOverride, Volume.image, Container.restartPolicy, tolerance, terminatingReplicas,
+    RollingUpdateStatefulSetStrategy.maxUnavailable, allocatedResourcesStatus, extendedResourceName, extendedResourceClaimStatus,
+    nodeAllocatableUpdatePeriodSeconds, Device.taints, ExactDeviceRequest.tolerations, DeviceSubRequest.tolerations,
+    DeviceRequestAllocationResult.tolerations, sharedCounters, consumesCounters, perDeviceNodeSelection, Device.nodeName,
+    Device.nodeSelector, Device.allNodes, allowMultipleAllocations, requestPolicy, ExactDeviceRequest.capacity,
+    DeviceSubRequest.capacity, distinctAttribute, consumedCapacity, shareID, bindsToNode, bindingConditions,
+    bindingFailureConditions, allocationTimestamp]
+  reason: Their feature gates are off in 1.34 and on in 1.36.
+  source: https://kubernetes.io/docs/reference/command-line-tools-reference/feature-gates/
+
+# One difference within an API case. path: in the body, or "warning". values: "upstream's | Kvorum's".
+fields:
+- {path: terminatingReplicas, reason: On since 1.35., source: feature gate DeploymentReplicaSetTerminatingReplicas}
+- {path: ^warning$, values: externalIPs is deprecated|PreferClose, reason: Deprecated in 1.36 and 1.35., source: Service API reference of 1.36}
+- {case: ^OpenAPI, path: '\.required$|group-version-kind$', reason: Kvorum publishes the types of 1.36., source: docs/decisions/catalogue.md}
+- {case: ^OpenAPI, path: '\.enum$', values: "^<absent>|'Gt'|'None'", reason: Kvorum publishes the types of 1.36., source: docs/decisions/catalogue.md}
+- {case: ^table v1 ServiceAccount, reason: The column Secrets was removed in 1.35., source: changelog of 1.35}
+- {case: 'roles ', path: 'kvorum\.io/|podgroups|workloads', reason: Kvorum's own resources and kinds added after 1.34., source: default-policy.txt}
+- {case: ^configmaps, values: requestheader-uid-headers, reason: Depends on upstream's flags., source: pair}
+- {case: ^(update|status) v1 Node, path: taints, reason: Controllers add taints at any time., source: api/changes.py}
+- {case: PersistentVolumeClaim, path: storageClassName, values: '^<absent> \| (local-path|\{\})$', reason: K3s has a default StorageClass.,
+  source: 'https://docs.k3s.io/storage'}
+
+# A whole API case. responses: "upstream's | Kvorum's", each "accepted" or the Status.
+cases:
+- {case: k8s-(short|long)-name, reason: These formats are checked since 1.35., source: changelog of 1.35}
+- {case: '^compile .*\.(sort|sortBy)\(', reason: CEL's list library is available since 1.35., source: 'https://kubernetes.io/docs/reference/using-api/cel/'}
+- {case: '[nN]odePort ', responses: '^accepted \| .*(valid range|between 1 and 65535)', reason: Upstream checks node ports only outside dry runs.,
+  source: the same request without dryRun}
+- {case: '^update .* CSINode: .*\.allocatable', reason: Mutable since 1.35., source: feature gate MutableCSINodeAllocatableCount}
+- {responses: ^RemoteDisconnected, reason: Upstream panics and sends no response., source: the log of kube-apiserver}
+- {case: stopSignal|clusterTrustBundle|podCertificate, reason: Their feature gates are off in 1.34 and may be on in 1.36.,
+  source: 'https://kubernetes.io/docs/reference/command-line-tools-reference/feature-gates/'}
+
+# Workload observations, by "area/scenario: observation".
+observations: []
