@@ -4,6 +4,8 @@ package io.kvorum.kinds;
 public enum Trait {
     /** Its rules alone say which fields are required, whatever the schema calls so. */
     REQUIRED_BY_RULES,
+    /** Its rules alone validate required fields and enumerations; the schema's are ignored. */
+    VALIDATED_BY_RULES,
     /** Its changes are not counted in {@code metadata.generation}. */
     WITHOUT_GENERATION,
     /** An update makes the object that it does not find. */

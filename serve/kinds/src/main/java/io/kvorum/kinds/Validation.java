@@ -4,16 +4,36 @@ import io.kvorum.apimachinery.status.ApiStatus.Cause;
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.type.Catalogue;
 import io.kvorum.apimachinery.type.ResourceType;
+import io.kvorum.apimachinery.validation.Field;
 import io.kvorum.apimachinery.validation.MetadataRules;
 import io.kvorum.apimachinery.validation.Place;
 import io.kvorum.apimachinery.validation.Problems;
 import io.kvorum.apimachinery.validation.SchemaRules;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.node.ObjectNode;
 
 /** Checks objects that are about to be stored: metadata, schema, and the rules of their kind. Any thread. */
 public final class Validation {
+    /** In other groups, and in custom resources, a finalizer may be any qualified name. */
+    private static final Set<String> GROUPS_WITH_FINALIZER_DOMAINS = Set.of(
+            "",
+            "apps",
+            "autoscaling",
+            "batch",
+            "certificates.k8s.io",
+            "discovery.k8s.io",
+            "events.k8s.io",
+            "flowcontrol.apiserver.k8s.io",
+            "networking.k8s.io",
+            "rbac.authorization.k8s.io",
+            "resource.k8s.io",
+            "scheduling.k8s.io",
+            "storage.k8s.io");
+
     private final SchemaRules schema;
 
     public Validation(Catalogue catalogue) {
@@ -23,11 +43,16 @@ public final class Validation {
     /** What is wrong with a new object; empty when nothing is. */
     public List<Cause> create(ResourceType type, Kind kind, ObjectNode object) {
         Problems problems = new Problems();
-        MetadataRules.check(type, object, kind::checkName, problems);
+        if (!hasMinimalMetadataRules(type)) {
+            checkMetadata(type, kind, object, problems);
+        }
         kind.rules().checkNew(object, problems);
         checkContent(type, kind, object, problems);
         AddressNotation.check(kind, object, null, problems);
         kind.rules().checkExpressions(object, null, problems);
+        if (hasMinimalMetadataRules(type) && problems.count() == 0) {
+            checkMetadata(type, kind, object, problems);
+        }
         return problems.causes();
     }
 
@@ -49,7 +74,7 @@ public final class Validation {
 
     private static Problems metadata(ResourceType type, Kind kind, ObjectNode object, ObjectNode before) {
         Problems problems = new Problems();
-        addNew(object, before, (each, found) -> MetadataRules.check(type, each, kind::checkName, found), problems);
+        addNew(object, before, (each, found) -> checkMetadata(type, kind, each, found), problems);
         MetadataRules.checkChange(object, before, problems);
         kind.rules().checkMetadataChange(object, before, problems);
         return problems;
@@ -113,7 +138,40 @@ public final class Validation {
     }
 
     private void checkContent(ResourceType type, Kind kind, ObjectNode object, Problems problems) {
-        schema.check(type.schema(), object, kind.isRequiredBySchema(), problems);
+        if (!kind.traits().contains(Trait.VALIDATED_BY_RULES)) {
+            schema.check(type.schema(), object, kind.isRequiredBySchema(), problems);
+        }
         kind.rules().check(object, problems);
+    }
+
+    private static void checkMetadata(ResourceType type, Kind kind, ObjectNode object, Problems problems) {
+        MetadataRules.check(type, object, kind::checkName, problems);
+        if (GROUPS_WITH_FINALIZER_DOMAINS.contains(type.id().group()) && !hasMinimalMetadataRules(type)) {
+            Field.root(object, problems).get("metadata", "finalizers").items().forEach(MetadataRules::finalizerDomain);
+        }
+    }
+
+    /** Upstream validates the metadata of these kinds only if the rest of a new object is valid. */
+    private static boolean hasMinimalMetadataRules(ResourceType type) {
+        return type.id().group().isEmpty()
+                ? type.kind().equals("Event")
+                : type.id().group().equals("policy");
+    }
+
+    /**
+     * Returns the warnings for a valid write.
+     *
+     * @param subresource empty for the object itself
+     * @param before null for a new object
+     */
+    public static List<String> warnings(Kind kind, String subresource, ObjectNode object, @Nullable ObjectNode before) {
+        List<String> warnings = new ArrayList<>();
+        if (subresource.isEmpty()) {
+            warnings.addAll(AddressNotation.warnings(kind, object));
+            kind.rules().warn(object, before, warnings);
+        } else if (subresource.equals("status") && before != null) {
+            kind.rules().warnOfStatus(object, before, warnings);
+        }
+        return warnings;
     }
 }

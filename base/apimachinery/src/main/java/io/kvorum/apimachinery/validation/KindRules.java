@@ -1,5 +1,6 @@
 package io.kvorum.apimachinery.validation;
 
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -27,6 +28,16 @@ public interface KindRules {
 
     /** What may not change through a subresource that writes a part of the spec. */
     default void checkPart(String subresource, ObjectNode object, ObjectNode before, Problems problems) {}
+
+    /**
+     * Adds the warnings for a valid create or update of the object itself.
+     *
+     * @param before null for a new object
+     */
+    default void warn(ObjectNode object, @Nullable ObjectNode before, List<String> warnings) {}
+
+    /** Adds the warnings for a valid update of the status. */
+    default void warnOfStatus(ObjectNode object, ObjectNode before, List<String> warnings) {}
 
     /**
      * What users' expressions ask of an object, new or changed, or of its status. Comes last, and may presume that fields have their

@@ -18,6 +18,9 @@ import tools.jackson.databind.node.ObjectNode;
 public final class MetadataRules {
     private static final int MAX_ANNOTATION_BYTES = 256 << 10;
     private static final Place METADATA = Place.of("metadata");
+    private static final List<String> IMMUTABLE_FIELDS =
+            List.of("name", "namespace", "uid", "creationTimestamp", "deletionTimestamp", "deletionGracePeriodSeconds");
+    private static final List<String> STANDARD_FINALIZERS = List.of("kubernetes", "orphan", "foregroundDeletion");
 
     private MetadataRules() {}
 
@@ -33,8 +36,21 @@ public final class MetadataRules {
         labels(METADATA.field("labels"), Tree.textMap(metadata, "labels"), problems);
         annotations(METADATA.field("annotations"), Tree.textMap(metadata, "annotations"), problems);
         owners(metadata, problems);
-        for (String finalizer : Tree.texts(metadata, "finalizers")) {
-            problems.invalid(METADATA.field("finalizers"), finalizer, Names.qualified(finalizer));
+        finalizers(Tree.texts(metadata, "finalizers"), problems);
+    }
+
+    private static void finalizers(List<String> finalizers, Problems problems) {
+        Place at = METADATA.field("finalizers");
+        finalizers.forEach(finalizer -> problems.invalid(at, finalizer, Names.qualified(finalizer)));
+        if (finalizers.contains("orphan") && finalizers.contains("foregroundDeletion")) {
+            problems.invalid(at, "finalizer orphan and foregroundDeletion cannot be both set");
+        }
+    }
+
+    /** Rejects a finalizer that has no domain and is not one of the standard ones. */
+    public static void finalizerDomain(Field finalizer) {
+        if (!finalizer.text().contains("/") && !STANDARD_FINALIZERS.contains(finalizer.text())) {
+            finalizer.invalid("name is neither a standard finalizer name nor is it fully qualified");
         }
     }
 
@@ -80,6 +96,12 @@ public final class MetadataRules {
         });
     }
 
+    public static void labels(Field labels) {
+        if (!labels.isEmpty()) {
+            labels(labels.place(), Tree.textMap(labels.value()), labels.problems());
+        }
+    }
+
     public static void annotations(Place at, SortedMap<String, String> annotations, Problems problems) {
         long bytes = 0;
         for (Map.Entry<String, String> each : annotations.entrySet()) {
@@ -96,11 +118,19 @@ public final class MetadataRules {
         Place at = METADATA.field("ownerReferences");
         List<ObjectNode> owners = Tree.objects(metadata, "ownerReferences");
         for (ObjectNode owner : owners) {
-            for (String field : List.of("apiVersion", "kind", "name", "uid")) {
+            String apiVersion = Tree.text(owner, "apiVersion");
+            String[] parts = apiVersion.split("/", -1);
+            if (parts.length > 2 || parts[parts.length - 1].isEmpty()) {
+                problems.invalid(at.field("apiVersion"), apiVersion, "version must not be empty");
+            }
+            for (String field : List.of("kind", "name", "uid")) {
                 if (Tree.text(owner, field).isEmpty()) {
-                    String what = field.equals("apiVersion") ? "version" : field;
-                    problems.invalid(at.field(field), "", what + " must not be empty");
+                    problems.invalid(at.field(field), "", "must not be empty");
                 }
+            }
+            if (List.of("v1", "/v1").contains(apiVersion)
+                    && Tree.text(owner, "kind").equals("Event")) {
+                problems.invalid(at, owner, "/v1, Kind=Event is disallowed from being an owner");
             }
         }
         List<ObjectNode> controllers =
@@ -117,7 +147,7 @@ public final class MetadataRules {
     }
 
     public static void checkChange(ObjectNode object, ObjectNode before, Problems problems) {
-        for (String field : List.of("name", "namespace", "uid", "creationTimestamp")) {
+        for (String field : IMMUTABLE_FIELDS) {
             problems.unchanged(
                     METADATA.field(field), Tree.at(object, "metadata", field), Tree.at(before, "metadata", field));
         }

@@ -102,6 +102,13 @@ public final class Problems {
         add("FieldValueNotSupported", "Unsupported value: " + quoted(value), "supported values: " + list, at);
     }
 
+    /** Reports any other value, including an empty one, as unsupported. */
+    public void oneOf(Place at, String value, List<String> supported) {
+        if (!supported.contains(value)) {
+            unsupported(at, value, supported);
+        }
+    }
+
     public void duplicate(Place at, String value) {
         add("FieldValueDuplicate", "Duplicate value: " + quoted(value), "", at);
     }

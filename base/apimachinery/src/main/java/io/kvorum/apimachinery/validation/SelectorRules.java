@@ -50,27 +50,65 @@ public final class SelectorRules {
         }
     }
 
-    /** One term of a node affinity; terms are alternatives. */
-    public static void nodes(JsonNode term, Place at, Problems problems) {
-        List<ObjectNode> expressions = Tree.objects(term, "matchExpressions");
-        for (int i = 0; i < expressions.size(); i++) {
-            Place here = at.field("matchExpressions").index(i);
-            String operator = Tree.text(expressions.get(i), "operator");
-            List<String> values = Tree.texts(expressions.get(i), "values");
-            values(operator, values, here, problems);
-            if (List.of("Gt", "Lt").contains(operator) && values.size() != 1) {
-                problems.required(
-                        here.field("values"), "must be specified single value when `operator` is 'Lt' or 'Gt'");
-            }
-            String key = Tree.text(expressions.get(i), "key");
-            problems.invalid(here.field("key"), key, Names.qualified(key));
+    public static void labels(Field selector) {
+        if (selector.isPresent()) {
+            labels(selector.value(), selector.place(), selector.problems());
         }
-        List<ObjectNode> fields = Tree.objects(term, "matchFields");
-        for (int i = 0; i < fields.size(); i++) {
-            String key = Tree.text(fields.get(i), "key");
-            if (!key.equals("metadata.name")) {
-                problems.invalid(at.field("matchFields").index(i).field("key"), key, "not a valid field selector key");
+    }
+
+    /** Validates a {@code NodeSelector}, which needs at least one term. */
+    public static void nodeSelector(Field selector) {
+        Field terms = selector.get("nodeSelectorTerms");
+        if (terms.isEmpty()) {
+            terms.required("must have at least one node selector term");
+        }
+        terms.items().forEach(term -> nodes(term, true));
+    }
+
+    /** Validates a required {@code NodeSelectorTerm}. */
+    public static void nodes(JsonNode term, Place at, Problems problems) {
+        nodes(Field.of(term, at, problems), true);
+    }
+
+    /** Validates a preferred {@code NodeSelectorTerm}, whose values need not be label values. */
+    public static void preferredNodes(JsonNode term, Place at, Problems problems) {
+        nodes(Field.of(term, at, problems), false);
+    }
+
+    private static void nodes(Field term, boolean needsLabelValues) {
+        for (Field expression : term.get("matchExpressions").items()) {
+            Field operator = expression.get("operator");
+            Field values = expression.get("values");
+            switch (operator.text()) {
+                case "In", "NotIn", "Exists", "DoesNotExist" ->
+                    values(operator.text(), values.texts(), expression.place(), term.problems());
+                case "Gt", "Lt" -> {
+                    if (values.size() != 1) {
+                        values.required("must be specified single value when `operator` is 'Lt' or 'Gt'");
+                    }
+                }
+                default -> operator.invalid("not a valid selector operator");
             }
+            expression.get("key").check(Names::qualified);
+            if (needsLabelValues) {
+                values.items().forEach(value -> value.check(Names::labelValue));
+            }
+        }
+        term.get("matchFields").items().forEach(SelectorRules::nodeField);
+    }
+
+    private static void nodeField(Field requirement) {
+        Field operator = requirement.get("operator");
+        Field values = requirement.get("values");
+        if (!operator.is("In") && !operator.is("NotIn")) {
+            operator.invalid("not a valid selector operator");
+        } else if (values.size() != 1) {
+            values.required("must be only one value when `operator` is 'In' or 'NotIn' for node field selector");
+        }
+        if (requirement.get("key").is("metadata.name")) {
+            values.items().forEach(value -> value.check(Names::dns1123Subdomain));
+        } else {
+            requirement.get("key").invalid("not a valid field selector key");
         }
     }
 }
