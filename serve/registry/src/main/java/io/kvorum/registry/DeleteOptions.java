@@ -1,6 +1,7 @@
 package io.kvorum.registry;
 
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * How to delete, as the wire's {@code DeleteOptions} says.
@@ -12,4 +13,20 @@ import org.jspecify.annotations.Nullable;
  */
 public record DeleteOptions(@Nullable Long graceSeconds, String propagation, String uid, String resourceVersion) {
     public static final DeleteOptions PLAIN = new DeleteOptions(null, "", "", "");
+
+    /** @throws io.kvorum.apimachinery.status.ApiException 409 when the object is not the one that is meant */
+    public void checkPreconditions(ObjectPath path, ObjectNode object) {
+        Metadata metadata = Metadata.of(object);
+        if (!uid.isEmpty() && !uid.equals(metadata.uid())) {
+            throw path.conflict(("the UID in the precondition (%s) does not match the UID in record (%s)."
+                            + " The object might have been deleted and then recreated")
+                    .formatted(uid, metadata.uid()));
+        }
+        if (!resourceVersion.isEmpty() && !resourceVersion.equals(metadata.resourceVersion())) {
+            throw path.conflict(
+                    ("the ResourceVersion in the precondition (%s) does not match the ResourceVersion in record (%s)."
+                                    + " The object might have been modified")
+                            .formatted(resourceVersion, metadata.resourceVersion()));
+        }
+    }
 }

@@ -69,7 +69,7 @@ final class ObjectRemover {
             ObjectFormat format, ObjectPath path, DeleteOptions delete, WriteOptions options, StoredObject current) {
         Kind kind = format.kind();
         ObjectNode object = format.treeToDelete(current);
-        checkPreconditions(path, delete, Metadata.of(object));
+        delete.checkPreconditions(path, object);
         options.gate().change(null, object);
         options.gate().check(null, object);
         return switch (DeletionPlan.of(object, kind, delete, clock.instant())) {
@@ -89,20 +89,5 @@ final class ObjectRemover {
                         new Write(path.key(), current.revision(), value, Reservation.NONE));
             }
         };
-    }
-
-    private static void checkPreconditions(ObjectPath path, DeleteOptions delete, Metadata metadata) {
-        if (!delete.uid().isEmpty() && !delete.uid().equals(metadata.uid())) {
-            throw path.conflict(("the UID in the precondition (%s) does not match the UID in record (%s)."
-                            + " The object might have been deleted and then recreated")
-                    .formatted(delete.uid(), metadata.uid()));
-        }
-        String version = delete.resourceVersion();
-        if (!version.isEmpty() && !version.equals(metadata.resourceVersion())) {
-            throw path.conflict(
-                    ("the ResourceVersion in the precondition (%s) does not match the ResourceVersion in record (%s)."
-                                    + " The object might have been modified")
-                            .formatted(version, metadata.resourceVersion()));
-        }
     }
 }

@@ -114,6 +114,11 @@ public final class ApiException extends RuntimeException {
         return plain(500, "InternalError", "Internal error occurred: " + message);
     }
 
+    /** An error that upstream passes on without classifying it: 500 and no reason, although the request is at fault. */
+    public static ApiException unclassified(String message) {
+        return plain(500, "", message);
+    }
+
     private static ApiException plain(int code, String reason, String message) {
         return new ApiException(new ApiStatus(code, reason, message, null));
     }

@@ -41,7 +41,7 @@ public record ApiStatus(
         if (details != null) {
             status.set("details", details.toJson());
         }
-        if (!isSuccess()) {
+        if (code != 200) {
             status.put("code", code);
         }
         return status;

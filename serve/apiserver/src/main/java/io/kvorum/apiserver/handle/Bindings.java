@@ -2,7 +2,6 @@ package io.kvorum.apiserver.handle;
 
 import io.kvorum.apimachinery.status.ApiException;
 import io.kvorum.apimachinery.status.ApiStatus;
-import io.kvorum.apimachinery.status.ApiStatus.Cause;
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.type.GroupVersionResource;
 import io.kvorum.apiserver.admission.AdmissionRequest.Operation;
@@ -13,15 +12,13 @@ import io.kvorum.registry.Registry;
 import io.kvorum.registry.WriteOptions;
 import java.io.IOException;
 import java.time.InstantSource;
-import java.time.temporal.ChronoUnit;
 import java.util.List;
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /** Gives pods to nodes, each once: the {@code binding} subresource and the bindings resource; any thread. */
 final class Bindings {
     private static final GroupVersionResource PODS = new GroupVersionResource("", "v1", "pods");
+    private static final GroupVersionResource BINDING = new GroupVersionResource("", "v1", "pods/binding");
 
     private final Registry registry;
     private final Bodies bodies;
@@ -38,15 +35,18 @@ final class Bindings {
     /** @param nameInUrl empty when the binding itself names the pod */
     void bind(Call call, String nameInUrl) throws IOException {
         ObjectNode binding = bodies.loose(call);
-        String name = nameInUrl.isEmpty() ? Tree.text(binding, "metadata", "name") : nameInUrl;
+        String name = Tree.text(binding, "metadata", "name");
+        if (!nameInUrl.isEmpty() && !nameInUrl.equals(name)) {
+            throw ApiException.badRequest("name in URL does not match name in Binding object");
+        }
         String node = Tree.text(binding, "target", "name");
         String kind = Tree.text(binding, "target", "kind");
-        if (node.isEmpty() || (!kind.isEmpty() && !kind.equals("Node"))) {
-            throw ApiException.invalid(
-                    "Binding",
-                    "",
-                    name,
-                    List.of(new Cause("FieldValueRequired", "Required value: must name a Node", "target.name")));
+        if (!kind.isEmpty() && !kind.equals("Node")) {
+            throw ApiException.unclassified(
+                    "target.kind: Unsupported value: \"%s\": supported values: \"Node\", \"<empty>\"".formatted(kind));
+        }
+        if (node.isEmpty()) {
+            throw ApiException.unclassified("target.name: Required value");
         }
         new AdmissionGate(call, Operation.CREATE, call.isDryRun()).admit(binding);
         ObjectPath path = new ObjectPath(registry.type(PODS), call.info().namespace(), name);
@@ -61,15 +61,15 @@ final class Bindings {
     private ObjectNode bound(ObjectNode pod, ObjectNode binding, String node, String name) {
         if (Tree.has(pod, "metadata", "deletionTimestamp")) {
             throw ApiException.conflict(
-                    PODS, name, "pod %s is being deleted, cannot be assigned to a host".formatted(name));
+                    BINDING, name, "pod %s is being deleted, cannot be assigned to a host".formatted(name));
         }
         String assigned = Tree.text(pod, "spec", "nodeName");
         if (!assigned.isEmpty()) {
             throw ApiException.conflict(
-                    PODS, name, "pod %s is already assigned to node \"%s\"".formatted(name, assigned));
+                    BINDING, name, "pod %s is already assigned to node \"%s\"".formatted(name, assigned));
         }
         if (!Tree.list(pod, "spec", "schedulingGates").isEmpty()) {
-            throw ApiException.conflict(PODS, name, "pod %s has non-empty .spec.schedulingGates".formatted(name));
+            throw ApiException.conflict(BINDING, name, "pod %s has non-empty .spec.schedulingGates".formatted(name));
         }
         ObjectNode metadata = Tree.ensureObject(pod, "metadata");
         metadata.remove("resourceVersion");
@@ -88,24 +88,9 @@ final class Bindings {
             }
         }
         Tree.ensureObject(pod, "spec").put("nodeName", node);
-        markScheduled(Tree.ensureObject(pod, "status"));
+        ObjectNode status = Tree.ensureObject(pod, "status");
+        status.remove("nominatedNodeName");
+        Conditions.set(status, "PodScheduled", "True", clock.instant());
         return pod;
-    }
-
-    private void markScheduled(ObjectNode status) {
-        ArrayNode conditions = status.withArrayProperty("conditions");
-        for (int i = conditions.size() - 1; i >= 0; i--) {
-            JsonNode condition = conditions.get(i);
-            if (Tree.text(condition, "type").equals("PodScheduled")) {
-                conditions.remove(i);
-            }
-        }
-        conditions
-                .addObject()
-                .put("type", "PodScheduled")
-                .put("status", "True")
-                .put(
-                        "lastTransitionTime",
-                        clock.instant().truncatedTo(ChronoUnit.SECONDS).toString());
     }
 }

@@ -36,6 +36,8 @@ final class Evictions {
     /** Go's client library waits and asks again by itself when told how long, so that its caller would hear nothing. */
     private static final int NO_RETRY = 0;
 
+    private static final int MAX_DISRUPTED_PODS = 2000;
+
     private final Registry registry;
     private final Bodies bodies;
     private final Answers answers;
@@ -50,21 +52,39 @@ final class Evictions {
 
     void evict(Call call) throws IOException {
         ObjectNode eviction = bodies.loose(call);
-        ObjectNode pod = registry.tree(call.type(), registry.get(call.path()).object());
         boolean isDryRun = call.isDryRun()
                 || !Tree.list(eviction, "deleteOptions", "dryRun").isEmpty();
         Tree.fill(eviction, "kind", "Eviction");
         Tree.fill(eviction, "apiVersion", "policy/v1");
-        Tree.fill(Tree.ensureObject(eviction, "metadata"), "name", call.info().name());
         new AdmissionGate(call, Operation.CREATE, isDryRun).admit(eviction);
+        if (!Tree.text(eviction, "metadata", "name").equals(call.info().name())) {
+            throw ApiException.badRequest("name in URL does not match name in Eviction object");
+        }
+        ObjectNode pod = registry.tree(call.type(), registry.get(call.path()).object());
         DeleteOptions options = Bodies.deleteOptions(Tree.at(eviction, "deleteOptions"));
+        options.checkPreconditions(call.path(), pod);
         boolean isFree = PHASES_WITHOUT_BUDGET.contains(Tree.text(pod, "status", "phase"))
                 || Tree.has(pod, "metadata", "deletionTimestamp");
         if (!isFree) {
             spend(call, pod, isDryRun);
         }
-        registry.delete(call.path(), options, new WriteOptions(isDryRun, call.term(), Gate.OPEN));
+        WriteOptions writing = new WriteOptions(isDryRun, call.term(), Gate.OPEN);
+        registry.update(call.path(), Part.SERVER, current -> marked(call, current, options), writing);
+        // The condition has changed the resourceVersion, so the UID identifies the pod from here on.
+        registry.delete(
+                call.path(),
+                new DeleteOptions(options.graceSeconds(), options.propagation(), Tree.text(pod, "metadata", "uid"), ""),
+                writing);
         answers.status(call, new ApiStatus(201, "", "", null));
+    }
+
+    /** The condition lets a Job's podFailurePolicy tell an eviction from a failure. */
+    private ObjectNode marked(Call call, ObjectNode pod, DeleteOptions options) {
+        options.checkPreconditions(call.path(), pod);
+        Conditions.set(Tree.ensureObject(pod, "status"), "DisruptionTarget", "True", clock.instant())
+                .put("reason", "EvictionByEvictionAPI")
+                .put("message", "Eviction API: evicting");
+        return pod;
     }
 
     private void spend(Call call, ObjectNode pod, boolean isDryRun) {
@@ -79,8 +99,9 @@ final class Evictions {
             }
         }
         if (budgets.size() > 1) {
-            throw ApiException.internal("This pod has more than one PodDisruptionBudget, which the eviction subresource"
-                    + " does not support.");
+            throw ApiException.unclassified(
+                    "This pod has more than one PodDisruptionBudget, which the eviction subresource"
+                            + " does not support.");
         }
         if (!budgets.isEmpty() && !mayIgnore(budgets.getFirst(), pod)) {
             String budget = Tree.text(budgets.getFirst(), "metadata", "name");
@@ -115,6 +136,10 @@ final class Evictions {
                     "The disruption budget %s is still being processed by the server.".formatted(name),
                     COUNTING_SECONDS);
         }
+        if (Tree.at(budget, "status", "disruptedPods").size() > MAX_DISRUPTED_PODS) {
+            throw ApiException.forbidden(
+                    BUDGETS, name, "DisruptedPods map too big - too many evictions not confirmed by PDB controller");
+        }
         long allowed = Tree.number(budget, "status", "disruptionsAllowed");
         if (allowed <= 0) {
             throw refused(
@@ -127,6 +152,12 @@ final class Evictions {
         }
         ObjectNode status = Tree.ensureObject(budget, "status");
         status.put("disruptionsAllowed", allowed - 1);
+        if (allowed == 1) {
+            Conditions.set(status, "DisruptionAllowed", "False", clock.instant())
+                    .put("observedGeneration", Tree.number(status, "observedGeneration"))
+                    .put("reason", "InsufficientPods")
+                    .put("message", "");
+        }
         Tree.ensureObject(status, "disruptedPods")
                 .put(pod, clock.instant().truncatedTo(ChronoUnit.SECONDS).toString());
         return budget;
