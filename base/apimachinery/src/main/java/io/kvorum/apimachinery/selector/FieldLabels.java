@@ -1,5 +1,6 @@
 package io.kvorum.apimachinery.selector;
 
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -11,7 +12,7 @@ import java.util.TreeMap;
 public final class FieldLabels {
     /** Name and namespace: what every object can be selected by. */
     public static final FieldLabels METADATA =
-            new FieldLabels(false, new TreeMap<>()).plain("metadata.name", "metadata.namespace");
+            new FieldLabels(false, new TreeMap<>(), Set.of()).plain("metadata.name", "metadata.namespace");
 
     /**
      * Where a label's value is found.
@@ -23,15 +24,17 @@ public final class FieldLabels {
 
     private final boolean hasOwnFields;
     private final SortedMap<String, Source> sources;
+    private final Set<String> rejected;
 
-    private FieldLabels(boolean hasOwnFields, SortedMap<String, Source> sources) {
+    private FieldLabels(boolean hasOwnFields, SortedMap<String, Source> sources, Set<String> rejected) {
+        this.rejected = rejected;
         this.hasOwnFields = hasOwnFields;
         this.sources = sources;
     }
 
     /** Name and namespace, to which a kind adds fields of its own. */
     public static FieldLabels own() {
-        return new FieldLabels(true, METADATA.sources);
+        return new FieldLabels(true, METADATA.sources, Set.of());
     }
 
     /** Also fields that are labels by their own path. */
@@ -56,7 +59,14 @@ public final class FieldLabels {
     public FieldLabels from(String label, String absent, String... paths) {
         SortedMap<String, Source> more = new TreeMap<>(sources);
         more.put(label, new Source(List.of(paths), absent));
-        return new FieldLabels(hasOwnFields, more);
+        return new FieldLabels(hasOwnFields, more, rejected);
+    }
+
+    /** Rejects selectors that name these labels. Their paths are still indexed, for other versions of the same objects. */
+    public FieldLabels without(String... labels) {
+        Set<String> more = new HashSet<>(rejected);
+        more.addAll(List.of(labels));
+        return new FieldLabels(hasOwnFields, sources, more);
     }
 
     /**
@@ -66,7 +76,7 @@ public final class FieldLabels {
      */
     public FieldSelector check(FieldSelector selector) {
         for (FieldSelector.Term term : selector.terms()) {
-            if (!sources.containsKey(term.field())) {
+            if (!sources.containsKey(term.field()) || rejected.contains(term.field())) {
                 throw new MalformedSelector(
                         hasOwnFields
                                 ? "field label not supported: " + term.field()
