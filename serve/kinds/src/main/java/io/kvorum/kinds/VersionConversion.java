@@ -22,6 +22,11 @@ public interface VersionConversion {
         return false;
     }
 
+    /** Whether an object that was stored at this revision needs {@link #served} even if it has the served version. */
+    default boolean isOutdated(long revision) {
+        return false;
+    }
+
     /** As {@link #served(ObjectNode)}, of many, in their order. */
     default List<ObjectNode> served(List<ObjectNode> stored) {
         return stored.stream().map(this::served).toList();
