@@ -1,15 +1,16 @@
 package io.kvorum.kinds;
 
+import io.kvorum.apimachinery.codec.Normalizer;
 import io.kvorum.apimachinery.type.ResourceType;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Fills an object's absent fields with upstream's defaults, then what is never absent. Stateless. */
+/** Normalizes an object and fills its absent fields with upstream's defaults. Stateless. */
 public final class Defaults {
     private Defaults() {}
 
     /** Changes the object in place. */
     public static void apply(ResourceType type, Kind kind, ObjectNode object) {
+        Normalizer.normalize(type.schema(), object);
         kind.setDefaults(object);
-        AlwaysWritten.fill(type.groupVersionKind(), object);
     }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.apimachinery.codec.FieldValidation;
 import io.kvorum.apimachinery.codec.Limits;
+import io.kvorum.apimachinery.codec.Normalizer;
 import io.kvorum.apimachinery.codec.ObjectCodec;
 import io.kvorum.apimachinery.codec.Target;
 import io.kvorum.apimachinery.type.GroupVersion;
@@ -26,6 +27,8 @@ final class DefaultsFitSchemaTest {
         Defaults.apply(type, KINDS.of(type), object);
         ObjectNode conformed = CODEC.conform(object.deepCopy(), Target.of(type), FieldValidation.STRICT)
                 .object();
+        Normalizer.normalize(type.schema(), object);
+        Normalizer.normalize(type.schema(), conformed);
         assertThat(conformed.without("kind").without("apiVersion"))
                 .as(type.id().qualified())
                 .isEqualTo(object.deepCopy().without("kind").without("apiVersion"));

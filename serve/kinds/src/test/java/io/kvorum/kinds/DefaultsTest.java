@@ -2,6 +2,8 @@ package io.kvorum.kinds;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvorum.apimachinery.codec.Normalizer;
+import io.kvorum.apimachinery.type.BuiltInCatalogue;
 import io.kvorum.apimachinery.type.GroupVersion;
 import io.kvorum.apimachinery.type.ResourceType;
 import io.kvorum.kinds.batch.JobSelector;
@@ -13,7 +15,9 @@ import tools.jackson.databind.node.ObjectNode;
 
 final class DefaultsTest {
     private static void apply(String group, String kind, String plural, ObjectNode object) {
-        ResourceType type = Samples.type(group, "v1", kind, plural, "", true);
+        ResourceType type = Samples.KINDS
+                .resource(new GroupVersion(group, "v1").resource(plural))
+                .orElseGet(() -> Samples.type(group, "v1", kind, plural, "", true));
         Defaults.apply(type, Samples.KINDS.of(type), object);
     }
 
@@ -35,7 +39,7 @@ final class DefaultsTest {
                         'imagePullPolicy':'Always','terminationMessagePath':'/dev/termination-log',
                         'terminationMessagePolicy':'File','resources':{}}],'restartPolicy':'Always',
                         'terminationGracePeriodSeconds':30,'dnsPolicy':'ClusterFirst','schedulerName':'default-scheduler',
-                        'securityContext':{},'enableServiceLinks':true},'status':{}}"""));
+                        'securityContext':{},'enableServiceLinks':true},'status':{},'metadata':{}}"""));
     }
 
     @ParameterizedTest
@@ -115,13 +119,13 @@ final class DefaultsTest {
                 .isEqualTo(Samples.json(
                         "{'spec':{'type':'NodePort','ports':[{'port':80,'protocol':'TCP','targetPort':80}],"
                                 + "'sessionAffinity':'None','externalTrafficPolicy':'Cluster','internalTrafficPolicy':'Cluster'},"
-                                + "'status':{'loadBalancer':{}}}"));
+                                + "'status':{'loadBalancer':{}},'metadata':{}}"));
     }
 
     @Test
     void plainTextOfASecretMovesIntoItsData() {
         assertThat(defaulted("", "Secret", "secrets", "{'data':{'a':'eA=='},'stringData':{'b':'y'}}"))
-                .isEqualTo(Samples.json("{'data':{'a':'eA==','b':'eQ=='},'type':'Opaque'}"));
+                .isEqualTo(Samples.json("{'data':{'a':'eA==','b':'eQ=='},'metadata':{},'type':'Opaque'}"));
     }
 
     @Test
@@ -166,7 +170,7 @@ final class DefaultsTest {
     @Test
     void wrongFormsAreLeftForValidation() {
         assertThat(defaulted("apps", "Deployment", "deployments", "{'spec':'x'}"))
-                .isEqualTo(Samples.json("{'spec':'x','status':{}}"));
+                .isEqualTo(Samples.json("{'spec':'x','status':{},'metadata':{}}"));
     }
 
     @ParameterizedTest
@@ -190,10 +194,14 @@ final class DefaultsTest {
     void aStatusThatNobodyWroteIsThereAllTheSame(String apiVersion, String kind, String status) {
         ObjectNode object = Samples.json("{}");
 
-        AlwaysWritten.fill(GroupVersion.parse(apiVersion).kind(kind), object);
+        Normalizer.normalize(
+                BuiltInCatalogue.load()
+                        .kind(GroupVersion.parse(apiVersion).kind(kind))
+                        .orElseThrow()
+                        .schema(),
+                object);
 
         assertThat(object.get("status")).isEqualTo(Samples.json(status));
-        assertThat(AlwaysWritten.isStatusOf(apiVersion, kind)).isTrue();
     }
 
     @Test
@@ -201,11 +209,12 @@ final class DefaultsTest {
         ObjectNode pod = Samples.json("""
                 {'status':{'phase':'Running','containerStatuses':[{'restartCount':3,'state':{'terminated':{}}}]}}""");
 
-        AlwaysWritten.fill(GroupVersion.parse("v1").kind("Pod"), pod);
+        Normalizer.normalize("io.k8s.api.core.v1.Pod", pod);
 
         assertThat(pod).isEqualTo(Samples.json("""
-                {'status':{'phase':'Running','containerStatuses':[{'restartCount':3,'ready':false,'lastState':{},
-                'state':{'terminated':{'exitCode':0}}}]}}"""));
+                {'metadata':{},'spec':{'containers':null},'status':{'phase':'Running','containerStatuses':[{'restartCount':3,
+                'ready':false,'lastState':{},'name':'','image':'','imageID':'',
+                'state':{'terminated':{'exitCode':0,'startedAt':null,'finishedAt':null}}}]}}"""));
     }
 
     @Test

@@ -1,8 +1,8 @@
 package io.kvorum.registry;
 
+import io.kvorum.apimachinery.codec.Normalizer;
 import io.kvorum.apimachinery.status.ApiException;
 import io.kvorum.apimachinery.type.ResourceType;
-import io.kvorum.kinds.AlwaysWritten;
 import io.kvorum.kinds.Kind;
 import io.kvorum.kinds.VersionConversion;
 import io.kvorum.model.Bytes;
@@ -61,14 +61,19 @@ public final class ObjectFormat {
 
     /** The object as the served version has it, with its resourceVersion; the caller owns the tree. */
     public ObjectNode tree(StoredObject object) {
-        boolean isServed = object.value().startsWith(head);
-        boolean isSent = !isServed && conversion.isRemote();
+        boolean isServed = isServedAsStored(object);
+        boolean isSent = !object.value().startsWith(head) && conversion.isRemote();
         ObjectNode tree = parse(isSent ? converted(List.of(object)).getFirst().value() : object.value());
         if (!isServed && !isSent) {
             tree = conversion.served(tree);
-            AlwaysWritten.fill(type.groupVersionKind(), tree);
+            Normalizer.normalize(type.schema(), tree);
         }
         return at(object.revision(), tree);
+    }
+
+    private boolean isServedAsStored(StoredObject object) {
+        return object.value().startsWith(head)
+                && !conversion.isOutdated(object.revision().value());
     }
 
     private static ObjectNode at(Revision revision, ObjectNode tree) {
@@ -178,7 +183,7 @@ public final class ObjectFormat {
 
     /** Writes the served JSON; the stored bytes go out as they are where the version is the stored one. */
     public void write(StoredObject object, OutputStream out) throws IOException {
-        if (object.value().startsWith(head) && object.revision().value() > 0) {
+        if (isServedAsStored(object) && object.revision().value() > 0) {
             head.writeTo(out);
             out.write(resourceVersion(object.revision()));
             object.value().slice(head.length(), object.value().length()).writeTo(out);
@@ -191,7 +196,7 @@ public final class ObjectFormat {
     public void writeItem(StoredObject object, OutputStream out) throws IOException {
         if (kind.isNamedInLists()) {
             write(object, out);
-        } else if (object.value().startsWith(head) && object.revision().value() > 0) {
+        } else if (isServedAsStored(object) && object.revision().value() > 0) {
             out.write(ITEM_HEAD);
             out.write(resourceVersion(object.revision()));
             object.value().slice(head.length(), object.value().length()).writeTo(out);
@@ -207,9 +212,14 @@ public final class ObjectFormat {
         return ("\"resourceVersion\":\"" + revision + "\",").getBytes(StandardCharsets.US_ASCII);
     }
 
-    /** The stored form of an object of the served version; leaves the tree as it is. */
+    /** The stored form of an object of the served version. Normalizes the tree, which the server may have added to. */
     Bytes encode(ObjectNode served) {
-        return ordered(conversion.stored(served));
+        Normalizer.normalize(type.schema(), served);
+        ObjectNode stored = conversion.stored(served);
+        if (!stored.path("apiVersion").equals(served.path("apiVersion"))) {
+            StoredForm.normalize(stored);
+        }
+        return ordered(stored);
     }
 
     private static Bytes ordered(ObjectNode source) {
@@ -224,7 +234,7 @@ public final class ObjectFormat {
         });
         ordered.set("metadata", metadata);
         source.forEachEntry((name, value) -> {
-            if (!ordered.has(name) && !value.isNull()) {
+            if (!ordered.has(name)) {
                 ordered.set(name, value);
             }
         });

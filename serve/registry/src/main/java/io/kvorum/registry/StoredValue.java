@@ -4,12 +4,12 @@ import io.kvorum.apimachinery.codec.JsonText;
 import io.kvorum.apimachinery.protobuf.MalformedProtobuf;
 import io.kvorum.apimachinery.protobuf.ProtobufCodec;
 import io.kvorum.apimachinery.tree.Tree;
-import io.kvorum.apimachinery.type.GroupVersion;
-import io.kvorum.kinds.AlwaysWritten;
 import io.kvorum.kinds.autoscaling.AutoscalerConversion;
 import io.kvorum.model.Bytes;
 import io.kvorum.registry.cache.UnreadableValue;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
@@ -45,15 +45,14 @@ final class StoredValue {
         if (!outline.hasName()) {
             throw new UnreadableValue("it has no name");
         }
-        boolean isComplete = outline.hasStatus() || !AlwaysWritten.isStatusOf(outline.apiVersion(), outline.kind());
-        return isComplete ? value : JsonText.stored(complete(ObjectFormat.parse(value)));
+        return StoredForm.needsUpgrade(outline.apiVersion(), outline.kind(), outline.fields())
+                ? upgraded(ObjectFormat.parse(value))
+                : value;
     }
 
-    /** Adds what clients read without asking: Kvorum's first releases and protobuf leave out what is empty. */
-    private static ObjectNode complete(ObjectNode object) {
-        GroupVersion version = GroupVersion.parse(Tree.text(object, "apiVersion"));
-        AlwaysWritten.fill(version.kind(Tree.text(object, "kind")), object);
-        return object;
+    private static Bytes upgraded(ObjectNode object) {
+        StoredForm.upgrade(object);
+        return JsonText.stored(object);
     }
 
     private static Bytes fromProtobuf(Bytes value) {
@@ -67,7 +66,7 @@ final class StoredValue {
             throw new UnreadableValue("it has no name");
         }
         Tree.ensureObject(object, "metadata").remove(List.of("resourceVersion", "selfLink"));
-        return JsonText.stored(complete(current(object)));
+        return upgraded(current(object));
     }
 
     /** The version that objects of the kind are stored in today, where it has other fields than one of before. */
@@ -78,13 +77,13 @@ final class StoredValue {
     }
 
     /** What can be told of an object without making a tree of it. */
-    private record Outline(String apiVersion, String kind, boolean hasName, boolean hasStatus) {}
+    private record Outline(String apiVersion, String kind, boolean hasName, Set<String> fields) {}
 
     private static Outline outline(Bytes value) {
         String apiVersion = "";
         String kind = "";
         boolean hasName = false;
-        boolean hasStatus = false;
+        Set<String> fields = new HashSet<>();
         try (JsonParser parser = JSON.createParser(ObjectReadContext.empty(), value.toByteArray())) {
             if (parser.nextToken() != JsonToken.START_OBJECT) {
                 throw new UnreadableValue("it is no JSON object");
@@ -92,17 +91,17 @@ final class StoredValue {
             while (parser.nextToken() == JsonToken.PROPERTY_NAME) {
                 String field = parser.currentName();
                 JsonToken token = parser.nextToken();
+                fields.add(field);
                 switch (field) {
                     case "apiVersion" -> apiVersion = token == JsonToken.VALUE_STRING ? parser.getString() : "";
                     case "kind" -> kind = token == JsonToken.VALUE_STRING ? parser.getString() : "";
                     case "metadata" -> hasName = token == JsonToken.START_OBJECT && hasName(parser);
-                    case "status" -> hasStatus = true;
                     default -> {}
                 }
                 parser.skipChildren();
             }
         }
-        return new Outline(apiVersion, kind, hasName, hasStatus);
+        return new Outline(apiVersion, kind, hasName, fields);
     }
 
     private static boolean hasName(JsonParser parser) {

@@ -42,12 +42,10 @@ class StoredValueTest {
 
     @Test
     void aStatusThatAnEarlierReleaseLeftOutIsThere() {
-        String deployment =
-                "{'kind':'Deployment','apiVersion':'apps/v1','metadata':{'name':'a'},'spec':{'replicas':2}%s}";
-        Bytes complete =
-                Bytes.utf8(deployment.formatted(",'status':{'replicas':2}").replace('\'', '"'));
+        String job = "{'kind':'Job','apiVersion':'batch/v1','metadata':{'name':'a'},'spec':{'parallelism':2}%s}";
+        Bytes complete = Bytes.utf8(job.formatted(",'status':{'active':2}").replace('\'', '"'));
 
-        assertThat(read(Bytes.utf8(deployment.formatted("").replace('\'', '"'))).get("status"))
+        assertThat(read(Bytes.utf8(job.formatted("").replace('\'', '"'))).get("status"))
                 .isEqualTo(Cluster.json("{}"));
         assertThat(StoredValue.toJson(complete)).isSameAs(complete);
     }

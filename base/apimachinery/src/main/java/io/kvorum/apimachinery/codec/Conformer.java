@@ -22,9 +22,12 @@ final class Conformer {
     private static final List<String> OF_ALL_OBJECTS = List.of("apiVersion", "kind", "metadata");
 
     private final Catalogue catalogue;
+    private final boolean isApplied;
     private final List<String> unknown = new ArrayList<>();
 
-    Conformer(Catalogue catalogue) {
+    /** @param isApplied whether the tree is an apply configuration, in which a null or an empty list or map claims its field */
+    Conformer(Catalogue catalogue, boolean isApplied) {
+        this.isApplied = isApplied;
         this.catalogue = catalogue;
     }
 
@@ -55,7 +58,7 @@ final class Conformer {
                     }
                 }
             } else if (entry.getValue().isNull()) {
-                if (!field.get().traits().isNullable()) {
+                if (!field.get().traits().isNullable() && !isApplied) {
                     object.remove(name);
                 }
             } else {
@@ -63,7 +66,14 @@ final class Conformer {
                 JsonNode value = isStrict
                         ? value(entry.getValue(), field.get().type(), schemaName, at.field(name))
                         : valueIfFit(entry.getValue(), field.get().type(), schemaName, at.field(name));
-                if (keeps == Keeps.VALUES && isLeftOut(value, field.get(), schemaName)) {
+                if (schemaName.equals(NestedSchemas.SCHEMA)) {
+                    // Upstream decodes these separately and does not report their unknown fields.
+                    NestedSchemas.forEach(
+                            name,
+                            value,
+                            nested -> new Conformer(catalogue, false).object(nested, schemaName, at.field(name)));
+                }
+                if (keeps == Keeps.VALUES && !isApplied && isLeftOut(value, field.get(), schemaName)) {
                     object.remove(name);
                 } else {
                     object.set(name, value);
@@ -114,10 +124,11 @@ final class Conformer {
     }
 
     private void items(ArrayNode array, FieldType type, String struct, Step at) {
-        array.removeIf(item -> item.isNull() && !keepsNulls(struct));
         for (int i = 0; i < array.size(); i++) {
             if (!array.get(i).isNull()) {
                 array.set(i, value(array.get(i), type, struct, at.index(i)));
+            } else if (!keepsNulls(struct)) {
+                array.set(i, ScalarForm.zero(type));
             }
         }
     }

@@ -38,8 +38,21 @@ public final class ObjectCodec {
     public Decoded decode(byte[] body, Encoding encoding, Target target, FieldValidation validation) {
         if (encoding == Encoding.PROTOBUF) {
             ObjectNode object = protobuf(body, target);
-            return conform(object, target, validation, List.of());
+            return conform(object, target, validation, List.of(), false);
         }
+        return decodeText(body, encoding, target, validation, false);
+    }
+
+    /**
+     * Reads the configuration of a server-side apply. Unlike {@link #decode}, it keeps null fields and empty lists and maps,
+     * because the field manager owns them.
+     */
+    public Decoded decodeApplied(byte[] body, Target target, FieldValidation validation) {
+        return decodeText(body, Encoding.YAML, target, validation, true);
+    }
+
+    private Decoded decodeText(
+            byte[] body, Encoding encoding, Target target, FieldValidation validation, boolean isApplied) {
         Document document = document(body, encoding, target);
         if (!(document.root() instanceof ObjectNode object)) {
             throw unrecognized(
@@ -51,7 +64,7 @@ public final class ObjectCodec {
         identify(object, target);
         List<String> problems = new ArrayList<>();
         document.duplicates().forEach(path -> problems.add("duplicate field \"" + path + "\""));
-        return conform(object, target, validation, problems);
+        return conform(object, target, validation, problems, isApplied);
     }
 
     /**
@@ -61,7 +74,7 @@ public final class ObjectCodec {
      */
     public Decoded conform(ObjectNode object, Target target, FieldValidation validation) {
         identify(object, target);
-        return conform(object, target, validation, List.of());
+        return conform(object, target, validation, List.of(), false);
     }
 
     private ObjectNode protobuf(byte[] body, Target target) {
@@ -161,8 +174,9 @@ public final class ObjectCodec {
                                 target.kind().kind()));
     }
 
-    private Decoded conform(ObjectNode object, Target target, FieldValidation validation, List<String> duplicates) {
-        Conformer conformer = new Conformer(catalogue);
+    private Decoded conform(
+            ObjectNode object, Target target, FieldValidation validation, List<String> duplicates, boolean isApplied) {
+        Conformer conformer = new Conformer(catalogue, isApplied);
         try {
             conformer.conform(object, target.schema());
         } catch (TypeMismatch e) {

@@ -2,7 +2,10 @@ package io.kvorum.apimachinery.codec;
 
 import io.kvorum.apimachinery.schema.ObjectSchema.FieldType;
 import io.kvorum.apimachinery.schema.ObjectSchema.FieldType.Scalar;
+import io.kvorum.apimachinery.schema.ObjectSchema.Form;
+import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.model.Quantity;
+import java.math.RoundingMode;
 import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
@@ -42,11 +45,34 @@ final class ScalarForm {
             case MICRO_TIME ->
                 NODES.stringNode(MICROS.format(time(value.stringValue()).atOffset(ZoneOffset.UTC)));
             case BASE64 -> base64(value);
-            case STRING, DURATION, BOOLEAN, INT32, INT64, DOUBLE, INT_OR_STRING -> value;
+            case DOUBLE -> value.isIntegralNumber() ? value : number(value.doubleValue());
+            case STRING, DURATION, BOOLEAN, INT32, INT64, INT_OR_STRING -> value;
         };
     }
 
-    /** What a null inside a map means: the zero value. */
+    /** Whether the value is the zero value of its Go type. A quantity and an int-or-string are structs, which are never empty. */
+    static boolean isZero(JsonNode value, Form form) {
+        return switch (form) {
+            case STRING, BASE64 -> value.isString() && value.stringValue().isEmpty();
+            case BOOLEAN -> value.isBoolean() && !value.booleanValue();
+            case INT32, INT64, DOUBLE -> value.isNumber() && value.asDouble() == 0;
+            case TIME -> value.stringValue("").equals("0001-01-01T00:00:00Z");
+            case MICRO_TIME -> value.stringValue("").equals("0001-01-01T00:00:00.000000Z");
+            case QUANTITY, INT_OR_STRING, DURATION -> false;
+        };
+    }
+
+    /** Rounds a canonical quantity away from zero to thousandths, the precision of resource lists. */
+    static JsonNode roundedUpToMilli(JsonNode value) {
+        String text = value.stringValue("");
+        if (!text.endsWith("u") && !text.endsWith("n") && !text.contains("e-")) {
+            return value;
+        }
+        Quantity exact = Quantity.parse(text);
+        return NODES.stringNode(new Quantity(exact.amount().setScale(3, RoundingMode.UP), exact.format()).toString());
+    }
+
+    /** The zero value, which a null stands for in a list or map. */
     static JsonNode zero(FieldType type) {
         return switch (type) {
             case Scalar scalar ->
@@ -60,6 +86,13 @@ final class ScalarForm {
             case FieldType.ListOf _ -> NODES.arrayNode();
             case FieldType.Free() -> NODES.nullNode();
         };
+    }
+
+    /** Go writes a whole float without a fraction. */
+    static JsonNode number(double value) {
+        return value == Math.rint(value) && Math.abs(value) < 0x1p63
+                ? Tree.whole((long) value)
+                : NODES.numberNode(value);
     }
 
     private static JsonNode quantity(JsonNode value) {

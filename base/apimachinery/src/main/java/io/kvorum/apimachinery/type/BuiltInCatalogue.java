@@ -37,9 +37,13 @@ public final class BuiltInCatalogue implements Catalogue {
         resources = List.copyOf(sorted.values());
     }
 
-    /** Reads names and verbs; schemas are unpacked one by one when first asked for. */
+    private static final class Loaded {
+        private static final BuiltInCatalogue INSTANCE = new BuiltInCatalogue(CatalogueFile.read());
+    }
+
+    /** The shared instance. The first call reads names and verbs; each schema is unpacked on first use. */
     public static BuiltInCatalogue load() {
-        return new BuiltInCatalogue(CatalogueFile.read());
+        return Loaded.INSTANCE;
     }
 
     @Override

@@ -1,0 +1,127 @@
+package io.kvorum.apimachinery.codec;
+
+import io.kvorum.apimachinery.codec.GoFields.Field;
+import io.kvorum.apimachinery.codec.GoFields.Struct;
+import io.kvorum.apimachinery.schema.ObjectSchema.FieldType;
+import io.kvorum.apimachinery.schema.ObjectSchema.FieldType.Scalar;
+import io.kvorum.apimachinery.schema.ObjectSchema.Form;
+import io.kvorum.apimachinery.type.BuiltInCatalogue;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.NullNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/**
+ * Gives an object of a built-in type the form that it has after a round trip through upstream's Go struct, so that two objects
+ * with the same meaning are equal trees. Empty optional fields are removed, and fields that Go always writes are added. Works in
+ * place and leaves values of the wrong type alone. Thread-safe.
+ */
+public final class Normalizer {
+    private static final GoFields FIELDS = new GoFields(BuiltInCatalogue.load());
+    private static final String CORE_TYPES = "io.k8s.api.core.v1.";
+
+    private Normalizer() {}
+
+    /** Normalizes the object; one of a custom type stays as it is. */
+    public static void normalize(String schema, ObjectNode object) {
+        Struct struct = FIELDS.struct(schema);
+        if (struct == null) {
+            return;
+        }
+        for (Iterator<Map.Entry<String, JsonNode>> entries = object.properties().iterator(); entries.hasNext(); ) {
+            if (!normalizeField(struct, entries.next())) {
+                entries.remove();
+            }
+        }
+        for (Field field : struct.alwaysWritten()) {
+            if (!object.has(field.name())) {
+                object.set(field.name(), absent(field));
+            }
+        }
+    }
+
+    /** The names of the fields that every normalized object of the type has. */
+    public static List<String> alwaysWritten(String schema) {
+        Struct struct = FIELDS.struct(schema);
+        return struct == null
+                ? List.of()
+                : struct.alwaysWritten().stream().map(Field::name).toList();
+    }
+
+    /** Returns false if the field is to be removed. */
+    private static boolean normalizeField(Struct struct, Map.Entry<String, JsonNode> entry) {
+        boolean isSchema = struct.name().equals(NestedSchemas.SCHEMA);
+        Field field = struct.fields().get(entry.getKey());
+        if (field == null) {
+            return !isSchema; // earlier releases stored unknown keys in nested schemas
+        }
+        JsonNode value = entry.getValue();
+        if (value.isNull() || (!field.isPointer() && isEmpty(field.type(), value))) {
+            if (field.isAlwaysWritten()) {
+                entry.setValue(absent(field));
+            }
+            return field.isAlwaysWritten();
+        }
+        entry.setValue(value(struct, field.type(), value));
+        if (isSchema) {
+            NestedSchemas.forEach(field.name(), value, nested -> normalize(NestedSchemas.SCHEMA, nested));
+        }
+        return true;
+    }
+
+    private static boolean isEmpty(FieldType type, JsonNode value) {
+        return switch (type) {
+            case Scalar scalar -> ScalarForm.isZero(value, scalar.form());
+            case FieldType.ListOf _, FieldType.MapOf _ -> value.isContainer() && value.isEmpty();
+            case FieldType.Reference _, FieldType.Free() -> false;
+        };
+    }
+
+    private static JsonNode absent(Field field) {
+        boolean isNull = field.isPointer()
+                || switch (field.type()) {
+                    case Scalar scalar ->
+                        scalar.form() == Form.TIME || scalar.form() == Form.MICRO_TIME || scalar.form() == Form.BASE64;
+                    case FieldType.ListOf _, FieldType.MapOf _, FieldType.Free() -> true;
+                    case FieldType.Reference _ -> false;
+                };
+        return isNull ? NullNode.getInstance() : zero(field.type());
+    }
+
+    private static JsonNode zero(FieldType type) {
+        JsonNode zero = ScalarForm.zero(type);
+        if (type instanceof FieldType.Reference(String schema)) {
+            normalize(schema, (ObjectNode) zero);
+        }
+        return zero;
+    }
+
+    private static JsonNode value(Struct owner, FieldType type, JsonNode value) {
+        if (value.isNull()) {
+            return zero(type);
+        }
+        if (type instanceof FieldType.Reference reference && value instanceof ObjectNode object) {
+            normalize(reference.schema(), object);
+        } else if (type instanceof FieldType.ListOf list && value instanceof ArrayNode items) {
+            for (int i = 0; i < items.size(); i++) {
+                items.set(i, value(owner, list.item(), items.get(i)));
+            }
+        } else if (type instanceof FieldType.MapOf map && value instanceof ObjectNode entries) {
+            boolean isResourceList = isResourceList(owner, map);
+            for (Map.Entry<String, JsonNode> entry : entries.properties()) {
+                JsonNode normalized = value(owner, map.value(), entry.getValue());
+                entry.setValue(isResourceList ? ScalarForm.roundedUpToMilli(normalized) : normalized);
+            }
+        }
+        return value;
+    }
+
+    private static boolean isResourceList(Struct owner, FieldType.MapOf map) {
+        return map.value() instanceof Scalar scalar
+                && scalar.form() == Form.QUANTITY
+                && owner.name().startsWith(CORE_TYPES);
+    }
+}
