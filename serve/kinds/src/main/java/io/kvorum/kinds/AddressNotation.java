@@ -1,6 +1,7 @@
 package io.kvorum.kinds;
 
 import io.kvorum.apimachinery.tree.Tree;
+import io.kvorum.apimachinery.validation.Field;
 import io.kvorum.apimachinery.validation.Place;
 import io.kvorum.apimachinery.validation.Problems;
 import io.kvorum.model.IpNetwork;
@@ -59,10 +60,26 @@ public final class AddressNotation {
         }
     }
 
-    /** In upstream's words. */
+    /** Rejects an IP address in a field for a host name. */
+    public static void checkNotAnAddress(Field host) {
+        if (IpNetwork.address(host.text()).isPresent()) {
+            host.invalid("must be a DNS name, not an IP address");
+        }
+    }
+
+    /** Validates a CIDR that upstream reports under another path than its own. */
+    public static void checkNetwork(Field network) {
+        complaint(AddressField.network(""), network.text()).ifPresent(network::invalid);
+    }
+
     public static List<String> warnings(Kind kind, ObjectNode object) {
+        return warnings(kind.addressFields(), object);
+    }
+
+    /** Warns of IPv6 values that are not in canonical form. */
+    public static List<String> warnings(List<AddressField> fields, ObjectNode object) {
         List<String> warnings = new ArrayList<>();
-        for (AddressField field : kind.addressFields()) {
+        for (AddressField field : fields) {
             each(object, field, (place, text) -> {
                 String best = canonical(text);
                 if (text.contains(":") && complaint(field, text).isEmpty() && !text.equals(best)) {
@@ -124,7 +141,8 @@ public final class AddressNotation {
 
     private static void each(JsonNode node, Place at, List<String> path, BiConsumer<Place, String> visitor) {
         if (path.isEmpty()) {
-            if (!node.asString("").isEmpty()) {
+            boolean isListItem = at.path().endsWith("]");
+            if (isListItem || !node.asString("").isEmpty()) {
                 visitor.accept(at, node.asString(""));
             }
             return;

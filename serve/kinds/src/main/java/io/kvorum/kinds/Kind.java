@@ -6,6 +6,7 @@ import io.kvorum.apimachinery.table.Layout;
 import io.kvorum.apimachinery.type.ResourceType;
 import io.kvorum.apimachinery.validation.KindRules;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -75,6 +76,11 @@ public interface Kind extends Strategy {
     /** Where the {@code scale} subresource, if there is one, finds its numbers. */
     default ScalePaths scale() {
         return ScalePaths.STANDARD;
+    }
+
+    /** The warning for every request to a deprecated version. */
+    default Optional<String> deprecation() {
+        return Optional.empty();
     }
 
     /** The table that kubectl prints. */

@@ -16,6 +16,9 @@ public interface Strategy {
     /** Puts back what a write of the status alone may not change. */
     default void prepareStatus(ObjectNode next, ObjectNode old) {}
 
+    /** Sets the timestamps that the server maintains in a status, on a write to a status or approval subresource. */
+    default void stampStatus(ObjectNode next, ObjectNode old, Instant now) {}
+
     /** How long the object is given to end; 0 for at once. */
     default long graceSeconds(ObjectNode object, @Nullable Long asked) {
         return 0;

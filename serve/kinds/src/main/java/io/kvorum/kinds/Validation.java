@@ -68,6 +68,9 @@ public final class Validation {
             addNew(object, before, (each, found) -> checkContent(type, kind, each, found), problems);
             AddressNotation.check(kind, object, before, problems);
             kind.rules().checkExpressions(object, before, problems);
+        } else if (!Tree.at(object, "metadata", "annotations").equals(Tree.at(before, "metadata", "annotations"))) {
+            // Some kinds have rules for their annotations.
+            addNew(object, before, kind.rules()::check, problems);
         }
         return problems.causes();
     }

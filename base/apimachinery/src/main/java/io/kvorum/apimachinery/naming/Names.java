@@ -4,6 +4,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** The shapes of names. Each check gives upstream's complaints, none for a good name. Any thread. */
 public final class Names {
@@ -41,6 +42,20 @@ public final class Names {
                 "a lowercase RFC 1123 subdomain must consist of lower case alphanumeric characters, '-' or '.', and"
                         + " must start and end with an alphanumeric character (e.g. 'example.com', regex used for"
                         + " validation is '" + SUBDOMAIN + "')");
+    }
+
+    /** A DNS name of at least two labels, with or without a final dot. */
+    public static List<String> fullyQualifiedDomain(String name) {
+        String bare = name.endsWith(".") ? name.substring(0, name.length() - 1) : name;
+        List<String> complaints = dns1123Subdomain(bare);
+        if (complaints.isEmpty() && !bare.contains(".")) {
+            return List.of("should be a domain with at least two segments separated by dots");
+        }
+        return complaints.isEmpty()
+                ? Stream.of(bare.split("\\."))
+                        .flatMap(label -> dns1123Label(label).stream())
+                        .toList()
+                : complaints;
     }
 
     /** Starts with a letter, as a kind's or version's name. */

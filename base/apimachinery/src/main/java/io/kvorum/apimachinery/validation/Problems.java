@@ -125,6 +125,10 @@ public final class Problems {
         add("FieldValueForbidden", "Forbidden", detail, at);
     }
 
+    public void internal(Place at, String detail) {
+        add("InternalError", "Internal error", detail, at);
+    }
+
     public void tooLong(Place at, int maxBytes) {
         add("FieldValueTooLong", "Too long", "may not be more than " + maxBytes + " bytes", at);
     }

@@ -11,7 +11,10 @@ import io.kvorum.apimachinery.validation.KindRules;
 import io.kvorum.kinds.Kind;
 import io.kvorum.kinds.Trait;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
@@ -19,7 +22,8 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** CertificateSigningRequests: what they ask for stays as it was made, and they are approved through their own URL alone. */
 public final class CertificateSigningRequest implements Kind {
-    private static final FieldLabels FIELDS = FieldLabels.own().plain("spec.signerName");
+    private static final FieldLabels FIELDS =
+            FieldLabels.own().plain("spec.signerName").without("metadata.namespace");
     private static final List<String> DECISIONS = List.of("Approved", "Denied");
 
     @Override
@@ -29,7 +33,7 @@ public final class CertificateSigningRequest implements Kind {
 
     @Override
     public Set<Trait> traits() {
-        return Set.of(Trait.REQUIRED_BY_RULES, Trait.WITHOUT_GENERATION);
+        return Set.of(Trait.VALIDATED_BY_RULES, Trait.WITHOUT_GENERATION);
     }
 
     @Override
@@ -62,6 +66,27 @@ public final class CertificateSigningRequest implements Kind {
         } else {
             status.set("conditions", conditions);
         }
+    }
+
+    /** A condition whose status stays the same keeps its transition time. */
+    @Override
+    public void stampStatus(ObjectNode next, ObjectNode old, Instant now) {
+        String time = now.truncatedTo(ChronoUnit.SECONDS).toString();
+        for (ObjectNode condition : Tree.objects(next, "status", "conditions")) {
+            String transition = condition(old, Tree.text(condition, "type"))
+                    .filter(stored -> Tree.text(stored, "status").equals(Tree.text(condition, "status")))
+                    .map(stored -> Tree.text(stored, "lastTransitionTime"))
+                    .filter(stored -> !stored.isEmpty())
+                    .orElse(time);
+            Tree.fill(condition, "lastUpdateTime", time);
+            Tree.fill(condition, "lastTransitionTime", transition);
+        }
+    }
+
+    static Optional<ObjectNode> condition(ObjectNode request, String type) {
+        return Tree.objects(request, "status", "conditions").stream()
+                .filter(each -> Tree.text(each, "type").equals(type))
+                .findFirst();
     }
 
     private static boolean isDecision(JsonNode condition) {

@@ -8,6 +8,7 @@ import io.kvorum.apimachinery.validation.Place;
 import io.kvorum.apimachinery.validation.Problems;
 import io.kvorum.kinds.Kind;
 import io.kvorum.kinds.Trait;
+import java.util.List;
 import java.util.Set;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
@@ -21,10 +22,25 @@ public final class Lease implements Kind {
         return Lease::check;
     }
 
+    /** Drops the fields of coordinated leader election, whose feature gate is off by default. */
+    @Override
+    public void prepareCreate(ObjectNode object) {
+        prepareUpdate(object, Tree.object());
+    }
+
+    @Override
+    public void prepareUpdate(ObjectNode next, ObjectNode old) {
+        for (String field : List.of("strategy", "preferredHolder")) {
+            if (!Tree.has(old, "spec", field)) {
+                Tree.objectAt(next, "spec").ifPresent(spec -> spec.remove(field));
+            }
+        }
+    }
+
     @Override
     public Set<Trait> traits() {
         return Set.of(
-                Trait.REQUIRED_BY_RULES,
+                Trait.VALIDATED_BY_RULES,
                 Trait.WITHOUT_GENERATION,
                 Trait.CREATED_BY_UPDATE,
                 Trait.NEEDS_VERSION_TO_UPDATE);

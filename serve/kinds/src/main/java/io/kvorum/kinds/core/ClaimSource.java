@@ -1,9 +1,10 @@
 package io.kvorum.kinds.core;
 
+import io.kvorum.apimachinery.naming.Names;
 import io.kvorum.apimachinery.tree.Tree;
-import io.kvorum.apimachinery.validation.Place;
-import io.kvorum.apimachinery.validation.Problems;
+import io.kvorum.apimachinery.validation.Field;
 import java.util.Set;
+import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -21,6 +22,9 @@ final class ClaimSource {
 
     /** Copies the field that is there to the one that is not; one that the older field does not take is dropped, as documented. */
     static void align(ObjectNode spec) {
+        if (!Tree.text(spec, NEW, "namespace").isEmpty()) {
+            spec.remove(NEW); // cross-namespace sources are an alpha feature
+        }
         boolean hasOld = Tree.has(spec, OLD);
         boolean hasNew = Tree.has(spec, NEW);
         if (hasOld && !hasNew) {
@@ -29,8 +33,8 @@ final class ClaimSource {
             } else {
                 spec.remove(OLD);
             }
-        } else if (hasNew && !hasOld && Tree.text(spec, NEW, "namespace").isEmpty()) {
-            spec.set(OLD, spec.get(NEW).deepCopy());
+        } else if (hasNew && !hasOld) {
+            spec.set(OLD, Tree.ensureObject(spec, NEW).deepCopy().without("namespace"));
         }
     }
 
@@ -38,21 +42,33 @@ final class ClaimSource {
         return Tree.text(source, "apiGroup") + "/" + Tree.text(source, "kind");
     }
 
-    static void check(JsonNode spec, Place place, Problems problems) {
-        if (!Tree.has(spec, NEW)) {
+    static void check(Field spec) {
+        Field source = spec.get(OLD);
+        Field reference = spec.get(NEW);
+        source.ifPresent(ClaimSource::reference);
+        reference.ifPresent(ClaimSource::reference);
+        reference.get("namespace").checkUnlessEmpty(Names::dns1123Label);
+        if (!source.isPresent() || !reference.isPresent()) {
             return;
         }
-        JsonNode source = spec.get(NEW);
-        String kind = Tree.text(source, "kind");
-        if (Tree.text(source, "apiGroup").isEmpty() && !kind.equals(CLAIM)) {
-            problems.invalid(
-                    place.field(NEW), kind, "must be 'PersistentVolumeClaim' when referencing the default apiGroup");
+        if (!reference.get("namespace").isEmpty()) {
+            source.reportedAt(spec).invalid("may not be specified when dataSourceRef.namespace is specified");
+        } else if (Stream.of("apiGroup", "kind", "name")
+                .anyMatch(name ->
+                        !source.get(name).value().equals(reference.get(name).value()))) {
+            source.reportedAt(spec).invalid("must match dataSourceRef");
         }
-        boolean isSame = !Tree.has(spec, OLD)
-                || (kindOf(spec.get(OLD)).equals(kindOf(source))
-                        && Tree.text(spec, OLD, "name").equals(Tree.text(source, "name")));
-        if (!isSame) {
-            problems.invalid(place.field(OLD), Tree.text(spec, OLD, "name"), "must match dataSourceRef");
+    }
+
+    private static void reference(Field reference) {
+        reference.get("name").require();
+        reference.get("kind").require();
+        reference.get("apiGroup").checkUnlessEmpty(Names::dns1123Subdomain);
+        if (reference.get("apiGroup").isEmpty() && !reference.get("kind").is(CLAIM)) {
+            reference
+                    .get("kind")
+                    .reportedAt(reference)
+                    .invalid("must be 'PersistentVolumeClaim' when referencing the default apiGroup");
         }
     }
 }

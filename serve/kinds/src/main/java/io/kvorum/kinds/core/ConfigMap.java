@@ -17,7 +17,7 @@ public final class ConfigMap implements Kind {
 
     @Override
     public Set<Trait> traits() {
-        return Set.of(Trait.REQUIRED_BY_RULES, Trait.WITHOUT_GENERATION);
+        return Set.of(Trait.VALIDATED_BY_RULES, Trait.WITHOUT_GENERATION);
     }
 
     @Override
@@ -28,7 +28,7 @@ public final class ConfigMap implements Kind {
                                 + Tree.at(row.object(), "binaryData").size())
                         .age(),
                 Column.named(),
-                Column.number("Data", "How many entries it has."),
+                Column.text("Data", "How many entries it has."),
                 Column.age());
     }
 }

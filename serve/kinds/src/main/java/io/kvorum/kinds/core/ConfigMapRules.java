@@ -31,7 +31,7 @@ public final class ConfigMapRules implements KindRules {
             key(Place.of("binaryData"), entry.getKey(), problems);
             bytes += decodedLength(entry.getValue());
         }
-        size(bytes, problems, "");
+        size(bytes, problems, "[]");
     }
 
     public static void key(Place data, String key, Problems problems) {

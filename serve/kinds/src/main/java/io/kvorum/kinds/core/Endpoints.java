@@ -9,8 +9,8 @@ import io.kvorum.apimachinery.table.Column;
 import io.kvorum.apimachinery.table.Layout;
 import io.kvorum.apimachinery.table.Row;
 import io.kvorum.apimachinery.tree.Tree;
+import io.kvorum.apimachinery.validation.Field;
 import io.kvorum.apimachinery.validation.KindRules;
-import io.kvorum.apimachinery.validation.Place;
 import io.kvorum.apimachinery.validation.Problems;
 import io.kvorum.kinds.AddressField;
 import io.kvorum.kinds.Kind;
@@ -18,9 +18,9 @@ import io.kvorum.kinds.Trait;
 import io.kvorum.model.IpNetwork;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
-import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /** Endpoints: the older form of EndpointSlices. */
@@ -49,8 +49,13 @@ public final class Endpoints implements Kind {
     }
 
     @Override
+    public Optional<String> deprecation() {
+        return Optional.of("v1 Endpoints is deprecated in v1.33+; use discovery.k8s.io/v1 EndpointSlice");
+    }
+
+    @Override
     public Set<Trait> traits() {
-        return Set.of(Trait.REQUIRED_BY_RULES, Trait.WITHOUT_GENERATION, Trait.CREATED_BY_UPDATE);
+        return Set.of(Trait.VALIDATED_BY_RULES, Trait.WITHOUT_GENERATION, Trait.CREATED_BY_UPDATE);
     }
 
     @Override
@@ -83,43 +88,23 @@ public final class Endpoints implements Kind {
     }
 
     private static void check(ObjectNode object, Problems problems) {
-        List<ObjectNode> subsets = Tree.objects(object, "subsets");
-        for (int i = 0; i < subsets.size(); i++) {
-            Place at = Place.of("subsets").index(i);
-            ObjectNode subset = subsets.get(i);
-            if (Tree.list(subset, "addresses").isEmpty()
-                    && Tree.list(subset, "notReadyAddresses").isEmpty()) {
-                problems.required(at, "must specify `addresses` or `notReadyAddresses`");
+        for (Field subset : Field.root(object, problems).get("subsets").items()) {
+            if (subset.get("addresses").isEmpty()
+                    && subset.get("notReadyAddresses").isEmpty()) {
+                subset.required("must specify `addresses` or `notReadyAddresses`");
             }
-            for (String list : List.of("addresses", "notReadyAddresses")) {
-                List<ObjectNode> addresses = Tree.objects(subset, list);
-                for (int j = 0; j < addresses.size(); j++) {
-                    endpoint(
-                            Tree.text(addresses.get(j), "ip"),
-                            at.field(list).index(j).field("ip"),
-                            problems);
-                }
-            }
-            ports(Tree.objects(subset, "ports"), at.field("ports"), problems);
+            subset.get("addresses").items().forEach(Endpoints::address);
+            subset.get("notReadyAddresses").items().forEach(Endpoints::address);
+            Field ports = subset.get("ports");
+            ports.items().forEach(port -> PortRules.check(port, ports.size() > 1));
         }
     }
 
-    private static void endpoint(String ip, Place at, Problems problems) {
-        if (IpNetwork.address(ip).isEmpty()) {
-            problems.invalid(at, ip, IpNetwork.NO_ADDRESS);
+    private static void address(Field address) {
+        if (IpNetwork.address(address.get("ip").text()).isEmpty()) {
+            address.get("ip").invalid(IpNetwork.NO_ADDRESS);
         }
-    }
-
-    private static void ports(List<ObjectNode> ports, Place list, Problems problems) {
-        for (int i = 0; i < ports.size(); i++) {
-            JsonNode port = ports.get(i);
-            String name = Tree.text(port, "name");
-            if (!name.isEmpty()) {
-                problems.invalid(list.index(i).field("name"), name, Names.dns1123Label(name));
-            } else if (ports.size() > 1) {
-                problems.required(list.index(i).field("name"));
-            }
-            problems.port(list.index(i).field("port"), Tree.number(port, "port"));
-        }
+        address.get("hostname").checkUnlessEmpty(Names::dns1123Label);
+        address.get("nodeName").checkIfPresent(Names::dns1123Subdomain);
     }
 }

@@ -1,16 +1,13 @@
 package io.kvorum.kinds.core;
 
+import io.kvorum.apimachinery.naming.Names;
 import io.kvorum.apimachinery.selector.FieldLabels;
 import io.kvorum.apimachinery.table.Layout;
-import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.validation.KindRules;
-import io.kvorum.apimachinery.validation.Place;
-import io.kvorum.apimachinery.validation.Problems;
 import io.kvorum.kinds.Kind;
 import io.kvorum.kinds.Trait;
 import java.util.List;
 import java.util.Set;
-import tools.jackson.databind.node.ObjectNode;
 
 /** Events as the core group has them: they stand beside what they tell of. */
 public final class Event implements Kind {
@@ -35,12 +32,12 @@ public final class Event implements Kind {
 
     @Override
     public KindRules rules() {
-        return Event::check;
+        return new EventRules("involvedObject", "message", "reportingComponent");
     }
 
     @Override
     public Set<Trait> traits() {
-        return Set.of(Trait.REQUIRED_BY_RULES, Trait.WITHOUT_GENERATION, Trait.CREATED_BY_UPDATE);
+        return Set.of(Trait.VALIDATED_BY_RULES, Trait.WITHOUT_GENERATION, Trait.CREATED_BY_UPDATE);
     }
 
     @Override
@@ -53,10 +50,8 @@ public final class Event implements Kind {
         return EventTable.LAYOUT;
     }
 
-    private static void check(ObjectNode object, Problems problems) {
-        String namespace = Tree.text(object, "involvedObject", "namespace");
-        if (!namespace.isEmpty() && !namespace.equals(Tree.text(object, "metadata", "namespace"))) {
-            problems.invalid(Place.of("involvedObject", "namespace"), namespace, "does not match event.namespace");
-        }
+    @Override
+    public List<String> checkName(String name) {
+        return Names.pathSegment(name);
     }
 }

@@ -22,7 +22,7 @@ public final class EventTable {
             Column.wide("Source", "Who reports it."),
             Column.text("Message", "What happened."),
             Column.wide("First Seen", "When this was first observed."),
-            new Column("Count", "integer", "", "How often this was observed.", 1),
+            Column.wide("Count", "How often this was observed."),
             new Column("Name", "string", "name", "What the event is called.", 1));
 
     private EventTable() {}

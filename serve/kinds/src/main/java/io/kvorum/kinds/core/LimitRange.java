@@ -32,6 +32,12 @@ public final class LimitRange implements Kind {
         });
     }
 
+    /** A LimitRange without a name gets a UUID as its name. */
+    @Override
+    public void prepareCreate(ObjectNode object) {
+        Tree.fill(ensureObject(object, "metadata"), "name", Tree.text(object, "metadata", "uid"));
+    }
+
     @Override
     public KindRules rules() {
         return new LimitRangeRules();
@@ -39,6 +45,6 @@ public final class LimitRange implements Kind {
 
     @Override
     public Set<Trait> traits() {
-        return Set.of(Trait.WITHOUT_GENERATION, Trait.CREATED_BY_UPDATE);
+        return Set.of(Trait.VALIDATED_BY_RULES, Trait.WITHOUT_GENERATION, Trait.CREATED_BY_UPDATE);
     }
 }

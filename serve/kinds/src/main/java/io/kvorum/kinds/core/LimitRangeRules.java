@@ -1,6 +1,8 @@
 package io.kvorum.kinds.core;
 
+import io.kvorum.apimachinery.naming.Names;
 import io.kvorum.apimachinery.tree.Tree;
+import io.kvorum.apimachinery.validation.Field;
 import io.kvorum.apimachinery.validation.KindRules;
 import io.kvorum.apimachinery.validation.Place;
 import io.kvorum.apimachinery.validation.Problems;
@@ -8,16 +10,18 @@ import io.kvorum.kinds.pod.ResourceRules;
 import io.kvorum.model.Quantity;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /** LimitRanges. */
 final class LimitRangeRules implements KindRules {
     /** @param words for messages */
     private record Bound(String field, String words) {
-        Optional<Quantity> of(ObjectNode limit, String resource) {
+        Optional<Quantity> of(JsonNode limit, String resource) {
             return ResourceRules.quantity(Tree.text(limit, field, resource));
         }
     }
@@ -26,6 +30,8 @@ final class LimitRangeRules implements KindRules {
     private static final Bound REQUEST = new Bound("defaultRequest", "default request");
     private static final Bound DEFAULT = new Bound("default", "default");
     private static final Bound MAX = new Bound("max", "max");
+    private static final Bound RATIO = new Bound("maxLimitRequestRatio", "ratio");
+    private static final double ROUNDING_ERROR = 1e-9;
 
     /** The lower bound must not be above the higher one; {@code blamed} is the one that the message names. */
     private record Order(Bound lower, Bound higher, Bound blamed) {}
@@ -41,52 +47,91 @@ final class LimitRangeRules implements KindRules {
     @Override
     public void check(ObjectNode object, Problems problems) {
         Set<String> types = new HashSet<>();
-        List<ObjectNode> limits = Tree.objects(object, "spec", "limits");
-        for (int i = 0; i < limits.size(); i++) {
-            Place at = Place.of("spec", "limits").index(i);
-            String type = Tree.text(limits.get(i), "type");
-            if (!types.add(type)) {
-                problems.duplicate(at.field("type"), type);
+        for (Field limit : Field.root(object, problems).get("spec", "limits").items()) {
+            Field type = limit.get("type");
+            type.check(LimitRangeRules::typeName);
+            if (!types.add(type.text())) {
+                type.duplicate();
             }
-            type(type, limits.get(i), at, problems);
-            resources(limits.get(i), at, problems);
+            if (type.is("PersistentVolumeClaim")
+                    && !limit.get("min", "storage").isPresent()
+                    && !limit.get("max", "storage").isPresent()) {
+                limit.get("limits")
+                        .required("either minimum or maximum storage value is required, but neither was provided");
+            }
+            resources(type.is("Pod") ? withoutDefaults(limit) : limit);
         }
     }
 
-    private static void type(String type, ObjectNode limit, Place at, Problems problems) {
-        if (type.equals("Pod")) {
-            for (Bound bound : List.of(DEFAULT, REQUEST)) {
-                if (!Tree.at(limit, bound.field).isEmpty()) {
-                    problems.forbidden(at.field(bound.field), "may not be specified when `type` is 'Pod'");
-                }
-            }
-        }
-        boolean limitsStorage = Tree.has(limit, "min", "storage") || Tree.has(limit, "max", "storage");
-        if (type.equals("PersistentVolumeClaim") && !limitsStorage) {
-            problems.required(
-                    at.field("limits"),
-                    "either minimum or maximum storage value is required, but neither was provided");
-        }
+    private static List<String> typeName(String type) {
+        List<String> complaints = Names.qualified(type);
+        boolean isKnown = type.contains("/")
+                || List.of("Pod", "Container", "PersistentVolumeClaim").contains(type);
+        return complaints.isEmpty() && !isKnown
+                ? List.of("must be a standard limit type or fully qualified")
+                : complaints;
     }
 
-    private static void resources(ObjectNode limit, Place at, Problems problems) {
+    /** Reports the defaults of a pod limit, and leaves them out of further checks. */
+    private static Field withoutDefaults(Field limit) {
+        ObjectNode rest = Tree.object().setAll((ObjectNode) limit.value());
+        for (Bound bound : List.of(DEFAULT, REQUEST)) {
+            if (!limit.get(bound.field).isEmpty()) {
+                limit.get(bound.field).forbidden("may not be specified when `type` is 'Pod'");
+            }
+            rest.remove(bound.field);
+        }
+        return Field.of(rest, limit.place(), limit.problems());
+    }
+
+    private static void resources(Field limit) {
+        boolean isOfContainers =
+                limit.get("type").is("Pod") || limit.get("type").is("Container");
         Set<String> names = new TreeSet<>();
-        List.of(MIN, MAX, DEFAULT, REQUEST)
-                .forEach(bound -> names.addAll(Tree.textMap(limit, bound.field).keySet()));
-        for (String name : names) {
-            ORDERS.forEach(order -> order(order, limit, name, at, problems));
+        for (Bound bound : List.of(MAX, MIN, DEFAULT, REQUEST, RATIO)) {
+            limit.get(bound.field).entries().forEach((name, entry) -> {
+                names.add(name);
+                limit.problems()
+                        .invalid(
+                                entry.place(),
+                                name,
+                                isOfContainers ? ResourceLists.containerResourceName(name) : ResourceLists.name(name));
+            });
         }
-        Tree.textMap(limit, "maxLimitRequestRatio").forEach((name, ratio) -> {
-            if (ResourceRules.quantity(ratio)
-                    .filter(each -> each.compareTo(Quantity.of(1)) < 0)
-                    .isPresent()) {
-                problems.invalid(
-                        at.field("maxLimitRequestRatio").key(name), ratio, "ratio %s is less than 1".formatted(ratio));
+        for (String name : names) {
+            ORDERS.forEach(order -> order(order, limit.value(), name, limit.place(), limit.problems()));
+            RATIO.of(limit.value(), name).ifPresent(ratio -> ratio(ratio, limit, name));
+            Optional<Quantity> request = REQUEST.of(limit.value(), name);
+            Optional<Quantity> defaultLimit = DEFAULT.of(limit.value(), name);
+            if (!ResourceLists.allowsOvercommit(name)
+                    && request.isPresent()
+                    && defaultLimit.isPresent()
+                    && !request.equals(defaultLimit)) {
+                limit.get(REQUEST.field)
+                        .key(name)
+                        .invalid("default value %s must equal to defaultRequest value %s in %s"
+                                .formatted(defaultLimit.get(), request.get(), name));
             }
-        });
+        }
     }
 
-    private static void order(Order order, ObjectNode limit, String resource, Place at, Problems problems) {
+    private static void ratio(Quantity ratio, Field limit, String resource) {
+        Field field = limit.get(RATIO.field).key(resource);
+        if (ratio.compareTo(Quantity.of(1)) < 0) {
+            field.invalid("ratio %s is less than 1".formatted(ratio));
+        }
+        Optional<Quantity> min = MIN.of(limit.value(), resource);
+        Optional<Quantity> max = MAX.of(limit.value(), resource);
+        if (min.isPresent() && max.isPresent()) {
+            double widest =
+                    max.get().amount().doubleValue() / min.get().amount().doubleValue();
+            if (ratio.amount().doubleValue() > widest + ROUNDING_ERROR) {
+                field.invalid(String.format(Locale.ROOT, "ratio %s is greater than max/min = %f", ratio, widest));
+            }
+        }
+    }
+
+    private static void order(Order order, JsonNode limit, String resource, Place at, Problems problems) {
         Optional<Quantity> low = order.lower.of(limit, resource);
         Optional<Quantity> high = order.higher.of(limit, resource);
         if (low.isPresent() && high.isPresent() && low.get().compareTo(high.get()) > 0) {

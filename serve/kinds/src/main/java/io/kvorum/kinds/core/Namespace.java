@@ -7,6 +7,7 @@ import io.kvorum.apimachinery.selector.FieldLabels;
 import io.kvorum.apimachinery.table.Column;
 import io.kvorum.apimachinery.table.Layout;
 import io.kvorum.apimachinery.tree.Tree;
+import io.kvorum.apimachinery.validation.KindRules;
 import io.kvorum.kinds.Kind;
 import io.kvorum.kinds.Trait;
 import java.time.Instant;
@@ -18,8 +19,10 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** Namespaces: they carry their name as a label and stay, terminating, until their content is gone. */
 public final class Namespace implements Kind {
-    private static final FieldLabels FIELDS =
-            FieldLabels.own().plain("status.phase").from("name", "", "metadata.name");
+    private static final FieldLabels FIELDS = FieldLabels.own()
+            .plain("status.phase")
+            .from("name", "", "metadata.name")
+            .without("metadata.namespace");
     private static final String FINALIZER = "kubernetes";
     private static final String NAME_LABEL = "kubernetes.io/metadata.name";
 
@@ -30,6 +33,12 @@ public final class Namespace implements Kind {
         if (!name.isEmpty()) {
             ensureObject(ensureObject(namespace, "metadata"), "labels").put(NAME_LABEL, name);
         }
+        Tree.fill(ensureObject(namespace, "status"), "phase", "Active");
+    }
+
+    @Override
+    public KindRules rules() {
+        return new NamespaceRules();
     }
 
     @Override
@@ -79,7 +88,7 @@ public final class Namespace implements Kind {
 
     @Override
     public Set<Trait> traits() {
-        return Set.of(Trait.WITHOUT_GENERATION);
+        return Set.of(Trait.VALIDATED_BY_RULES, Trait.WITHOUT_GENERATION);
     }
 
     @Override

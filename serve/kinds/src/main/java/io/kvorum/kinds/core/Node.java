@@ -16,16 +16,50 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** Nodes: their agents register them with their status in one go. */
 public final class Node implements Kind {
-    private static final FieldLabels FIELDS = FieldLabels.own().withAbsent("false", "spec.unschedulable");
+    private static final FieldLabels FIELDS =
+            FieldLabels.own().withAbsent("false", "spec.unschedulable").without("metadata.namespace");
 
     @Override
     public void setDefaults(ObjectNode node) {
+        objectAt(node, "spec").ifPresent(Node::alignPodCidrs);
         objectAt(node, "status").ifPresent(status -> {
             JsonNode capacity = Tree.at(status, "capacity");
             if (!Tree.has(status, "allocatable") && capacity.isObject()) {
                 status.set("allocatable", capacity.deepCopy());
             }
         });
+    }
+
+    /** Makes {@code podCIDR} the first of {@code podCIDRs}; if they disagree, {@code podCIDR} wins. */
+    private static void alignPodCidrs(ObjectNode spec) {
+        String single = Tree.text(spec, "podCIDR");
+        String first = Tree.text(spec.path("podCIDRs").path(0));
+        if (!single.isEmpty() && !single.equals(first)) {
+            spec.putArray("podCIDRs").add(single);
+        } else if (!first.isEmpty()) {
+            spec.put("podCIDR", first);
+        }
+    }
+
+    /** Drops the fields of the removed dynamic kubelet configuration. */
+    @Override
+    public void prepareCreate(ObjectNode object) {
+        objectAt(object, "spec").ifPresent(spec -> spec.remove("configSource"));
+        objectAt(object, "status").ifPresent(status -> status.remove("config"));
+    }
+
+    @Override
+    public void prepareUpdate(ObjectNode next, ObjectNode old) {
+        if (!Tree.has(old, "spec", "configSource")) {
+            objectAt(next, "spec").ifPresent(spec -> spec.remove("configSource"));
+        }
+    }
+
+    @Override
+    public void prepareStatus(ObjectNode next, ObjectNode old) {
+        if (!Tree.has(old, "status", "config")) {
+            objectAt(next, "status").ifPresent(status -> status.remove("config"));
+        }
     }
 
     @Override
@@ -40,7 +74,7 @@ public final class Node implements Kind {
 
     @Override
     public Set<Trait> traits() {
-        return Set.of(Trait.REQUIRED_BY_RULES, Trait.WITHOUT_GENERATION);
+        return Set.of(Trait.VALIDATED_BY_RULES, Trait.WITHOUT_GENERATION);
     }
 
     @Override

@@ -2,47 +2,98 @@ package io.kvorum.kinds.core;
 
 import io.kvorum.apimachinery.naming.Names;
 import io.kvorum.apimachinery.tree.Tree;
+import io.kvorum.apimachinery.validation.Field;
 import io.kvorum.apimachinery.validation.KindRules;
-import io.kvorum.apimachinery.validation.Place;
 import io.kvorum.apimachinery.validation.Problems;
+import io.kvorum.model.IpNetwork;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Nodes: a pod range or provider id, once given, stays. */
+/** Validates Nodes. */
 final class NodeRules implements KindRules {
-    private static final Place SPEC = Place.of("spec");
+    private static final List<String> EFFECTS = List.of("NoSchedule", "PreferNoSchedule", "NoExecute");
 
     @Override
     public void check(ObjectNode object, Problems problems) {
-        Set<String> seen = new HashSet<>();
-        List<ObjectNode> taints = Tree.objects(object, "spec", "taints");
-        for (int i = 0; i < taints.size(); i++) {
-            Place at = SPEC.field("taints").index(i);
-            String key = Tree.text(taints.get(i), "key");
-            String value = Tree.text(taints.get(i), "value");
-            String effect = Tree.text(taints.get(i), "effect");
-            problems.invalid(at.field("key"), key, Names.qualified(key));
-            problems.invalid(at.field("value"), value, Names.labelValue(value));
-            if (effect.isEmpty()) {
-                problems.required(at.field("effect"));
-            }
-            if (!seen.add(key + ":" + effect)) {
-                problems.duplicate(at, taints.get(i));
+        Field spec = Field.root(object, problems).get("spec");
+        taints(spec.get("taints").reportedAt("metadata.taints"));
+        Field cidrs = spec.get("podCIDRs");
+        long families = cidrs.texts().stream()
+                .flatMap(cidr -> IpNetwork.cidr(cidr).stream())
+                .map(IpNetwork::isIpv4)
+                .distinct()
+                .count();
+        if (cidrs.size() > 1 && families < cidrs.size()) {
+            cidrs.invalid("may specify no more than one CIDR for each IP family");
+        }
+    }
+
+    private static void taints(Field taints) {
+        Set<List<String>> seen = new HashSet<>();
+        for (Field taint : taints.items()) {
+            taint.get("key").check(Names::qualified);
+            taint.get("value").check(Names::labelValue);
+            taint.get("effect").requireOneOf(EFFECTS);
+            if (!seen.add(List.of(taint.get("key").text(), taint.get("effect").text()))) {
+                taint.duplicate();
             }
         }
     }
 
     @Override
-    public void checkChange(ObjectNode object, ObjectNode before, Problems problems) {
-        for (String field : List.of("podCIDR", "podCIDRs", "providerID")) {
-            boolean wasSet = Tree.has(before, "spec", field)
-                    && !Tree.scalar(before, "spec", field).equals("\"\"");
-            if (wasSet && !Tree.at(object, "spec", field).equals(Tree.at(before, "spec", field))) {
-                problems.forbidden(
-                        SPEC.field(field), "node updates may not change " + field + " except from \"\" to valid");
+    public void checkNew(ObjectNode object, Problems problems) {
+        resources(Field.root(object, problems).get("status"));
+    }
+
+    private static void resources(Field status) {
+        for (String list : List.of("capacity", "allocatable")) {
+            for (String name : status.get(list).value().propertyNames()) {
+                ResourceLists.checkQuantity(name, status.get(list, name));
             }
+        }
+        Field swap = status.get("nodeInfo", "swap", "capacity").reportedAt("status.nodeSwapStatus.capacity");
+        if (swap.isPresent() && swap.number() <= 0) {
+            swap.invalid("must be greater than zero");
+        }
+    }
+
+    @Override
+    public void checkChange(ObjectNode object, ObjectNode before, Problems problems) {
+        Field spec = Field.root(object, problems).get("spec");
+        Field old = Field.root(before, problems).get("spec");
+        for (String name : List.of("podCIDRs", "providerID")) {
+            if (!old.get(name).isEmpty()
+                    && !spec.get(name).value().equals(old.get(name).value())) {
+                spec.get(name)
+                        .forbidden("node updates may not change %s except from \"\" to valid"
+                                .formatted(name.replace("CIDRs", "CIDR")));
+            }
+        }
+        if (!spec.get("externalID").is(old.get("externalID").text())) {
+            spec.get("externalID").forbidden("may not be updated");
+        }
+    }
+
+    @Override
+    public void checkStatus(ObjectNode object, Problems problems) {
+        Field status = Field.root(object, problems).get("status");
+        resources(status);
+        Set<JsonNode> addresses = new HashSet<>();
+        for (Field address : status.get("addresses").items()) {
+            if (!addresses.add(address.value())) {
+                address.duplicate();
+            }
+        }
+    }
+
+    @Override
+    public void warn(ObjectNode object, @Nullable ObjectNode before, List<String> warnings) {
+        if (!Tree.text(object, "spec", "externalID").isEmpty()) {
+            warnings.add("spec.externalID: this field is deprecated, and is unused by Kubernetes");
         }
     }
 }

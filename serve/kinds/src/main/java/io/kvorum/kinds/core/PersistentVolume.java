@@ -11,8 +11,11 @@ import io.kvorum.apimachinery.table.Row;
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.validation.KindRules;
 import io.kvorum.kinds.Kind;
+import io.kvorum.kinds.OptionalField;
 import io.kvorum.kinds.Trait;
 import io.kvorum.kinds.pod.VolumeDefaults;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -21,13 +24,13 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** PersistentVolumes. */
 public final class PersistentVolume implements Kind {
-    private static final String CLASS_ANNOTATION = "volume.beta.kubernetes.io/storage-class";
+    private static final String PHASE_TIME = "lastPhaseTransitionTime";
 
     @Override
     public void setDefaults(ObjectNode volume) {
         ObjectNode spec = ensureObject(volume, "spec");
         fill(spec, "persistentVolumeReclaimPolicy", "Retain");
-        fill(spec, "volumeMode", "Filesystem");
+        OptionalField.fill(spec, "volumeMode", "Filesystem");
         VolumeDefaults.sharedSources(spec);
         fill(ensureObject(volume, "status"), "phase", "Pending");
     }
@@ -39,12 +42,29 @@ public final class PersistentVolume implements Kind {
 
     @Override
     public void prepareCreate(ObjectNode object) {
-        object.putObject("status").put("phase", "Pending");
+        object.putObject("status")
+                .put("phase", "Pending")
+                .put(PHASE_TIME, Tree.text(object, "metadata", "creationTimestamp"));
+    }
+
+    /** A time that the client sets itself is kept. */
+    @Override
+    public void stampStatus(ObjectNode next, ObjectNode old, Instant now) {
+        ObjectNode status = ensureObject(next, "status");
+        String given = Tree.text(status, PHASE_TIME);
+        String stored = Tree.text(old, "status", PHASE_TIME);
+        if (!Tree.text(status, "phase").equals(Tree.text(old, "status", "phase"))) {
+            if (given.isEmpty() || given.equals(stored)) {
+                status.put(PHASE_TIME, now.truncatedTo(ChronoUnit.SECONDS).toString());
+            }
+        } else if (!stored.isEmpty()) {
+            fill(status, PHASE_TIME, stored);
+        }
     }
 
     @Override
     public Set<Trait> traits() {
-        return Set.of(Trait.WITHOUT_GENERATION);
+        return Set.of(Trait.VALIDATED_BY_RULES, Trait.WITHOUT_GENERATION);
     }
 
     @Override
@@ -85,7 +105,7 @@ public final class PersistentVolume implements Kind {
     }
 
     static String storageClass(ObjectNode object) {
-        String annotated = Tree.text(object, "metadata", "annotations", CLASS_ANNOTATION);
+        String annotated = Tree.text(object, "metadata", "annotations", ClaimRules.CLASS_ANNOTATION);
         return orElse(annotated, Tree.text(object, "spec", "storageClassName"));
     }
 

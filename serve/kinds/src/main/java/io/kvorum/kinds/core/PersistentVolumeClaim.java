@@ -11,6 +11,7 @@ import io.kvorum.apimachinery.table.Row;
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.validation.KindRules;
 import io.kvorum.kinds.Kind;
+import io.kvorum.kinds.OptionalField;
 import io.kvorum.kinds.Trait;
 import java.util.Set;
 import tools.jackson.databind.node.ObjectNode;
@@ -19,7 +20,7 @@ import tools.jackson.databind.node.ObjectNode;
 public final class PersistentVolumeClaim implements Kind {
     @Override
     public void setDefaults(ObjectNode claim) {
-        fill(ensureObject(claim, "spec"), "volumeMode", "Filesystem");
+        OptionalField.fill(ensureObject(claim, "spec"), "volumeMode", "Filesystem");
         fill(ensureObject(claim, "status"), "phase", "Pending");
     }
 
@@ -30,7 +31,7 @@ public final class PersistentVolumeClaim implements Kind {
 
     @Override
     public Set<Trait> traits() {
-        return Set.of(Trait.REQUIRED_BY_RULES, Trait.WITHOUT_GENERATION);
+        return Set.of(Trait.VALIDATED_BY_RULES, Trait.WITHOUT_GENERATION);
     }
 
     @Override

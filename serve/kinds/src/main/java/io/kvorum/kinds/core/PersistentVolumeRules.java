@@ -2,140 +2,159 @@ package io.kvorum.kinds.core;
 
 import io.kvorum.apimachinery.naming.Names;
 import io.kvorum.apimachinery.tree.Tree;
+import io.kvorum.apimachinery.validation.Field;
 import io.kvorum.apimachinery.validation.KindRules;
 import io.kvorum.apimachinery.validation.Place;
 import io.kvorum.apimachinery.validation.Problems;
 import io.kvorum.apimachinery.validation.SelectorRules;
-import io.kvorum.kinds.pod.ResourceRules;
-import io.kvorum.kinds.pod.VolumeRules;
+import io.kvorum.kinds.DeprecatedNodeLabels;
+import io.kvorum.model.Quantity;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** PersistentVolumes: what they hold and where it lies stays. */
-final class PersistentVolumeRules implements KindRules {
-    private static final Place SPEC = Place.of("spec");
-
-    /** The fields of the spec that say where the data is. */
-    private static final List<String> SOURCES = List.of(
-            "awsElasticBlockStore",
-            "azureDisk",
-            "azureFile",
-            "cephfs",
-            "cinder",
-            "csi",
-            "fc",
-            "flexVolume",
-            "flocker",
-            "gcePersistentDisk",
-            "glusterfs",
-            "hostPath",
-            "iscsi",
-            "local",
-            "nfs",
-            "photonPersistentDisk",
-            "portworxVolume",
-            "quobyte",
-            "rbd",
-            "scaleIO",
-            "storageos",
-            "vsphereVolume");
-
-    /** What a driver may need once the volume shall grow, and which is added then. */
-    private static final List<String> EXPANSION_SECRETS = List.of("controllerExpandSecretRef", "nodeExpandSecretRef");
+/** Validates PersistentVolumes, and the inline volume spec of a VolumeAttachment. */
+public final class PersistentVolumeRules implements KindRules {
+    private static final String ATTRIBUTES_CLASS = "volumeAttributesClassName";
+    private static final String MOUNT_OPTIONS = "volume.beta.kubernetes.io/mount-options";
+    private static final String NOT_INLINE = "may not be specified in the context of inline volumes";
+    /** Node affinity is immutable, except that these labels may be replaced by their successors. */
+    private static final Map<String, String> STABLE_LABELS = Map.of(
+            "beta.kubernetes.io/arch", "kubernetes.io/arch",
+            "beta.kubernetes.io/os", "kubernetes.io/os",
+            "beta.kubernetes.io/instance-type", "node.kubernetes.io/instance-type",
+            "failure-domain.beta.kubernetes.io/region", "topology.kubernetes.io/region",
+            "failure-domain.beta.kubernetes.io/zone", "topology.kubernetes.io/zone");
 
     @Override
     public void check(ObjectNode object, Problems problems) {
-        JsonNode spec = Tree.at(object, "spec");
-        List<String> modes = Tree.texts(spec, "accessModes");
-        if (modes.isEmpty()) {
-            problems.required(SPEC.field("accessModes"));
-        } else if (modes.size() > 1 && modes.contains("ReadWriteOncePod")) {
-            problems.forbidden(SPEC.field("accessModes"), "may not use ReadWriteOncePod with other access modes");
+        Field spec = Field.root(object, problems).get("spec");
+        common(spec, Tree.text(object, "metadata", "name"));
+        capacity(spec.get("capacity"));
+        Field policy = spec.get("persistentVolumeReclaimPolicy");
+        policy.oneOfIfPresent(List.of("Delete", "Recycle", "Retain"));
+        if (policy.is("Recycle") && spec.get("hostPath", "path").text().matches("/[/.]*")) {
+            policy.forbidden("may not be 'recycle' for a hostPath mount of '/'");
         }
-        capacity(spec, problems);
-        List<String> sources =
-                SOURCES.stream().filter(each -> Tree.has(spec, each)).toList();
-        if (sources.isEmpty()) {
-            problems.required(SPEC, "must specify a volume type");
+        Field affinity = spec.get("nodeAffinity");
+        if (affinity.get("required").isPresent()) {
+            SelectorRules.nodeSelector(affinity.get("required"));
+        } else if (affinity.isPresent()) {
+            affinity.get("required").required("must specify required node constraints");
+        } else if (VolumeSourceRules.present(spec.value()).indexOf("local") == 0) {
+            affinity.required("Local volume requires node affinity");
         }
-        sources.stream()
-                .skip(1)
-                .forEach(each -> problems.forbidden(SPEC.field(each), "may not specify more than 1 volume type"));
-        for (String source : List.of("hostPath", "local")) {
-            String path = Tree.text(spec, source, "path");
-            if (VolumeRules.hasBacksteps(path)) {
-                problems.invalid(SPEC.fields(source, "path"), path, "must not contain '..'");
+        spec.get("storageClassName").checkUnlessEmpty(Names::dns1123Subdomain);
+        spec.get("volumeMode").oneOfIfPresent(ClaimRules.VOLUME_MODES);
+    }
+
+    public static void inlineSpec(Field spec) {
+        common(spec, "");
+        if (!spec.get("csi").isPresent()) {
+            spec.get("csi").required("has to be specified in the context of inline volumes");
+        }
+        for (String name : List.of("claimRef", "nodeAffinity")) {
+            spec.get(name).ifPresent(field -> field.forbidden(NOT_INLINE));
+        }
+        for (String name : List.of("capacity", "storageClassName")) {
+            if (!spec.get(name).isEmpty()) {
+                spec.get(name).forbidden(NOT_INLINE);
             }
         }
-        placement(spec, problems);
-        String storageClass = Tree.text(spec, "storageClassName");
-        if (!storageClass.isEmpty()) {
-            problems.invalid(SPEC.field("storageClassName"), storageClass, Names.dns1123Subdomain(storageClass));
+        Field policy = spec.get("persistentVolumeReclaimPolicy");
+        if (!policy.isEmpty() && !policy.is("Retain")) {
+            policy.forbidden("may only be Retain in the context of inline volumes");
+        }
+        Field mode = spec.get("volumeMode");
+        if (mode.isPresent() && !mode.is("Filesystem")) {
+            mode.forbidden("may not specify volumeMode other than Filesystem in the context of inline volumes");
         }
     }
 
-    private static void capacity(JsonNode spec, Problems problems) {
-        Place at = SPEC.field("capacity");
-        JsonNode capacity = Tree.at(spec, "capacity");
-        if (capacity.isEmpty()) {
-            problems.required(at);
-            return;
-        }
-        if (!Set.copyOf(capacity.propertyNames()).equals(Set.of("storage"))) {
-            problems.unsupported(at, capacity.toString(), List.of("storage"));
-        }
-        Tree.textMap(capacity)
-                .forEach((name, text) ->
-                        ResourceRules.positive(at.key(name), text, "must be greater than zero", problems));
+    private static void common(Field spec, String volumeName) {
+        spec.get("accessModes").require();
+        ClaimRules.accessModes(spec.get("accessModes"));
+        VolumeSourceRules.check(spec, volumeName);
+        spec.get(ATTRIBUTES_CLASS).ifPresent(name -> {
+            name.requireAndCheck(Names::dns1123Subdomain);
+            if (!spec.get("csi").isPresent()) {
+                spec.get("csi").required("has to be specified when using volumeAttributesClassName");
+            }
+        });
     }
 
-    private static void placement(JsonNode spec, Problems problems) {
-        Place at = SPEC.field("nodeAffinity");
-        if (Tree.has(spec, "nodeAffinity")) {
-            List<ObjectNode> terms = Tree.objects(spec, "nodeAffinity", "required", "nodeSelectorTerms");
-            if (!Tree.has(spec, "nodeAffinity", "required")) {
-                problems.required(at.field("required"), "must specify required node constraints");
-            } else if (terms.isEmpty()) {
-                problems.required(
-                        at.fields("required", "nodeSelectorTerms"), "must have at least one node selector term");
-            }
-            for (int i = 0; i < terms.size(); i++) {
-                SelectorRules.nodes(
-                        terms.get(i), at.fields("required", "nodeSelectorTerms").index(i), problems);
-            }
-        } else if (Tree.has(spec, "local")) {
-            problems.required(at, "Local volume requires node affinity");
+    private static void capacity(Field capacity) {
+        capacity.require();
+        if (capacity.size() != 1 || !capacity.key("storage").isPresent()) {
+            capacity.problems().unsupported(capacity.place(), capacity.value().toString(), List.of("storage"));
         }
-        boolean recyclesAll = Tree.text(spec, "persistentVolumeReclaimPolicy").equals("Recycle")
-                && Tree.text(spec, "hostPath", "path").matches("/+");
-        if (recyclesAll) {
-            problems.forbidden(
-                    SPEC.field("persistentVolumeReclaimPolicy"), "may not be 'recycle' for a hostPath mount of '/'");
+        for (Field amount : capacity.entries().values()) {
+            if (ResourceLists.quantity(amount.value()).compareTo(Quantity.ZERO) <= 0) {
+                amount.invalid("must be greater than zero");
+            }
         }
     }
 
     @Override
     public void checkChange(ObjectNode object, ObjectNode before, Problems problems) {
-        ObjectNode now = object.deepCopy();
-        Tree.objectAt(now, "spec", "csi")
-                .ifPresent(csi -> EXPANSION_SECRETS.stream()
-                        .filter(secret -> !Tree.has(before, "spec", "csi", secret))
-                        .forEach(csi::remove));
-        boolean hasMoved =
-                SOURCES.stream().anyMatch(each -> !Tree.at(now, "spec", each).equals(Tree.at(before, "spec", each)));
-        if (hasMoved) {
-            problems.forbidden(
-                    SPEC.field("persistentvolumesource"), "spec.persistentvolumesource is immutable after creation");
+        Field spec = Field.root(object, problems).get("spec");
+        JsonNode old = Tree.at(before, "spec");
+        if (VolumeSourceRules.isChanged(spec.value(), old)) {
+            spec.get("persistentvolumesource").forbidden("spec.persistentvolumesource is immutable after creation");
         }
-        problems.unchanged(
-                SPEC.field("volumeMode"), Tree.at(object, "spec", "volumeMode"), Tree.at(before, "spec", "volumeMode"));
-        if (Tree.has(before, "spec", "nodeAffinity")) {
-            problems.unchanged(
-                    SPEC.field("nodeAffinity"),
-                    Tree.at(object, "spec", "nodeAffinity"),
-                    Tree.at(before, "spec", "nodeAffinity"));
+        spec.get("volumeMode").reportedAt("volumeMode").unchanged(Tree.at(old, "volumeMode"));
+        if (Tree.has(old, "nodeAffinity")) {
+            Field affinity = spec.get("nodeAffinity").reportedAt("nodeAffinity");
+            affinity.unchanged(withReplacedLabels(old.path("nodeAffinity"), affinity.value()));
         }
+        if (Tree.has(old, ATTRIBUTES_CLASS) && !spec.get(ATTRIBUTES_CLASS).isPresent()) {
+            spec.get(ATTRIBUTES_CLASS).forbidden("update from non-nil value to nil is forbidden");
+        }
+    }
+
+    /** The stored affinity, with each beta label that the update replaces by its successor replaced too. */
+    private static JsonNode withReplacedLabels(JsonNode stored, JsonNode wanted) {
+        JsonNode result = stored.deepCopy();
+        List<ObjectNode> before = expressions(result);
+        List<ObjectNode> after = expressions(wanted);
+        for (int i = 0; i < Math.min(before.size(), after.size()); i++) {
+            String key = Tree.text(after.get(i), "key");
+            if (key.equals(STABLE_LABELS.get(Tree.text(before.get(i), "key")))) {
+                before.get(i).put("key", key);
+            }
+        }
+        return result;
+    }
+
+    private static List<ObjectNode> expressions(JsonNode affinity) {
+        return Tree.objects(affinity, "required", "nodeSelectorTerms").stream()
+                .flatMap(term -> Tree.objects(term, "matchExpressions").stream())
+                .toList();
+    }
+
+    @Override
+    public void warn(ObjectNode object, @Nullable ObjectNode before, List<String> warnings) {
+        JsonNode spec = Tree.at(object, "spec");
+        ClaimRules.warnOfClassAnnotation(object, warnings);
+        if (Tree.has(object, "metadata", "annotations", MOUNT_OPTIONS)) {
+            warnings.add("metadata.annotations[%s]: deprecated since v1.31; use \"mountOptions\" attribute instead"
+                    .formatted(MOUNT_OPTIONS));
+        }
+        if (Tree.text(spec, "persistentVolumeReclaimPolicy").equals("Recycle")) {
+            warnings.add(
+                    "spec.persistentVolumeReclaimPolicy: The Recycle reclaim policy is deprecated. Instead, the recommended"
+                            + " approach is to use dynamic provisioning.");
+        }
+        List<ObjectNode> terms = Tree.objects(spec, "nodeAffinity", "required", "nodeSelectorTerms");
+        for (int i = 0; i < terms.size(); i++) {
+            DeprecatedNodeLabels.warnOfTerm(
+                    terms.get(i),
+                    Place.of("spec", "nodeAffinity", "required", "nodeSelectorTerms")
+                            .index(i),
+                    warnings);
+        }
+        VolumeSourceRules.warn(spec, warnings);
     }
 }

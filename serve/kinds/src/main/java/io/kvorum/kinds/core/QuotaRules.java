@@ -1,117 +1,135 @@
 package io.kvorum.kinds.core;
 
-import io.kvorum.apimachinery.naming.Names;
 import io.kvorum.apimachinery.tree.Tree;
+import io.kvorum.apimachinery.validation.Field;
 import io.kvorum.apimachinery.validation.KindRules;
-import io.kvorum.apimachinery.validation.Place;
 import io.kvorum.apimachinery.validation.Problems;
-import io.kvorum.kinds.pod.ResourceRules;
-import io.kvorum.model.Quantity;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** ResourceQuotas. */
+/** Validates ResourceQuotas. */
 final class QuotaRules implements KindRules {
-    private static final Place SPEC = Place.of("spec");
-    private static final Place HARD = SPEC.field("hard");
-    /** Of which there is no half. */
-    private static final Set<String> COUNTED = Set.of(
-            "pods",
-            "resourcequotas",
-            "services",
-            "services.nodeports",
-            "services.loadbalancers",
-            "replicationcontrollers",
-            "secrets",
-            "configmaps",
-            "persistentvolumeclaims");
+    private static final Set<String> OF_PODS =
+            Set.of("pods", "cpu", "memory", "requests.cpu", "requests.memory", "limits.cpu", "limits.memory");
+    /** The standard resources that each scope can limit. */
+    private static final Map<String, Set<String>> SCOPES = Map.of(
+            "Terminating",
+            OF_PODS,
+            "NotTerminating",
+            OF_PODS,
+            "BestEffort",
+            Set.of("pods"),
+            "NotBestEffort",
+            OF_PODS,
+            "PriorityClass",
+            OF_PODS,
+            "CrossNamespacePodAffinity",
+            OF_PODS,
+            "VolumeAttributesClass",
+            Set.of("persistentvolumeclaims", "requests.storage"));
 
-    /** What pods compute with; every scope but that of BestEffort pods may limit it. */
-    private static final Set<String> COMPUTE =
-            Set.of("cpu", "memory", "requests.cpu", "requests.memory", "limits.cpu", "limits.memory");
-
-    private static final Set<String> STORED =
-            Set.of("ephemeral-storage", "requests.ephemeral-storage", "limits.ephemeral-storage", "requests.storage");
-
-    private static final List<List<String>> CONTRARY =
+    private static final Set<String> SCOPES_WITH_VALUES = Set.of("PriorityClass", "VolumeAttributesClass");
+    private static final List<List<String>> CONFLICTS =
             List.of(List.of("BestEffort", "NotBestEffort"), List.of("Terminating", "NotTerminating"));
 
     @Override
     public void check(ObjectNode object, Problems problems) {
-        Tree.textMap(object, "spec", "hard").forEach((resource, amount) -> {
-            Place at = HARD.key(resource);
-            problems.invalid(at, resource, Names.qualified(resource));
-            if (!resource.contains("/") && !isStandard(resource)) {
-                problems.invalid(at, resource, "must be a standard resource for quota");
-            }
-            ResourceRules.notNegative(at, amount, problems);
-            boolean isCounted = COUNTED.contains(resource) || resource.startsWith("count/");
-            if (isCounted
-                    && !ResourceRules.quantity(amount).map(QuotaRules::isWhole).orElse(true)) {
-                problems.invalid(at, amount, "must be an integer");
-            }
+        Field spec = Field.root(object, problems).get("spec");
+        Field hard = spec.get("hard");
+        resources(hard);
+        Field scopes = spec.get("scopes");
+        scopes(scopes.texts(), scopes, scopes, hard);
+        Field expressions = spec.get("scopeSelector", "matchExpressions");
+        List<String> selected = expressions.items().stream()
+                .map(each -> each.get("scopeName").text())
+                .toList();
+        scopes(selected, expressions, expressions.get("scopeName"), hard);
+        // Upstream reports these without the index.
+        expressions.items().forEach(each -> expression(each.reportedAt(expressions)));
+    }
+
+    private static void resources(Field resources) {
+        resources.entries().forEach((name, amount) -> {
+            resources.problems().invalid(amount.place(), name, ResourceLists.quotaResourceName(name));
+            ResourceLists.checkQuantity(name, amount);
         });
-        scopes(Tree.at(object, "spec"), problems);
-        selector(Tree.objects(object, "spec", "scopeSelector", "matchExpressions"), problems);
     }
 
-    private static boolean isWhole(Quantity amount) {
-        return amount.amount().stripTrailingZeros().scale() <= 0;
-    }
-
-    private static boolean isStandard(String resource) {
-        return COUNTED.contains(resource)
-                || COMPUTE.contains(resource)
-                || STORED.contains(resource)
-                || resource.startsWith("hugepages-")
-                || resource.startsWith("requests.hugepages-");
-    }
-
-    private static void scopes(JsonNode spec, Problems problems) {
-        List<String> scopes = Tree.texts(spec, "scopes");
-        Place at = SPEC.field("scopes");
-        if (CONTRARY.stream().anyMatch(scopes::containsAll)) {
-            problems.invalid(at, Tree.at(spec, "scopes"), "conflicting scopes");
-        }
-        for (String scope : scopes) {
-            boolean isMisapplied = Tree.textMap(spec, "hard").keySet().stream()
-                    .anyMatch(resource -> isStandard(resource) && !isOfPods(resource, scope));
-            if (isMisapplied && !scope.equals("VolumeAttributesClass")) {
-                problems.invalid(at, Tree.at(spec, "scopes"), "unsupported scope applied to resource");
+    private static void scopes(List<String> scopes, Field list, Field name, Field hard) {
+        for (String scope : new TreeSet<>(scopes)) {
+            Set<String> allowed = SCOPES.get(scope);
+            if (allowed == null) {
+                list.problems().invalid(name.place(), scope, "unsupported scope");
+            } else if (hard.value().propertyNames().stream()
+                    .anyMatch(each -> ResourceLists.isStandardForQuota(each) && !allowed.contains(each))) {
+                list.invalid("unsupported scope applied to resource");
             }
+        }
+        if (CONFLICTS.stream().anyMatch(scopes::containsAll)) {
+            list.invalid("conflicting scopes");
         }
     }
 
-    private static boolean isOfPods(String resource, String scope) {
-        return resource.equals("pods") || (COMPUTE.contains(resource) && !scope.equals("BestEffort"));
-    }
-
-    private static void selector(List<ObjectNode> expressions, Problems problems) {
-        Place at = SPEC.fields("scopeSelector", "matchExpressions", "values");
-        for (ObjectNode each : expressions) {
-            boolean hasValues = !Tree.texts(each, "values").isEmpty();
-            boolean needsValues = List.of("In", "NotIn").contains(Tree.text(each, "operator"));
-            if (needsValues && !hasValues) {
-                problems.required(
-                        at, "must be at least one value when `operator` is 'In' or 'NotIn' for scope selector");
-            } else if (!needsValues && hasValues) {
-                problems.invalid(
-                        at,
-                        Tree.at(each, "values"),
-                        "must be no value when `operator` is 'Exists' or 'DoesNotExist' for scope selector");
+    private static void expression(Field expression) {
+        String scope = expression.get("scopeName").text();
+        Field operator = expression.get("operator");
+        Field values = expression.get("values");
+        if (SCOPES.containsKey(scope) && !SCOPES_WITH_VALUES.contains(scope) && !operator.is("Exists")) {
+            operator.invalid(
+                    "must be 'Exists' when scope is any of ResourceQuotaScopeTerminating, ResourceQuotaScopeNotTerminating,"
+                            + " ResourceQuotaScopeBestEffort, ResourceQuotaScopeNotBestEffort or ResourceQuotaScopeCrossNamespacePodAffinity");
+        }
+        switch (operator.text()) {
+            case "In", "NotIn" -> {
+                if (values.isEmpty()) {
+                    values.required("must be at least one value when `operator` is 'In' or 'NotIn' for scope selector");
+                }
             }
+            case "Exists", "DoesNotExist" -> {
+                if (!values.isEmpty()) {
+                    values.invalid("must be no value when `operator` is 'Exists' or 'DoesNotExist' for scope selector");
+                }
+            }
+            default -> operator.invalid("not a valid selector operator");
         }
     }
 
     @Override
     public void checkChange(ObjectNode object, ObjectNode before, Problems problems) {
-        boolean hasSameScopes = new TreeSet<>(Tree.texts(object, "spec", "scopes"))
-                .equals(new TreeSet<>(Tree.texts(before, "spec", "scopes")));
-        if (!hasSameScopes) {
-            problems.invalid(Place.of("spec", "scopes"), Tree.at(object, "spec", "scopes"), Problems.IMMUTABLE);
+        Field scopes = Field.root(object, problems).get("spec", "scopes");
+        if (!Set.copyOf(scopes.texts()).equals(Set.copyOf(Tree.texts(before, "spec", "scopes")))) {
+            scopes.invalid(Problems.IMMUTABLE);
+        }
+    }
+
+    @Override
+    public void checkStatus(ObjectNode object, Problems problems) {
+        Field status = Field.root(object, problems).get("status");
+        resources(status.get("hard"));
+        resources(status.get("used"));
+    }
+
+    @Override
+    public void warn(ObjectNode object, @Nullable ObjectNode before, List<String> warnings) {
+        if (before != null) {
+            return;
+        }
+        JsonNode hard = Tree.at(object, "spec", "hard");
+        for (String resource : List.of("cpu", "memory", "ephemeral-storage")) {
+            boolean isShortForm = !hard.has("requests." + resource) && !resource.equals("ephemeral-storage");
+            String request = isShortForm ? resource : "requests." + resource;
+            String limit = "limits." + resource;
+            if (hard.has(limit)
+                    && ResourceLists.quantity(hard.path(request)).compareTo(ResourceLists.quantity(hard.path(limit)))
+                            > 0) {
+                warnings.add("ResourceQuota %s (%s) should be less than %s (%s)"
+                        .formatted(request, Tree.text(hard, request), limit, Tree.text(hard, limit)));
+            }
         }
     }
 }

@@ -42,7 +42,7 @@ public final class Secret implements Kind {
 
     @Override
     public Set<Trait> traits() {
-        return Set.of(Trait.REQUIRED_BY_RULES, Trait.WITHOUT_GENERATION);
+        return Set.of(Trait.VALIDATED_BY_RULES, Trait.WITHOUT_GENERATION);
     }
 
     @Override
@@ -59,7 +59,7 @@ public final class Secret implements Kind {
                         .age(),
                 Column.named(),
                 Column.text("Type", "What it is used for."),
-                Column.number("Data", "How many entries it has."),
+                Column.text("Data", "How many entries it has."),
                 Column.age());
     }
 }

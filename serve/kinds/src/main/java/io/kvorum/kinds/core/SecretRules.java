@@ -1,15 +1,25 @@
 package io.kvorum.kinds.core;
 
 import io.kvorum.apimachinery.tree.Tree;
+import io.kvorum.apimachinery.validation.Field;
 import io.kvorum.apimachinery.validation.KindRules;
 import io.kvorum.apimachinery.validation.Place;
 import io.kvorum.apimachinery.validation.Problems;
+import io.kvorum.kinds.certificates.TlsKeyPair;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
 /** Secrets; what their data must hold depends on their type. */
 final class SecretRules implements KindRules {
     private static final Place DATA = Place.of("data");
+    private static final JsonMapper JSON = new JsonMapper();
+    private static final String TLS = "kubernetes.io/tls";
     private static final String ACCOUNT_NAME = "kubernetes.io/service-account.name";
 
     @Override
@@ -26,10 +36,13 @@ final class SecretRules implements KindRules {
                     problems.required(Place.of("metadata", "annotations").key(ACCOUNT_NAME));
                 }
             }
-            case "kubernetes.io/dockercfg" -> needs(object, problems, ".dockercfg");
-            case "kubernetes.io/dockerconfigjson" -> needs(object, problems, ".dockerconfigjson");
-            case "kubernetes.io/tls" -> needs(object, problems, "tls.crt", "tls.key");
-            case "kubernetes.io/ssh-auth" -> needs(object, problems, "ssh-privatekey");
+            case "kubernetes.io/dockercfg" ->
+                dockerConfig(Field.root(object, problems).get("data").key(".dockercfg"));
+            case "kubernetes.io/dockerconfigjson" ->
+                dockerConfig(Field.root(object, problems).get("data").key(".dockerconfigjson"));
+            case TLS -> needs(object, problems, "tls.crt", "tls.key");
+            case "kubernetes.io/ssh-auth" ->
+                Field.root(object, problems).get("data").key("ssh-privatekey").require();
             case "kubernetes.io/basic-auth" -> {
                 if (!object.path("data").has("username") && !object.path("data").has("password")) {
                     needs(object, problems, "username", "password");
@@ -37,6 +50,28 @@ final class SecretRules implements KindRules {
             }
             default -> {}
         }
+    }
+
+    private static void dockerConfig(Field file) {
+        if (!file.isPresent()) {
+            file.required("");
+        } else if (!isJsonObject(decoded(file.text()))) {
+            // The parser's message could quote the credentials.
+            file.problems().invalid(file.place(), "<secret contents redacted>", "must be a JSON object");
+        }
+    }
+
+    private static boolean isJsonObject(byte[] content) {
+        try {
+            JsonNode parsed = JSON.readTree(new String(content, StandardCharsets.UTF_8));
+            return parsed.isObject() || parsed.isNull();
+        } catch (JacksonException e) {
+            return false;
+        }
+    }
+
+    private static byte[] decoded(String base64) {
+        return Base64.getMimeDecoder().decode(base64);
     }
 
     private static void needs(ObjectNode secret, Problems problems, String... keys) {
@@ -51,5 +86,15 @@ final class SecretRules implements KindRules {
     public void checkChange(ObjectNode object, ObjectNode before, Problems problems) {
         problems.unchanged(Place.of("type"), Tree.at(object, "type"), Tree.at(before, "type"));
         ConfigMapRules.immutable(object, before, List.of("data"), problems);
+    }
+
+    @Override
+    public void warn(ObjectNode object, @Nullable ObjectNode before, List<String> warnings) {
+        if (Tree.text(object, "type").equals(TLS)) {
+            TlsKeyPair.problem(
+                            decoded(Tree.text(object, "data", "tls.crt")),
+                            decoded(Tree.text(object, "data", "tls.key")))
+                    .ifPresent(warnings::add);
+        }
     }
 }

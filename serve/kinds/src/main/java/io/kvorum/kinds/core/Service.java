@@ -15,6 +15,7 @@ import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.validation.KindRules;
 import io.kvorum.kinds.AddressField;
 import io.kvorum.kinds.Kind;
+import io.kvorum.kinds.OptionalField;
 import io.kvorum.kinds.Trait;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,7 +35,7 @@ public final class Service implements Kind {
         fill(spec, "sessionAffinity", "None");
         if (Tree.text(spec, "sessionAffinity").equals("None")) {
             spec.remove("sessionAffinityConfig");
-        } else {
+        } else if (Tree.text(spec, "sessionAffinity").equals("ClientIP")) {
             fill(
                     ensureObject(ensureObject(spec, "sessionAffinityConfig"), "clientIP"),
                     "timeoutSeconds",
@@ -46,7 +47,7 @@ public final class Service implements Kind {
         if (Tree.text(spec, "type").equals("LoadBalancer")) {
             objects(service, "status", "loadBalancer", "ingress").stream()
                     .filter(ingress -> !Tree.text(ingress, "ip").isEmpty())
-                    .forEach(ingress -> fill(ingress, "ipMode", "VIP"));
+                    .forEach(ingress -> OptionalField.fill(ingress, "ipMode", "VIP"));
         }
     }
 
@@ -67,7 +68,7 @@ public final class Service implements Kind {
             fill(spec, "externalTrafficPolicy", "Cluster");
         }
         if (!type.equals("ExternalName")) {
-            fill(spec, "internalTrafficPolicy", "Cluster");
+            OptionalField.fill(spec, "internalTrafficPolicy", "Cluster");
         }
         if (isBalanced) {
             fill(spec, "allocateLoadBalancerNodePorts", true);
@@ -84,13 +85,12 @@ public final class Service implements Kind {
         return List.of(
                 AddressField.address("spec.clusterIPs[]").judgedByRules(),
                 ServiceRules.EXTERNAL_IPS,
-                AddressField.address("status.loadBalancer.ingress[].ip"),
-                AddressField.network("spec.loadBalancerSourceRanges[]"));
+                AddressField.address("status.loadBalancer.ingress[].ip"));
     }
 
     @Override
     public Set<Trait> traits() {
-        return Set.of(Trait.REQUIRED_BY_RULES, Trait.WITHOUT_GENERATION, Trait.CREATED_BY_UPDATE);
+        return Set.of(Trait.VALIDATED_BY_RULES, Trait.WITHOUT_GENERATION, Trait.CREATED_BY_UPDATE);
     }
 
     @Override
@@ -111,11 +111,28 @@ public final class Service implements Kind {
     @Override
     public void prepareCreate(ObjectNode object) {
         object.putObject("status").putObject("loadBalancer");
+        ObjectNode spec = ensureObject(object, "spec");
+        ServiceSpec.alignClusterIps(spec, Tree.object());
+        dropUnusedPolicy(spec);
     }
 
     @Override
     public void prepareUpdate(ObjectNode next, ObjectNode old) {
-        ServiceSpec.keepWhatTheServerChose(next.withObjectProperty("spec"), old.path("spec"));
+        ObjectNode spec = ensureObject(next, "spec");
+        ServiceSpec.keepWhatTheServerChose(spec, old.path("spec"));
+        ServiceSpec.alignClusterIps(spec, old.path("spec"));
+        dropUnusedPolicy(spec);
+        if (!Tree.text(spec, "type").equals("LoadBalancer")) {
+            ensureObject(next, "status").putObject("loadBalancer");
+        }
+    }
+
+    /** An invalid value stays, so that validation reports it. */
+    private static void dropUnusedPolicy(ObjectNode spec) {
+        if (!ServiceSpec.needsAddress(spec)
+                && List.of("Cluster", "Local").contains(Tree.text(spec, "internalTrafficPolicy"))) {
+            spec.remove("internalTrafficPolicy");
+        }
     }
 
     @Override

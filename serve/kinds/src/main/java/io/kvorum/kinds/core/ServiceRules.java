@@ -2,167 +2,184 @@ package io.kvorum.kinds.core;
 
 import io.kvorum.apimachinery.naming.Names;
 import io.kvorum.apimachinery.tree.Tree;
+import io.kvorum.apimachinery.validation.Field;
 import io.kvorum.apimachinery.validation.KindRules;
 import io.kvorum.apimachinery.validation.MetadataRules;
-import io.kvorum.apimachinery.validation.Place;
 import io.kvorum.apimachinery.validation.Problems;
 import io.kvorum.kinds.AddressField;
 import io.kvorum.kinds.AddressNotation;
-import io.kvorum.kinds.pod.ProbeRules;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Services. */
+/** Validates Services. The registry checks what depends on the cluster's address and port ranges. */
 final class ServiceRules implements KindRules {
     static final AddressField EXTERNAL_IPS =
             AddressField.address("spec.externalIPs[]").asDestination();
-
-    private static final Place SPEC = Place.of("spec");
-    private static final String EXTERNAL_NAME = "ExternalName";
-    private static final String NOT_EXTERNAL = "may not be set for ExternalName services";
-    private static final int KUBELET_PORT = 10_250;
+    private static final List<String> TYPES = List.of("ClusterIP", "ExternalName", "LoadBalancer", "NodePort");
 
     @Override
     public void check(ObjectNode object, Problems problems) {
-        JsonNode spec = Tree.at(object, "spec");
-        String type = Tree.text(spec, "type");
+        Field service = Field.root(object, problems);
+        Field spec = service.get("spec");
+        Field type = spec.get("type");
+        if (type.is("ExternalName")) {
+            externalName(spec);
+        } else if (!ClusterIpRules.check(spec)) {
+            return;
+        }
+        boolean isHeadless = ServiceSpec.isHeadless(spec.value());
+        if (!isHeadless && !type.is("ExternalName")) {
+            spec.get("ports").require();
+        }
+        if (isHeadless && (type.is("NodePort") || type.is("LoadBalancer"))) {
+            spec.get("clusterIP")
+                    .reportedAt("spec.clusterIPs[0]")
+                    .invalid("may not be set to 'None' for " + type.text() + " services");
+        }
+        type.requireOneOf(TYPES);
+        ports(spec.get("ports"), type);
+        MetadataRules.labels(spec.get("selector"));
         AddressNotation.checkLoopback(List.of(EXTERNAL_IPS), object, null, problems);
-        boolean isHeadless = Tree.text(spec, "clusterIP").equals("None");
-        List<ObjectNode> ports = Tree.objects(spec, "ports");
-        if (ports.isEmpty() && !isHeadless && !type.equals(EXTERNAL_NAME)) {
-            problems.required(SPEC.field("ports"));
-        }
-        if (type.equals(EXTERNAL_NAME)) {
-            externalName(spec, problems);
-        }
-        if (isHeadless && (type.equals("NodePort") || type.equals("LoadBalancer"))) {
-            problems.invalid(
-                    SPEC.fields("clusterIPs").index(0), "None", "may not be set to 'None' for " + type + " services");
-        }
-        ports(ports, type, problems);
-        ServiceTrafficRules.check(spec, SPEC, problems);
-        MetadataRules.labels(SPEC.field("selector"), Tree.textMap(spec, "selector"), problems);
+        ServiceTrafficRules.check(service);
     }
 
-    private static void externalName(JsonNode spec, Problems problems) {
-        String name = Tree.text(spec, "externalName");
-        String bare = name.endsWith(".") ? name.substring(0, name.length() - 1) : name;
-        if (name.isEmpty()) {
-            problems.required(SPEC.field("externalName"));
-        } else {
-            problems.invalid(SPEC.field("externalName"), name, Names.dns1123Subdomain(bare));
-        }
-        if (!Tree.text(spec, "clusterIP").isEmpty()) {
-            problems.forbidden(SPEC.field("clusterIPs"), NOT_EXTERNAL);
-        }
-        for (String field : List.of("ipFamilies", "ipFamilyPolicy")) {
-            if (!Tree.at(spec, field).isEmpty() || !Tree.text(spec, field).isEmpty()) {
-                problems.forbidden(SPEC.field(field), NOT_EXTERNAL);
+    private static void externalName(Field spec) {
+        for (String name : List.of("clusterIPs", "ipFamilies", "ipFamilyPolicy")) {
+            Field field = spec.get(name);
+            if (field.value().isString() || !field.isEmpty()) {
+                field.forbidden("may not be set for ExternalName services");
             }
         }
+        Field name = spec.get("externalName");
+        if (name.isEmpty() || name.is(".")) {
+            name.required("");
+        } else {
+            name.check(
+                    text -> Names.dns1123Subdomain(text.endsWith(".") ? text.substring(0, text.length() - 1) : text));
+        }
     }
 
-    private static void ports(List<ObjectNode> ports, String type, Problems problems) {
+    private static void ports(Field ports, Field type) {
         Set<String> names = new HashSet<>();
         Set<String> numbers = new HashSet<>();
         Set<String> nodePorts = new HashSet<>();
-        for (int i = 0; i < ports.size(); i++) {
-            ObjectNode port = ports.get(i);
-            Place at = SPEC.field("ports").index(i);
-            String name = Tree.text(port, "name");
-            if (name.isEmpty()) {
-                if (ports.size() > 1) {
-                    problems.required(at.field("name"));
-                }
+        for (Field port : ports.items()) {
+            PortRules.check(port, ports.size() > 1);
+            Field name = port.get("name");
+            if (!name.isEmpty() && !names.add(name.text())) {
+                name.duplicate();
+            }
+            Field target = port.get("targetPort");
+            if (target.value().isString()) {
+                target.check(Names::portName);
             } else {
-                problems.invalid(at.field("name"), name, Names.dns1123Label(name));
-                if (!names.add(name)) {
-                    problems.duplicate(at.field("name"), name);
+                target.port();
+            }
+            String protocol = port.get("protocol").text();
+            if (!numbers.add(protocol + "/" + port.get("port").number())) {
+                port.problems()
+                        .duplicate(
+                                port.place(),
+                                Tree.object()
+                                        .put("protocol", protocol)
+                                        .put("port", port.get("port").number()));
+            }
+            Field nodePort = port.get("nodePort");
+            if (nodePort.number() != 0) {
+                nodePort(nodePort, type);
+                if (!nodePorts.add(protocol + "/" + nodePort.number())) {
+                    nodePort.duplicate();
                 }
             }
-            if (!numbers.add(Tree.text(port, "protocol") + Tree.number(port, "port"))) {
-                problems.duplicate(at, duplicate(port));
-            }
-            numbers(port, at, type, problems);
-            long nodePort = Tree.number(port, "nodePort");
-            if (nodePort != 0 && !nodePorts.add(Tree.text(port, "protocol") + nodePort)) {
-                problems.duplicate(at.field("nodePort"), Tree.whole(nodePort));
-            }
         }
     }
 
-    private static ObjectNode duplicate(ObjectNode port) {
-        ObjectNode shown = Tree.object();
-        shown.put("protocol", Tree.text(port, "protocol"));
-        shown.set("port", Tree.at(port, "port"));
-        return shown;
-    }
-
-    private static void numbers(ObjectNode port, Place at, String type, Problems problems) {
-        problems.port(at.field("port"), Tree.number(port, "port"));
-        if (type.equals("LoadBalancer") && Tree.number(port, "port") == KUBELET_PORT) {
-            problems.invalid(at, KUBELET_PORT, "may not expose port 10250 externally since it is used by kubelet");
-        }
-        String application = Tree.text(port, "appProtocol");
-        if (!application.isEmpty()) {
-            problems.invalid(at.field("appProtocol"), application, Names.qualified(application));
-        }
-        if (Tree.has(port, "targetPort")) {
-            ProbeRules.port(Tree.at(port, "targetPort"), at.field("targetPort"), problems);
-        }
-        if (Tree.number(port, "nodePort") != 0) {
-            if (type.equals("ClusterIP")) {
-                problems.forbidden(at.field("nodePort"), "may not be used when `type` is 'ClusterIP'");
-            } else {
-                problems.port(at.field("nodePort"), Tree.number(port, "nodePort"));
-            }
-        }
-    }
-
-    @Override
-    public void checkStatus(ObjectNode object, Problems problems) {
-        List<ObjectNode> balancers = Tree.objects(object, "status", "loadBalancer", "ingress");
-        for (int i = 0; i < balancers.size(); i++) {
-            String hostname = Tree.text(balancers.get(i), "hostname");
-            if (!hostname.isEmpty()) {
-                Place at =
-                        Place.of("status", "loadBalancer", "ingress").index(i).field("hostname");
-                problems.invalid(at, hostname, Names.dns1123Subdomain(hostname));
-            }
+    private static void nodePort(Field nodePort, Field type) {
+        if (type.is("ClusterIP")) {
+            nodePort.forbidden("may not be used when `type` is 'ClusterIP'");
+        } else if (!type.is("ExternalName")) {
+            nodePort.port();
         }
     }
 
     @Override
     public void checkChange(ObjectNode object, ObjectNode before, Problems problems) {
-        String address = Tree.text(object, "spec", "clusterIP");
-        String old = Tree.text(before, "spec", "clusterIP");
-        String balancer = Tree.text(before, "spec", "loadBalancerClass");
-        boolean isBalanced = Tree.text(object, "spec", "type").equals("LoadBalancer")
-                && Tree.text(before, "spec", "type").equals("LoadBalancer");
-        if (isBalanced && !Tree.text(object, "spec", "loadBalancerClass").equals(balancer)) {
-            problems.invalid(
-                    SPEC.field("loadBalancerClass"),
-                    Tree.text(object, "spec", "loadBalancerClass"),
-                    "may not change once set");
+        Field spec = Field.root(object, problems).get("spec");
+        JsonNode old = Tree.at(before, "spec");
+        ClusterIpRules.checkChange(spec, old);
+        Field balancerClass = spec.get("loadBalancerClass");
+        if (spec.get("type").is("LoadBalancer")
+                && Tree.text(old, "type").equals("LoadBalancer")
+                && !balancerClass.value().equals(Tree.at(old, "loadBalancerClass"))) {
+            balancerClass.invalid("may not change once set");
         }
-        if (ServiceSpec.needsHealthPort(object.path("spec")) && ServiceSpec.needsHealthPort(before.path("spec"))) {
-            problems.unchanged(
-                    SPEC.field("healthCheckNodePort"),
-                    Tree.at(object, "spec", "healthCheckNodePort"),
-                    Tree.at(before, "spec", "healthCheckNodePort"));
-        }
-        boolean wasExternal = Tree.text(before, "spec", "type").equals(EXTERNAL_NAME);
-        boolean isExternal = Tree.text(object, "spec", "type").equals(EXTERNAL_NAME);
-        if (!wasExternal && !isExternal && !old.isEmpty() && !address.equals(old)) {
-            problems.invalid(SPEC.field("clusterIPs").index(0), addresses(object), "may not change once set");
+        Field healthPort = spec.get("healthCheckNodePort");
+        if (ServiceSpec.needsHealthPort(spec.value())
+                && ServiceSpec.needsHealthPort(old)
+                && healthPort.number() != Tree.number(old, "healthCheckNodePort")) {
+            healthPort.forbidden(Problems.IMMUTABLE);
         }
     }
 
-    private static JsonNode addresses(ObjectNode service) {
-        JsonNode list = Tree.at(service, "spec", "clusterIPs");
-        return list.isArray() ? list : Tree.array().add(Tree.text(service, "spec", "clusterIP"));
+    @Override
+    public void checkStatus(ObjectNode object, Problems problems) {
+        Field ingresses = Field.root(object, problems).get("status", "loadBalancer", "ingress");
+        if (!ingresses.isEmpty() && !Tree.text(object, "spec", "type").equals("LoadBalancer")) {
+            ingresses.forbidden("may only be used when `spec.type` is 'LoadBalancer'");
+            return;
+        }
+        for (Field ingress : ingresses.items()) {
+            Field mode = ingress.get("ipMode");
+            if (!ingress.get("ip").isEmpty()) {
+                mode.oneOfIfPresent(List.of("Proxy", "VIP"));
+            } else if (mode.isPresent()) {
+                mode.forbidden("may not be specified when `ip` is not set");
+            }
+            ingress.get("hostname").checkUnlessEmpty(Names::dns1123Subdomain);
+            AddressNotation.checkNotAnAddress(ingress.get("hostname"));
+        }
+    }
+
+    @Override
+    public void warn(ObjectNode object, @Nullable ObjectNode before, List<String> warnings) {
+        JsonNode spec = Tree.at(object, "spec");
+        boolean hasExternalIps = !Tree.at(spec, "externalIPs").isEmpty();
+        if (Tree.has(object, "metadata", "annotations", ServiceTrafficRules.TOPOLOGY_HINTS)) {
+            warnings.add("annotation %s is deprecated, please use %s instead"
+                    .formatted(ServiceTrafficRules.TOPOLOGY_HINTS, ServiceTrafficRules.TOPOLOGY_MODE));
+        }
+        if (ServiceSpec.isHeadless(spec)) {
+            if (!Tree.text(spec, "loadBalancerIP").isEmpty()) {
+                warnings.add("spec.loadBalancerIP is ignored for headless services");
+            }
+            if (hasExternalIps) {
+                warnings.add("spec.externalIPs is ignored for headless services");
+            }
+            if (!Tree.text(spec, "sessionAffinity").equals("None")) {
+                warnings.add("spec.SessionAffinity is ignored for headless services");
+            }
+        }
+        boolean isExternalName = Tree.text(spec, "type").equals("ExternalName");
+        if (isExternalName && hasExternalIps) {
+            warnings.add("spec.externalIPs is ignored when spec.type is \"ExternalName\"");
+        }
+        if (!isExternalName && !Tree.text(spec, "externalName").isEmpty()) {
+            warnings.add("spec.externalName is ignored when spec.type is not \"ExternalName\"");
+        }
+        warnings.addAll(AddressNotation.warnings(
+                List.of(
+                        AddressField.address("spec.loadBalancerIP"),
+                        AddressField.network("spec.loadBalancerSourceRanges[]")),
+                object));
+    }
+
+    @Override
+    public void warnOfStatus(ObjectNode object, ObjectNode before, List<String> warnings) {
+        warnings.addAll(
+                AddressNotation.warnings(List.of(AddressField.address("status.loadBalancer.ingress[].ip")), object));
     }
 }

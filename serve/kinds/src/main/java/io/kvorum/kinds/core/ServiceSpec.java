@@ -1,5 +1,6 @@
 package io.kvorum.kinds.core;
 
+import io.kvorum.apimachinery.tree.Tree;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -56,6 +57,29 @@ public final class ServiceSpec {
         ports.add(spec.path("healthCheckNodePort").asInt(0));
         ports.remove(0);
         return ports;
+    }
+
+    /** Derives {@code clusterIPs} from {@code clusterIP} for clients that know only the latter. */
+    static void alignClusterIps(ObjectNode spec, JsonNode before) {
+        String primary = Tree.text(spec, "clusterIP");
+        boolean isOutdated = !primary.equals(Tree.text(before, "clusterIP"))
+                && Tree.at(spec, "clusterIPs").equals(Tree.at(before, "clusterIPs"));
+        if (isOutdated) {
+            spec.remove("clusterIPs");
+        }
+        if (!primary.isEmpty() && Tree.at(spec, "clusterIPs").isEmpty()) {
+            spec.putArray("clusterIPs").add(primary);
+        }
+    }
+
+    static List<String> clusterIps(JsonNode spec) {
+        List<String> addresses = Tree.texts(spec, "clusterIPs");
+        String primary = Tree.text(spec, "clusterIP");
+        return addresses.isEmpty() && !primary.isEmpty() ? List.of(primary) : addresses;
+    }
+
+    static boolean isHeadless(JsonNode spec) {
+        return clusterIps(spec).equals(List.of("None"));
     }
 
     public static boolean needsAddress(JsonNode spec) {

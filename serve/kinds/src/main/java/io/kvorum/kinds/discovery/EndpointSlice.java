@@ -1,7 +1,6 @@
 package io.kvorum.kinds.discovery;
 
 import static io.kvorum.apimachinery.table.Row.UNSET;
-import static io.kvorum.apimachinery.tree.Tree.fill;
 import static io.kvorum.apimachinery.tree.Tree.objects;
 
 import io.kvorum.apimachinery.table.Column;
@@ -11,6 +10,7 @@ import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.validation.KindRules;
 import io.kvorum.kinds.AddressField;
 import io.kvorum.kinds.Kind;
+import io.kvorum.kinds.OptionalField;
 import io.kvorum.kinds.Trait;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,10 +26,21 @@ public final class EndpointSlice implements Kind {
     @Override
     public void setDefaults(ObjectNode slice) {
         for (ObjectNode port : objects(slice, "ports")) {
-            if (!Tree.has(port, "name")) {
-                port.put("name", "");
-            }
-            fill(port, "protocol", "TCP");
+            OptionalField.fill(port, "name", "");
+            OptionalField.fill(port, "protocol", "TCP");
+        }
+    }
+
+    /** Drops {@code deprecatedTopology}, which cannot be written through v1. */
+    @Override
+    public void prepareCreate(ObjectNode object) {
+        objects(object, "endpoints").forEach(endpoint -> endpoint.remove("deprecatedTopology"));
+    }
+
+    @Override
+    public void prepareUpdate(ObjectNode next, ObjectNode old) {
+        if (!Tree.at(next, "endpoints").equals(Tree.at(old, "endpoints"))) {
+            prepareCreate(next);
         }
     }
 
@@ -45,7 +56,7 @@ public final class EndpointSlice implements Kind {
 
     @Override
     public Set<Trait> traits() {
-        return Set.of(Trait.REQUIRED_BY_RULES);
+        return Set.of(Trait.VALIDATED_BY_RULES);
     }
 
     @Override

@@ -2,98 +2,105 @@ package io.kvorum.kinds.discovery;
 
 import io.kvorum.apimachinery.naming.Names;
 import io.kvorum.apimachinery.tree.Tree;
+import io.kvorum.apimachinery.validation.Field;
 import io.kvorum.apimachinery.validation.KindRules;
 import io.kvorum.apimachinery.validation.Place;
 import io.kvorum.apimachinery.validation.Problems;
+import io.kvorum.kinds.core.PortRules;
 import io.kvorum.model.IpNetwork;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.node.ObjectNode;
 
-/** EndpointSlices. */
+/** Validates EndpointSlices. */
 final class EndpointSliceRules implements KindRules {
-    private static final int MOST_ENDPOINTS = 1000;
-    private static final int MOST_PORTS = 20_000;
-    private static final int MOST_ADDRESSES = 100;
-    private static final int MOST_HINTS = 8;
+    private static final int MAX_ENDPOINTS = 1000;
+    private static final int MAX_PORTS = 20_000;
+    private static final int MAX_ADDRESSES = 100;
+    private static final int MAX_HINTS = 8;
 
     @Override
     public void check(ObjectNode object, Problems problems) {
-        if (Tree.text(object, "addressType").isEmpty()) {
-            problems.required(Place.of("addressType"));
+        Field slice = Field.root(object, problems);
+        Field type = slice.get("addressType");
+        type.requireOneOf(List.of("FQDN", "IPv4", "IPv6"));
+        if (slice.get("endpoints").maxItems(MAX_ENDPOINTS)) {
+            slice.get("endpoints").items().forEach(endpoint -> endpoint(endpoint, type.text()));
         }
-        List<ObjectNode> endpoints = Tree.objects(object, "endpoints");
-        if (endpoints.size() > MOST_ENDPOINTS) {
-            problems.tooMany(Place.of("endpoints"), endpoints.size(), MOST_ENDPOINTS);
+        if (slice.get("ports").maxItems(MAX_PORTS)) {
+            ports(slice.get("ports"));
+        }
+    }
+
+    private static void endpoint(Field endpoint, String type) {
+        Field addresses = endpoint.get("addresses");
+        if (addresses.isEmpty()) {
+            addresses.required("must contain at least 1 address");
+        }
+        addresses.maxItems(MAX_ADDRESSES);
+        for (Field address : addresses.items()) {
+            switch (type) {
+                case "FQDN" -> address.requireAndCheck(Names::fullyQualifiedDomain);
+                case "IPv4", "IPv6" -> address(address, addresses, type);
+                default -> {}
+            }
+        }
+        endpoint.get("nodeName").checkIfPresent(Names::dns1123Subdomain);
+        endpoint.get("hostname").checkIfPresent(Names::dns1123Label);
+        hints(endpoint.get("hints", "forZones"), Names::labelValue);
+        hints(endpoint.get("hints", "forNodes"), Names::dns1123Subdomain);
+    }
+
+    private static void address(Field address, Field addresses, String type) {
+        Optional<IpNetwork> parsed = IpNetwork.address(address.text());
+        if (parsed.isEmpty()) {
+            address.invalid(IpNetwork.NO_ADDRESS);
+        } else if (parsed.get().isIpv4() != type.equals("IPv4")) {
+            address.reportedAt(addresses).invalid("must be an %s address".formatted(type));
+        }
+    }
+
+    private static void hints(Field hints, Function<String, List<String>> format) {
+        if (hints.isEmpty() || !hints.maxItems(MAX_HINTS)) {
             return;
         }
-        for (int i = 0; i < endpoints.size(); i++) {
-            extras(endpoints.get(i), Place.of("endpoints").index(i), problems);
-            Place at = Place.of("endpoints").index(i).field("addresses");
-            List<String> addresses = Tree.texts(endpoints.get(i), "addresses");
-            if (addresses.isEmpty()) {
-                problems.required(at, "must contain at least 1 address");
-            } else if (addresses.size() > MOST_ADDRESSES) {
-                problems.tooMany(at, addresses.size(), MOST_ADDRESSES);
+        Set<String> names = new HashSet<>();
+        for (Field hint : hints.items()) {
+            Field name = hint.get("name");
+            if (!names.add(name.text())) {
+                name.duplicate();
             }
-            for (int j = 0; j < addresses.size(); j++) {
-                address(Tree.text(object, "addressType"), addresses.get(j), at.index(j), problems);
-            }
-        }
-        ports(Tree.objects(object, "ports"), problems);
-    }
-
-    private static void extras(ObjectNode endpoint, Place at, Problems problems) {
-        String hostname = Tree.text(endpoint, "hostname");
-        if (!hostname.isEmpty()) {
-            problems.invalid(at.field("hostname"), hostname, Names.dns1123Label(hostname));
-        }
-        for (String field : List.of("forZones", "forNodes")) {
-            List<ObjectNode> hints = Tree.objects(endpoint, "hints", field);
-            Place list = at.fields("hints", field);
-            if (hints.size() > MOST_HINTS) {
-                problems.tooMany(list, hints.size(), MOST_HINTS);
-            }
-            Set<String> names = new HashSet<>();
-            for (int i = 0; i < hints.size(); i++) {
-                String name = Tree.text(hints.get(i), "name");
-                if (!names.add(name)) {
-                    problems.duplicate(list.index(i).field("name"), name);
-                }
-            }
+            name.check(format);
         }
     }
 
-    private static void address(String type, String address, Place at, Problems problems) {
-        if (type.equals("FQDN")) {
-            problems.invalid(at, address, Names.dns1123Subdomain(address.replaceFirst("\\.$", "")));
-        } else if (IpNetwork.address(address)
-                .filter(each -> each.isIpv4() == type.equals("IPv4"))
-                .isEmpty()) {
-            problems.invalid(at, address, "must be an %s address".formatted(type));
-        }
-    }
-
-    private static void ports(List<ObjectNode> ports, Problems problems) {
-        if (ports.size() > MOST_PORTS) {
-            problems.tooMany(Place.of("ports"), ports.size(), MOST_PORTS);
-            return;
-        }
-        for (int i = 0; i < ports.size(); i++) {
-            long number = Tree.number(ports.get(i), "port");
-            if (number != 0) {
-                problems.port(Place.of("ports").index(i).field("port"), number);
+    /** Upstream does not validate the port numbers. */
+    private static void ports(Field ports) {
+        Set<String> names = new HashSet<>();
+        for (Field port : ports.items()) {
+            Field name = port.get("name");
+            name.checkUnlessEmpty(Names::dns1123Label);
+            if (!names.add(name.text())) {
+                name.duplicate();
             }
-            String name = Tree.text(ports.get(i), "name");
-            if (!name.isEmpty()) {
-                problems.invalid(Place.of("ports").index(i).field("name"), name, Names.dns1123Label(name));
-            }
+            port.get("protocol").oneOf(PortRules.PROTOCOLS);
+            port.get("appProtocol").checkIfPresent(Names::qualified);
         }
     }
 
     @Override
     public void checkChange(ObjectNode object, ObjectNode before, Problems problems) {
         problems.unchanged(Place.of("addressType"), Tree.at(object, "addressType"), Tree.at(before, "addressType"));
+    }
+
+    @Override
+    public void warn(ObjectNode object, @Nullable ObjectNode before, List<String> warnings) {
+        if (before == null && Tree.text(object, "addressType").equals("FQDN")) {
+            warnings.add("spec.addressType: FQDN endpoints are deprecated");
+        }
     }
 }

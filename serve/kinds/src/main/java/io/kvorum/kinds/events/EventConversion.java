@@ -33,6 +33,15 @@ record EventConversion() implements VersionConversion {
         return copy;
     }
 
+    /** The core group's name of a field. */
+    static String storedName(String served) {
+        return STORED_TO_SERVED.stream()
+                .filter(pair -> pair.getValue().equals(served))
+                .map(Map.Entry::getKey)
+                .findFirst()
+                .orElse(served);
+    }
+
     private static void rename(ObjectNode object, String from, String to) {
         JsonNode value = object.remove(from);
         if (value != null) {

@@ -17,9 +17,12 @@ public final class GroupedEvent implements Kind {
 
     /** They are stored, and so selected, with the core group's names of fields. */
     private static FieldLabels renamed() {
-        FieldLabels labels = Event.FIELDS.from("reportingController", "", "reportingComponent");
+        FieldLabels labels = Event.FIELDS
+                .from("reportingController", "", "reportingComponent")
+                .without("source", "reportingComponent");
         for (String field : Event.referenceFields()) {
-            labels = labels.from("regarding." + field, "", "involvedObject." + field);
+            labels = labels.from("regarding." + field, "", "involvedObject." + field)
+                    .without("involvedObject." + field);
         }
         return labels;
     }
@@ -31,7 +34,7 @@ public final class GroupedEvent implements Kind {
 
     @Override
     public Set<Trait> traits() {
-        return Set.of(Trait.REQUIRED_BY_RULES, Trait.WITHOUT_GENERATION, Trait.CREATED_BY_UPDATE);
+        return Set.of(Trait.VALIDATED_BY_RULES, Trait.WITHOUT_GENERATION, Trait.CREATED_BY_UPDATE);
     }
 
     @Override

@@ -1,48 +1,66 @@
 package io.kvorum.kinds.events;
 
-import io.kvorum.apimachinery.naming.Names;
 import io.kvorum.apimachinery.tree.Tree;
+import io.kvorum.apimachinery.validation.Field;
 import io.kvorum.apimachinery.validation.KindRules;
-import io.kvorum.apimachinery.validation.Place;
 import io.kvorum.apimachinery.validation.Problems;
-import java.nio.charset.StandardCharsets;
+import io.kvorum.kinds.core.EventRules;
 import java.util.List;
+import java.util.stream.Stream;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Events as events.k8s.io has them: a new one says who reports what. */
+/** Validates Events of events.k8s.io: a new one uses no deprecated field, and only its series can change. */
 final class GroupedEventRules implements KindRules {
-    private static final int LONGEST_WORD = 128;
-    private static final int LONGEST_NOTE = 1024;
+    private static final EventRules SHARED = new EventRules("regarding", "note", "reportingController");
+    private static final List<String> DEPRECATED =
+            List.of("deprecatedFirstTimestamp", "deprecatedLastTimestamp", "deprecatedCount", "deprecatedSource");
+    private static final List<String> IMMUTABLE = Stream.concat(
+                    DEPRECATED.stream(),
+                    Stream.of(
+                            "regarding",
+                            "reason",
+                            "note",
+                            "type",
+                            "eventTime",
+                            "action",
+                            "related",
+                            "reportingController",
+                            "reportingInstance"))
+            .toList();
 
     @Override
-    public void check(ObjectNode object, Problems problems) {}
+    public void check(ObjectNode object, Problems problems) {
+        SHARED.check(object, problems);
+        Field.root(object, problems).get("series").ifPresent(series -> {
+            if (series.get("count").number() < 2) {
+                series.get("count").invalid("should be at least 2");
+            }
+            series.get("lastObservedTime").require();
+        });
+    }
 
     @Override
     public void checkNew(ObjectNode object, Problems problems) {
-        String namespace = Tree.text(object, "regarding", "namespace");
-        if (!namespace.isEmpty() && !namespace.equals(Tree.text(object, "metadata", "namespace"))) {
-            problems.invalid(Place.of("regarding", "namespace"), namespace, "does not match event.namespace");
+        Field event = Field.root(object, problems);
+        event.get("eventTime").require();
+        Field type = event.get("type");
+        if (!type.is("Normal") && !type.is("Warning")) {
+            type.invalid("has invalid value: " + type.text());
         }
-        if (!Tree.has(object, "eventTime")) {
-            problems.required(Place.of("eventTime"));
-        }
-        for (String field : List.of("reportingController", "reportingInstance", "action", "reason")) {
-            String text = Tree.text(object, field);
-            if (text.isEmpty()) {
-                problems.required(Place.of(field));
-            } else if (field.equals("reportingController")) {
-                problems.invalid(Place.of(field), text, Names.qualified(text));
-            } else if (text.length() > LONGEST_WORD) {
-                problems.invalid(Place.of(field), text, "can have at most " + LONGEST_WORD + " characters");
+        for (String name : DEPRECATED) {
+            if (!event.get(name).isEmpty()) {
+                reported(event, name).invalid("needs to be unset");
             }
         }
-        String note = Tree.text(object, "note");
-        if (note.getBytes(StandardCharsets.UTF_8).length > LONGEST_NOTE) {
-            problems.invalid(Place.of("note"), "", "can have at most " + LONGEST_NOTE + " characters");
-        }
-        String type = Tree.text(object, "type");
-        if (!List.of("Normal", "Warning").contains(type)) {
-            problems.invalid(Place.of("type"), type, "has invalid value: " + type);
-        }
+    }
+
+    @Override
+    public void checkChange(ObjectNode object, ObjectNode before, Problems problems) {
+        Field event = Field.root(object, problems);
+        IMMUTABLE.forEach(name -> reported(event, name).unchanged(Tree.at(before, name)));
+    }
+
+    private static Field reported(Field event, String name) {
+        return event.get(name).reportedAt(name.equals("reportingController") ? name : EventConversion.storedName(name));
     }
 }

@@ -30,7 +30,7 @@ public final class Ingress implements Kind {
 
     @Override
     public Set<Trait> traits() {
-        return Set.of(Trait.REQUIRED_BY_RULES);
+        return Set.of(Trait.VALIDATED_BY_RULES);
     }
 
     @Override

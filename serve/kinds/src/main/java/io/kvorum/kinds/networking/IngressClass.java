@@ -1,17 +1,18 @@
 package io.kvorum.kinds.networking;
 
 import static io.kvorum.apimachinery.table.Row.NONE;
-import static io.kvorum.apimachinery.tree.Tree.fill;
 import static io.kvorum.apimachinery.tree.Tree.objectAt;
 
+import io.kvorum.apimachinery.naming.Names;
 import io.kvorum.apimachinery.table.Column;
 import io.kvorum.apimachinery.table.Layout;
 import io.kvorum.apimachinery.table.Row;
 import io.kvorum.apimachinery.tree.Tree;
+import io.kvorum.apimachinery.validation.Field;
 import io.kvorum.apimachinery.validation.KindRules;
-import io.kvorum.apimachinery.validation.Place;
 import io.kvorum.apimachinery.validation.Problems;
 import io.kvorum.kinds.Kind;
+import io.kvorum.kinds.OptionalField;
 import io.kvorum.kinds.Trait;
 import java.util.List;
 import java.util.Set;
@@ -20,11 +21,12 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** IngressClasses. */
 public final class IngressClass implements Kind {
-    private static final int LONGEST_CONTROLLER = 250;
+    private static final int MAX_CONTROLLER_BYTES = 250;
 
     @Override
     public void setDefaults(ObjectNode ingressClass) {
-        objectAt(ingressClass, "spec", "parameters").ifPresent(parameters -> fill(parameters, "scope", "Cluster"));
+        objectAt(ingressClass, "spec", "parameters")
+                .ifPresent(parameters -> OptionalField.fill(parameters, "scope", "Cluster"));
     }
 
     @Override
@@ -34,7 +36,7 @@ public final class IngressClass implements Kind {
 
     @Override
     public Set<Trait> traits() {
-        return Set.of(Trait.REQUIRED_BY_RULES);
+        return Set.of(Trait.VALIDATED_BY_RULES);
     }
 
     @Override
@@ -66,29 +68,27 @@ public final class IngressClass implements Kind {
     }
 
     private static void check(ObjectNode object, Problems problems) {
-        String controller = Tree.text(object, "spec", "controller");
-        Place at = Place.of("spec", "controller");
-        if (controller.isEmpty()) {
-            problems.required(at);
-        } else if (controller.length() > LONGEST_CONTROLLER) {
-            problems.tooLong(at, LONGEST_CONTROLLER);
-        } else {
-            problems.domainPrefixedPath(at, controller);
+        Field spec = Field.root(object, problems).get("spec");
+        Field controller = spec.get("controller");
+        controller.maxBytes(MAX_CONTROLLER_BYTES);
+        if (controller.require()) {
+            problems.domainPrefixedPath(controller.place(), controller.text());
         }
-        parameters(Tree.at(object, "spec", "parameters"), Place.of("spec", "parameters"), problems);
+        spec.get("parameters").ifPresent(IngressClass::parameters);
     }
 
-    private static void parameters(JsonNode parameters, Place at, Problems problems) {
-        String scope = Tree.text(parameters, "scope");
-        boolean hasNamespace = !Tree.text(parameters, "namespace").isEmpty();
-        if (!scope.isEmpty() && !List.of("Cluster", "Namespace").contains(scope)) {
-            problems.unsupported(at.field("scope"), scope, List.of("Cluster", "Namespace"));
-        }
-        if (scope.equals("Namespace") && !hasNamespace) {
-            problems.required(at.field("namespace"), "`parameters.scope` is set to 'Namespace'");
-        }
-        if (scope.equals("Cluster") && hasNamespace) {
-            problems.forbidden(at.field("namespace"), "`parameters.scope` is set to 'Cluster'");
+    private static void parameters(Field parameters) {
+        IngressRules.reference(parameters);
+        Field scope = parameters.get("scope");
+        Field namespace = parameters.get("namespace");
+        scope.oneOf(List.of("Cluster", "Namespace"));
+        if (scope.is("Namespace")) {
+            namespace.checkIfPresent(Names::dns1123Label);
+            if (!namespace.isPresent()) {
+                namespace.required("`parameters.scope` is set to 'Namespace'");
+            }
+        } else if (scope.is("Cluster") && namespace.isPresent()) {
+            namespace.forbidden("`parameters.scope` is set to 'Cluster'");
         }
     }
 }

@@ -2,137 +2,144 @@ package io.kvorum.kinds.networking;
 
 import io.kvorum.apimachinery.naming.Names;
 import io.kvorum.apimachinery.tree.Tree;
+import io.kvorum.apimachinery.validation.Field;
 import io.kvorum.apimachinery.validation.KindRules;
-import io.kvorum.apimachinery.validation.Place;
 import io.kvorum.apimachinery.validation.Problems;
-import io.kvorum.model.IpNetwork;
+import io.kvorum.kinds.AddressNotation;
 import java.util.List;
-import tools.jackson.databind.JsonNode;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Ingresses. */
+/** Validates Ingresses. */
 final class IngressRules implements KindRules {
-    private static final Place SPEC = Place.of("spec");
     private static final String CLASS_ANNOTATION = "kubernetes.io/ingress.class";
-    /** What controllers would read as another path, anywhere in one or at its end. */
-    private static final List<String> INSIDE = List.of("//", "/./", "/../", "%2f", "%2F");
-
-    private static final List<String> AT_END = List.of("/..", "/.");
+    private static final List<String> FORBIDDEN_SEQUENCES = List.of("//", "/./", "/../", "%2f", "%2F");
+    private static final List<String> FORBIDDEN_SUFFIXES = List.of("/..", "/.");
 
     @Override
     public void check(ObjectNode object, Problems problems) {
-        JsonNode spec = Tree.at(object, "spec");
-        List<ObjectNode> rules = Tree.objects(spec, "rules");
-        if (rules.isEmpty() && !Tree.has(spec, "defaultBackend")) {
-            problems.invalid(SPEC, Tree.array(), "either `defaultBackend` or `rules` must be specified");
+        Field spec = Field.root(object, problems).get("spec");
+        if (spec.get("rules").isEmpty() && !spec.get("defaultBackend").isPresent()) {
+            problems.invalid(spec.place(), Tree.array(), "either `defaultBackend` or `rules` must be specified");
         }
-        for (int i = 0; i < rules.size(); i++) {
-            rule(rules.get(i), SPEC.field("rules").index(i), problems);
+        spec.get("defaultBackend").ifPresent(IngressRules::backend);
+        spec.get("rules").items().forEach(IngressRules::rule);
+        for (Field tls : spec.get("tls").items()) {
+            tls.get("hosts").items().forEach(host -> host.check(IngressRules::host));
+            tls.get("secretName").checkUnlessEmpty(Names::dns1123Subdomain);
         }
-        if (Tree.has(spec, "defaultBackend")) {
-            backend(Tree.at(spec, "defaultBackend"), SPEC.field("defaultBackend"), problems);
-        }
-        secured(spec, problems);
-        String className = Tree.text(spec, "ingressClassName");
-        if (Tree.has(spec, "ingressClassName")) {
-            problems.invalid(SPEC.field("ingressClassName"), className, Names.dns1123Subdomain(className));
-        }
+        spec.get("ingressClassName").checkIfPresent(Names::dns1123Subdomain);
     }
 
-    /** The annotation is what classes were told by before they had a field; many charts still set both. */
     @Override
     public void checkNew(ObjectNode object, Problems problems) {
-        String annotated = Tree.text(object, "metadata", "annotations", CLASS_ANNOTATION);
-        String named = Tree.text(object, "spec", "ingressClassName");
-        if (!annotated.isEmpty() && !named.isEmpty() && !annotated.equals(named)) {
-            problems.invalid(
-                    Place.of("annotations", CLASS_ANNOTATION),
-                    annotated,
-                    "must match `ingressClassName` when both are specified");
+        Field annotation = Field.root(object, problems).get("metadata", "annotations", CLASS_ANNOTATION);
+        if (annotation.isPresent()
+                && Tree.has(object, "spec", "ingressClassName")
+                && !annotation.is(Tree.text(object, "spec", "ingressClassName"))) {
+            annotation
+                    .reportedAt("annotations." + CLASS_ANNOTATION)
+                    .invalid("must match `ingressClassName` when both are specified");
         }
     }
 
-    private static void secured(JsonNode spec, Problems problems) {
-        List<ObjectNode> all = Tree.objects(spec, "tls");
-        for (int i = 0; i < all.size(); i++) {
-            List<String> hosts = Tree.texts(all.get(i), "hosts");
-            for (int j = 0; j < hosts.size(); j++) {
-                host(hosts.get(j), SPEC.field("tls").index(i).field("hosts").index(j), problems);
-            }
-        }
+    private static List<String> host(String host) {
+        return host.contains("*") ? Names.wildcardSubdomain(host) : Names.dns1123Subdomain(host);
     }
 
-    private static void host(String host, Place at, Problems problems) {
-        problems.invalid(at, host, host.contains("*") ? Names.wildcardSubdomain(host) : Names.dns1123Subdomain(host));
+    private static void rule(Field rule) {
+        AddressNotation.checkNotAnAddress(rule.get("host"));
+        rule.get("host").checkUnlessEmpty(IngressRules::host);
+        rule.get("http").ifPresent(http -> http.get("paths").require());
+        rule.get("http", "paths").items().forEach(IngressRules::path);
     }
 
-    private static void rule(ObjectNode rule, Place at, Problems problems) {
-        String host = Tree.text(rule, "host");
-        if (!host.isEmpty()) {
-            if (IpNetwork.address(host).isPresent()) {
-                problems.invalid(at.field("host"), host, "must be a DNS name, not an IP address");
-            }
-            host(host, at.field("host"), problems);
-        }
-        List<ObjectNode> paths = Tree.objects(rule, "http", "paths");
-        Place list = at.fields("http", "paths");
-        if (Tree.has(rule, "http") && paths.isEmpty()) {
-            problems.required(list);
-        }
-        for (int i = 0; i < paths.size(); i++) {
-            path(paths.get(i), list.index(i), problems);
-        }
-    }
-
-    private static void path(ObjectNode path, Place at, Problems problems) {
-        String type = Tree.text(path, "pathType");
-        String text = Tree.text(path, "path");
-        if (type.isEmpty()) {
-            problems.required(at.field("pathType"), "pathType must be specified");
-        }
-        boolean mustBeAbsolute = !type.equals("ImplementationSpecific") || !text.isEmpty();
-        if (mustBeAbsolute && !text.startsWith("/")) {
-            problems.invalid(at.field("path"), text, "must be an absolute path");
-        } else if (!type.equals("ImplementationSpecific")) {
-            INSIDE.stream()
-                    .filter(text::contains)
-                    .forEach(each -> problems.invalid(at.field("path"), text, "must not contain '%s'".formatted(each)));
-            AT_END.stream()
-                    .filter(text::endsWith)
-                    .forEach(each -> problems.invalid(at.field("path"), text, "cannot end with '%s'".formatted(each)));
-        }
-        backend(Tree.at(path, "backend"), at.field("backend"), problems);
-    }
-
-    private static void backend(JsonNode backend, Place at, Problems problems) {
-        boolean hasService = Tree.has(backend, "service");
-        if (Tree.has(backend, "resource")) {
-            if (hasService) {
-                problems.invalid(at, "", "cannot set both resource and service backends");
-            }
+    private static void path(Field entry) {
+        Field type = entry.get("pathType");
+        Field path = entry.get("path");
+        if (!type.isPresent()) {
+            type.required("pathType must be specified");
             return;
         }
-        if (!hasService) {
-            problems.required(at, "must specify a service or a resource");
-            return;
+        type.oneOf(List.of("Exact", "ImplementationSpecific", "Prefix"));
+        boolean isStandard = type.is("Exact") || type.is("Prefix");
+        if ((isStandard || (type.is("ImplementationSpecific") && !path.isEmpty()))
+                && !path.text().startsWith("/")) {
+            path.invalid("must be an absolute path");
         }
-        Place service = at.field("service");
-        String name = Tree.text(backend, "service", "name");
-        if (name.isEmpty()) {
-            problems.required(service.field("name"));
+        if (isStandard) {
+            FORBIDDEN_SEQUENCES.stream()
+                    .filter(path.text()::contains)
+                    .forEach(each -> path.invalid("must not contain '%s'".formatted(each)));
+            FORBIDDEN_SUFFIXES.stream()
+                    .filter(path.text()::endsWith)
+                    .forEach(each -> path.invalid("cannot end with '%s'".formatted(each)));
+        }
+        backend(entry.get("backend"));
+    }
+
+    private static void backend(Field backend) {
+        Field service = backend.get("service");
+        Field resource = backend.get("resource");
+        if (service.isPresent() == resource.isPresent()) {
+            backend.problems()
+                    .invalid(
+                            backend.place(),
+                            "",
+                            service.isPresent()
+                                    ? "cannot set both resource and service backends"
+                                    : "resource or service backend is required");
+        } else if (resource.isPresent()) {
+            reference(resource);
         } else {
-            problems.invalid(service.field("name"), name, Names.dns1123Label(name));
+            service.get("name").requireAndCheck(Names::dns1123Label);
+            port(service.get("port"), backend);
         }
-        JsonNode port = Tree.at(backend, "service", "port");
-        String portName = Tree.text(port, "name");
-        if (portName.isEmpty() && Tree.number(port, "number") == 0) {
-            problems.required(service, "port name or number is required");
-        } else if (!portName.isEmpty() && Tree.number(port, "number") != 0) {
-            problems.invalid(service, "", "cannot set both port name & port number");
-        } else if (!portName.isEmpty()) {
-            problems.invalid(service.fields("port", "name"), portName, Names.portName(portName));
-        } else if (Tree.number(port, "number") != 0) {
-            problems.port(service.fields("port", "number"), Tree.number(port, "number"));
+    }
+
+    private static void port(Field port, Field backend) {
+        boolean hasName = !port.get("name").isEmpty();
+        boolean hasNumber = port.get("number").number() != 0;
+        if (hasName && hasNumber) {
+            backend.problems().invalid(backend.place(), "", "cannot set both port name & port number");
+        } else if (hasName) {
+            port.get("name").check(Names::portName);
+        } else if (hasNumber) {
+            port.get("number").port();
+        } else {
+            backend.required("port name or number is required");
         }
+    }
+
+    /** Validates a reference by API group, kind and name. */
+    static void reference(Field reference) {
+        reference.get("apiGroup").checkIfPresent(Names::dns1123Subdomain);
+        reference.get("kind").requireAndCheck(Names::pathSegment);
+        reference.get("name").requireAndCheck(Names::pathSegment);
+    }
+
+    @Override
+    public void checkStatus(ObjectNode object, Problems problems) {
+        for (Field ingress : Field.root(object, problems)
+                .get("status", "loadBalancer", "ingress")
+                .items()) {
+            ingress.get("hostname").checkUnlessEmpty(Names::dns1123Subdomain);
+            AddressNotation.checkNotAnAddress(ingress.get("hostname"));
+        }
+    }
+
+    @Override
+    public void warn(ObjectNode object, @Nullable ObjectNode before, List<String> warnings) {
+        if (before == null
+                && Tree.has(object, "metadata", "annotations", CLASS_ANNOTATION)
+                && !Tree.has(object, "spec", "ingressClassName")) {
+            warnings.add("annotation \"%s\" is deprecated, please use 'spec.ingressClassName' instead"
+                    .formatted(CLASS_ANNOTATION));
+        }
+    }
+
+    @Override
+    public void warnOfStatus(ObjectNode object, ObjectNode before, List<String> warnings) {
+        warnings.addAll(AddressNotation.warnings(new Ingress(), object));
     }
 }

@@ -4,8 +4,8 @@ import io.kvorum.apimachinery.naming.Names;
 import io.kvorum.apimachinery.table.Column;
 import io.kvorum.apimachinery.table.Layout;
 import io.kvorum.apimachinery.tree.Tree;
+import io.kvorum.apimachinery.validation.Field;
 import io.kvorum.apimachinery.validation.KindRules;
-import io.kvorum.apimachinery.validation.Place;
 import io.kvorum.apimachinery.validation.Problems;
 import io.kvorum.kinds.Kind;
 import io.kvorum.kinds.Trait;
@@ -24,12 +24,16 @@ public final class IpAddress implements Kind {
 
     @Override
     public Set<Trait> traits() {
-        return Set.of(Trait.REQUIRED_BY_RULES, Trait.WITHOUT_GENERATION);
+        return Set.of(Trait.VALIDATED_BY_RULES, Trait.WITHOUT_GENERATION);
     }
 
     @Override
     public List<String> checkName(String name) {
-        return Names.pathSegment(name);
+        return IpNetwork.address(name)
+                .map(address -> address.addressText().equals(name)
+                        ? List.<String>of()
+                        : List.of("must be in canonical form (\"%s\")".formatted(address.addressText())))
+                .orElse(List.of(IpNetwork.NO_ADDRESS));
     }
 
     @Override
@@ -40,10 +44,9 @@ public final class IpAddress implements Kind {
     @Override
     public Layout columns() {
         return Layout.of(
-                row -> row.name().text(parent(row.object())).age(),
+                row -> row.name().text(parent(row.object())),
                 Column.named(),
-                Column.text("ParentRef", "Whose address it is."),
-                Column.age());
+                Column.text("ParentRef", "Whose address it is."));
     }
 
     private static String parent(ObjectNode address) {
@@ -55,19 +58,14 @@ public final class IpAddress implements Kind {
     }
 
     private static void check(ObjectNode object, Problems problems) {
-        String name = Tree.text(object, "metadata", "name");
-        if (!name.isEmpty() && IpNetwork.address(name).isEmpty()) {
-            problems.invalid(Place.of("metadata", "name"), name, IpNetwork.NO_ADDRESS);
-        }
-        Place at = Place.of("spec", "parentRef");
-        if (!Tree.has(object, "spec", "parentRef")) {
-            problems.required(at);
+        Field parent = Field.root(object, problems).get("spec", "parentRef");
+        if (!parent.isPresent()) {
+            parent.required("");
             return;
         }
-        for (String field : List.of("resource", "name")) {
-            if (Tree.text(object, "spec", "parentRef", field).isEmpty()) {
-                problems.required(at.field(field));
-            }
-        }
+        parent.get("group").checkUnlessEmpty(Names::dns1123Subdomain);
+        parent.get("resource").requireAndCheck(Names::pathSegment);
+        parent.get("name").requireAndCheck(Names::pathSegment);
+        parent.get("namespace").checkUnlessEmpty(Names::pathSegment);
     }
 }

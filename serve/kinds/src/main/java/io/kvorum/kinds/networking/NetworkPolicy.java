@@ -1,7 +1,6 @@
 package io.kvorum.kinds.networking;
 
 import static io.kvorum.apimachinery.tree.Tree.ensureObject;
-import static io.kvorum.apimachinery.tree.Tree.fill;
 import static io.kvorum.apimachinery.tree.Tree.objects;
 
 import io.kvorum.apimachinery.table.Column;
@@ -11,7 +10,10 @@ import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.validation.KindRules;
 import io.kvorum.kinds.AddressField;
 import io.kvorum.kinds.Kind;
+import io.kvorum.kinds.OptionalField;
+import io.kvorum.kinds.Trait;
 import java.util.List;
+import java.util.Set;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -22,7 +24,7 @@ public final class NetworkPolicy implements Kind {
         ObjectNode spec = ensureObject(policy, "spec");
         for (String direction : List.of("ingress", "egress")) {
             for (ObjectNode rule : objects(spec, direction)) {
-                objects(rule, "ports").forEach(port -> fill(port, "protocol", "TCP"));
+                objects(rule, "ports").forEach(port -> OptionalField.fill(port, "protocol", "TCP"));
             }
         }
         if (Tree.at(spec, "policyTypes").isEmpty()) {
@@ -45,6 +47,11 @@ public final class NetworkPolicy implements Kind {
                 AddressField.network("spec.ingress[].from[].ipBlock.except[]").judgedByRules(),
                 AddressField.network("spec.egress[].to[].ipBlock.cidr").judgedByRules(),
                 AddressField.network("spec.egress[].to[].ipBlock.except[]").judgedByRules());
+    }
+
+    @Override
+    public Set<Trait> traits() {
+        return Set.of(Trait.VALIDATED_BY_RULES);
     }
 
     @Override

@@ -1,15 +1,16 @@
 package io.kvorum.kinds.scheduling;
 
-import static io.kvorum.apimachinery.tree.Tree.fill;
-
 import io.kvorum.apimachinery.table.Column;
 import io.kvorum.apimachinery.table.Layout;
 import io.kvorum.apimachinery.table.Row;
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.validation.KindRules;
 import io.kvorum.kinds.Kind;
+import io.kvorum.kinds.OptionalField;
+import io.kvorum.kinds.Trait;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import tools.jackson.databind.node.ObjectNode;
 
 /** PriorityClasses: pods keep the number they were made with. */
@@ -20,7 +21,13 @@ public final class PriorityClass implements Kind {
 
     @Override
     public void setDefaults(ObjectNode priorityClass) {
-        fill(priorityClass, "preemptionPolicy", "PreemptLowerPriority");
+        OptionalField.fill(priorityClass, "preemptionPolicy", "PreemptLowerPriority");
+    }
+
+    /** The generation is always 1. */
+    @Override
+    public void prepareCreate(ObjectNode object) {
+        Tree.ensureObject(object, "metadata").put("generation", 1);
     }
 
     @Override
@@ -31,6 +38,11 @@ public final class PriorityClass implements Kind {
     @Override
     public List<String> fixedFields() {
         return List.of("preemptionPolicy");
+    }
+
+    @Override
+    public Set<Trait> traits() {
+        return Set.of(Trait.VALIDATED_BY_RULES, Trait.WITHOUT_GENERATION);
     }
 
     @Override

@@ -1,9 +1,11 @@
 package io.kvorum.kinds.scheduling;
 
 import io.kvorum.apimachinery.tree.Tree;
+import io.kvorum.apimachinery.validation.Field;
 import io.kvorum.apimachinery.validation.KindRules;
 import io.kvorum.apimachinery.validation.Place;
 import io.kvorum.apimachinery.validation.Problems;
+import java.util.List;
 import tools.jackson.databind.node.ObjectNode;
 
 /** PriorityClasses: pods keep the number they were made with. */
@@ -14,6 +16,7 @@ final class PriorityClassRules implements KindRules {
 
     @Override
     public void check(ObjectNode object, Problems problems) {
+        Field.root(object, problems).get("preemptionPolicy").requireOneOf(List.of("PreemptLowerPriority", "Never"));
         String name = Tree.text(object, "metadata", "name");
         long value = Tree.number(object, "value");
         Integer systemValue = PriorityClass.SYSTEM_VALUES.get(name);

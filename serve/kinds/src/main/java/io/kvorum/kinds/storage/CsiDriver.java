@@ -11,8 +11,8 @@ import io.kvorum.apimachinery.table.Row;
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.validation.KindRules;
 import io.kvorum.kinds.Kind;
+import io.kvorum.kinds.OptionalField;
 import io.kvorum.kinds.Trait;
-import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import tools.jackson.databind.JsonNode;
@@ -26,7 +26,7 @@ public final class CsiDriver implements Kind {
         fill(spec, "attachRequired", true);
         fill(spec, "podInfoOnMount", false);
         fill(spec, "storageCapacity", false);
-        fill(spec, "fsGroupPolicy", "ReadWriteOnceWithFSType");
+        OptionalField.fill(spec, "fsGroupPolicy", "ReadWriteOnceWithFSType");
         fill(spec, "requiresRepublish", false);
         fill(spec, "seLinuxMount", false);
         if (Tree.at(spec, "volumeLifecycleModes").isEmpty()) {
@@ -36,17 +36,21 @@ public final class CsiDriver implements Kind {
 
     @Override
     public KindRules rules() {
-        return DriverRules::driver;
+        return new CsiDriverRules();
     }
 
+    /** The generation is unset until the spec first changes. */
     @Override
-    public List<String> fixedFields() {
-        return List.of("spec.attachRequired", "spec.volumeLifecycleModes");
+    public void prepareUpdate(ObjectNode next, ObjectNode old) {
+        if (!Tree.at(next, "spec").equals(Tree.at(old, "spec"))) {
+            ensureObject(next, "metadata")
+                    .set("generation", Tree.whole(Tree.number(old, "metadata", "generation") + 1));
+        }
     }
 
     @Override
     public Set<Trait> traits() {
-        return Set.of(Trait.NEEDS_VERSION_TO_UPDATE);
+        return Set.of(Trait.VALIDATED_BY_RULES, Trait.WITHOUT_GENERATION, Trait.NEEDS_VERSION_TO_UPDATE);
     }
 
     @Override

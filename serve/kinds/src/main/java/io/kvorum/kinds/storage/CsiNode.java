@@ -12,12 +12,12 @@ import java.util.Set;
 public final class CsiNode implements Kind {
     @Override
     public KindRules rules() {
-        return DriverRules::node;
+        return new CsiNodeRules();
     }
 
     @Override
     public Set<Trait> traits() {
-        return Set.of(Trait.WITHOUT_GENERATION, Trait.NEEDS_VERSION_TO_UPDATE);
+        return Set.of(Trait.VALIDATED_BY_RULES, Trait.WITHOUT_GENERATION, Trait.NEEDS_VERSION_TO_UPDATE);
     }
 
     @Override

@@ -1,16 +1,26 @@
 package io.kvorum.kinds.storage;
 
+import io.kvorum.apimachinery.naming.Names;
+import io.kvorum.apimachinery.tree.Tree;
+import io.kvorum.apimachinery.validation.Field;
 import io.kvorum.apimachinery.validation.KindRules;
+import io.kvorum.apimachinery.validation.Place;
+import io.kvorum.apimachinery.validation.Problems;
+import io.kvorum.apimachinery.validation.SelectorRules;
+import io.kvorum.kinds.DeprecatedNodeLabels;
 import io.kvorum.kinds.Kind;
 import io.kvorum.kinds.Trait;
+import io.kvorum.kinds.pod.ResourceRules;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.node.ObjectNode;
 
 /** CSIStorageCapacities. */
 public final class CsiStorageCapacity implements Kind {
     @Override
     public KindRules rules() {
-        return DriverRules::capacity;
+        return new Rules();
     }
 
     @Override
@@ -20,6 +30,21 @@ public final class CsiStorageCapacity implements Kind {
 
     @Override
     public Set<Trait> traits() {
-        return Set.of(Trait.WITHOUT_GENERATION, Trait.NEEDS_VERSION_TO_UPDATE);
+        return Set.of(Trait.VALIDATED_BY_RULES, Trait.WITHOUT_GENERATION, Trait.NEEDS_VERSION_TO_UPDATE);
+    }
+
+    private static final class Rules implements KindRules {
+        @Override
+        public void check(ObjectNode object, Problems problems) {
+            Field capacity = Field.root(object, problems);
+            SelectorRules.labels(capacity.get("nodeTopology"));
+            capacity.get("storageClassName").check(Names::dns1123Subdomain);
+            ResourceRules.notNegative(Place.of("capacity"), Tree.text(object, "capacity"), problems);
+        }
+
+        @Override
+        public void warn(ObjectNode object, @Nullable ObjectNode before, List<String> warnings) {
+            DeprecatedNodeLabels.warnOfSelector(Tree.at(object, "nodeTopology"), Place.of("nodeTopology"), warnings);
+        }
     }
 }

@@ -1,20 +1,16 @@
 package io.kvorum.kinds.storage;
 
 import static io.kvorum.apimachinery.table.Row.orElse;
-import static io.kvorum.apimachinery.tree.Tree.fill;
 
-import io.kvorum.apimachinery.naming.Names;
 import io.kvorum.apimachinery.table.Column;
 import io.kvorum.apimachinery.table.Layout;
 import io.kvorum.apimachinery.table.Row;
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.validation.KindRules;
-import io.kvorum.apimachinery.validation.Place;
-import io.kvorum.apimachinery.validation.Problems;
 import io.kvorum.kinds.Kind;
+import io.kvorum.kinds.OptionalField;
 import io.kvorum.kinds.Trait;
 import java.util.List;
-import java.util.Locale;
 import java.util.Set;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -24,23 +20,23 @@ public final class StorageClass implements Kind {
 
     @Override
     public void setDefaults(ObjectNode storageClass) {
-        fill(storageClass, "reclaimPolicy", "Delete");
-        fill(storageClass, "volumeBindingMode", "Immediate");
+        OptionalField.fill(storageClass, "reclaimPolicy", "Delete");
+        OptionalField.fill(storageClass, "volumeBindingMode", "Immediate");
     }
 
     @Override
     public KindRules rules() {
-        return StorageClass::check;
+        return new StorageClassRules();
     }
 
     @Override
     public List<String> fixedFields() {
-        return List.of("provisioner", "parameters", "reclaimPolicy", "volumeBindingMode");
+        return List.of("volumeBindingMode");
     }
 
     @Override
     public Set<Trait> traits() {
-        return Set.of(Trait.WITHOUT_GENERATION);
+        return Set.of(Trait.VALIDATED_BY_RULES, Trait.WITHOUT_GENERATION);
     }
 
     @Override
@@ -51,7 +47,7 @@ public final class StorageClass implements Kind {
                 Column.text("Provisioner", "Who makes its volumes."),
                 Column.text("ReclaimPolicy", "What becomes of a volume when its claim goes."),
                 Column.text("VolumeBindingMode", "When volumes are made and bound."),
-                Column.flag("AllowVolumeExpansion", "Whether volumes can grow."),
+                Column.text("AllowVolumeExpansion", "Whether volumes can grow."),
                 Column.age());
     }
 
@@ -65,14 +61,5 @@ public final class StorageClass implements Kind {
                 .text(orElse(Tree.text(object, "volumeBindingMode"), "Immediate"))
                 .flag(Tree.flag(object, "allowVolumeExpansion"))
                 .age();
-    }
-
-    private static void check(ObjectNode object, Problems problems) {
-        String provisioner = Tree.text(object, "provisioner");
-        if (!provisioner.isEmpty()) {
-            problems.invalid(
-                    Place.of("provisioner"), provisioner, Names.qualified(provisioner.toLowerCase(Locale.ROOT)));
-        }
-        DriverRules.parameters(object, problems);
     }
 }

@@ -7,6 +7,7 @@ import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.validation.KindRules;
 import io.kvorum.kinds.Kind;
 import io.kvorum.kinds.Trait;
+import io.kvorum.kinds.pod.VolumeDefaults;
 import java.util.List;
 import java.util.Set;
 import tools.jackson.databind.node.ObjectNode;
@@ -15,7 +16,12 @@ import tools.jackson.databind.node.ObjectNode;
 public final class VolumeAttachment implements Kind {
     @Override
     public KindRules rules() {
-        return DriverRules::attachment;
+        return new VolumeAttachmentRules();
+    }
+
+    @Override
+    public void setDefaults(ObjectNode attachment) {
+        Tree.objectAt(attachment, "spec", "source", "inlineVolumeSpec").ifPresent(VolumeDefaults::sharedSources);
     }
 
     @Override
@@ -25,7 +31,7 @@ public final class VolumeAttachment implements Kind {
 
     @Override
     public Set<Trait> traits() {
-        return Set.of(Trait.WITHOUT_GENERATION, Trait.NEEDS_VERSION_TO_UPDATE);
+        return Set.of(Trait.VALIDATED_BY_RULES, Trait.WITHOUT_GENERATION, Trait.NEEDS_VERSION_TO_UPDATE);
     }
 
     @Override

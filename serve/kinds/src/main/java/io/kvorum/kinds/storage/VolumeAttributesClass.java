@@ -1,8 +1,10 @@
 package io.kvorum.kinds.storage;
 
+import io.kvorum.apimachinery.table.Column;
+import io.kvorum.apimachinery.table.Layout;
 import io.kvorum.apimachinery.tree.Tree;
+import io.kvorum.apimachinery.validation.Field;
 import io.kvorum.apimachinery.validation.KindRules;
-import io.kvorum.apimachinery.validation.Place;
 import io.kvorum.apimachinery.validation.Problems;
 import io.kvorum.kinds.Kind;
 import io.kvorum.kinds.Trait;
@@ -14,23 +16,37 @@ import tools.jackson.databind.node.ObjectNode;
 public final class VolumeAttributesClass implements Kind {
     @Override
     public KindRules rules() {
-        return VolumeAttributesClass::check;
-    }
-
-    @Override
-    public List<String> fixedFields() {
-        return List.of("driverName", "parameters");
+        return new Rules();
     }
 
     @Override
     public Set<Trait> traits() {
-        return Set.of(Trait.WITHOUT_GENERATION);
+        return Set.of(Trait.VALIDATED_BY_RULES, Trait.WITHOUT_GENERATION);
     }
 
-    private static void check(ObjectNode object, Problems problems) {
-        if (Tree.at(object, "parameters").isEmpty()) {
-            problems.required(Place.of("parameters"), "must contain at least one key/value pair");
+    @Override
+    public Layout columns() {
+        return Layout.of(
+                row -> row.name().text(Tree.text(row.object(), "driverName")).age(),
+                Column.named(),
+                Column.text("DriverName", "Name of the CSI driver."),
+                Column.age());
+    }
+
+    private static final class Rules implements KindRules {
+        @Override
+        public void check(ObjectNode object, Problems problems) {
+            Field attributesClass = Field.root(object, problems);
+            ClassRules.driver(attributesClass.get("driverName"));
+            if (attributesClass.get("parameters").isEmpty()) {
+                attributesClass.get("parameters").required("must contain at least one key/value pair");
+            }
+            ClassRules.parameters(attributesClass.get("parameters"), true);
         }
-        DriverRules.parameters(object, problems);
+
+        @Override
+        public void checkChange(ObjectNode object, ObjectNode before, Problems problems) {
+            ClassRules.forbidUpdates(object, before, List.of("driverName", "parameters"), problems);
+        }
     }
 }

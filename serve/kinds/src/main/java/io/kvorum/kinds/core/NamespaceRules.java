@@ -1,0 +1,49 @@
+package io.kvorum.kinds.core;
+
+import io.kvorum.apimachinery.naming.Names;
+import io.kvorum.apimachinery.tree.Tree;
+import io.kvorum.apimachinery.validation.Field;
+import io.kvorum.apimachinery.validation.KindRules;
+import io.kvorum.apimachinery.validation.MetadataRules;
+import io.kvorum.apimachinery.validation.Problems;
+import java.util.List;
+import tools.jackson.databind.node.ObjectNode;
+
+/** Validates Namespaces. */
+final class NamespaceRules implements KindRules {
+    @Override
+    public void check(ObjectNode object, Problems problems) {}
+
+    @Override
+    public void checkNew(ObjectNode object, Problems problems) {
+        finalizers(object, List.of(), problems);
+    }
+
+    /** Runs for every subresource, including {@code finalize}, the only one that can change these finalizers. */
+    @Override
+    public void checkMetadataChange(ObjectNode object, ObjectNode before, Problems problems) {
+        finalizers(object, Tree.texts(before, "spec", "finalizers"), problems);
+    }
+
+    private static void finalizers(ObjectNode namespace, List<String> stored, Problems problems) {
+        Field finalizers = Field.root(namespace, problems).get("spec", "finalizers");
+        for (Field finalizer : finalizers.items()) {
+            if (!stored.contains(finalizer.text())) {
+                finalizer.reportedAt(finalizers).check(Names::qualified);
+                MetadataRules.finalizerDomain(finalizer.reportedAt(finalizers));
+            }
+        }
+    }
+
+    @Override
+    public void checkStatus(ObjectNode object, Problems problems) {
+        Field phase = Field.root(object, problems).get("status", "phase").reportedAt("status.Phase");
+        if (!Tree.has(object, "metadata", "deletionTimestamp")) {
+            if (!phase.is("Active")) {
+                phase.invalid("may only be 'Active' if `deletionTimestamp` is empty");
+            }
+        } else if (!phase.is("Terminating")) {
+            phase.invalid("may only be 'Terminating' if `deletionTimestamp` is not empty");
+        }
+    }
+}

@@ -1,0 +1,97 @@
+package io.kvorum.kinds.core;
+
+import io.kvorum.apimachinery.naming.Names;
+import io.kvorum.apimachinery.tree.Tree;
+import io.kvorum.apimachinery.validation.Field;
+import io.kvorum.apimachinery.validation.Problems;
+import io.kvorum.kinds.pod.ResourceRules;
+import io.kvorum.model.Quantity;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import tools.jackson.databind.JsonNode;
+
+/** Validates maps from resource names to quantities. Thread-safe. */
+final class ResourceLists {
+    private static final Set<String> OBJECT_COUNTS = Set.of(
+            "pods",
+            "resourcequotas",
+            "services",
+            "services.nodeports",
+            "services.loadbalancers",
+            "replicationcontrollers",
+            "secrets",
+            "configmaps",
+            "persistentvolumeclaims");
+    private static final Set<String> OF_CONTAINERS = Set.of("cpu", "memory", "ephemeral-storage");
+
+    private ResourceLists() {}
+
+    /** The value of a quantity field, or zero if it is absent. */
+    static Quantity quantity(JsonNode value) {
+        return ResourceRules.quantity(Tree.scalar(value)).orElse(Quantity.ZERO);
+    }
+
+    /** Validates a quantity: it is not negative, and whole if the resource is counted in units. */
+    static void checkQuantity(String resource, Field value) {
+        Quantity quantity = quantity(value.value());
+        if (quantity.isNegative()) {
+            value.invalid(Problems.NOT_NEGATIVE);
+        }
+        if (quantity.amount().scale() > 0 && (OBJECT_COUNTS.contains(resource) || isExtended(resource))) {
+            value.invalid("must be an integer");
+        }
+    }
+
+    static List<String> name(String resource) {
+        List<String> complaints = new ArrayList<>(Names.qualified(resource));
+        if (complaints.isEmpty()
+                && !resource.contains("/")
+                && !resource.equals("storage")
+                && !isStandardForQuota(resource)) {
+            complaints.add("must be a standard resource type or fully qualified");
+        }
+        return complaints;
+    }
+
+    static List<String> containerResourceName(String resource) {
+        List<String> complaints = new ArrayList<>(name(resource));
+        if (!resource.contains("/") && !OF_CONTAINERS.contains(resource) && !resource.startsWith("hugepages-")) {
+            complaints.add("must be a standard resource for containers");
+        } else if (!isNative(resource) && !isExtended(resource)) {
+            complaints.add("doesn't follow extended resource name standard");
+        }
+        return complaints;
+    }
+
+    static List<String> quotaResourceName(String resource) {
+        List<String> complaints = new ArrayList<>(name(resource));
+        if (!resource.contains("/") && !isStandardForQuota(resource)) {
+            complaints.add("must be a standard resource for quota");
+        }
+        return complaints;
+    }
+
+    static boolean isStandardForQuota(String resource) {
+        return OBJECT_COUNTS.contains(resource)
+                || OF_CONTAINERS.contains(resource.replaceFirst("^(requests|limits)\\.", ""))
+                || resource.equals("requests.storage")
+                || resource.startsWith("hugepages-")
+                || resource.startsWith("requests.hugepages-");
+    }
+
+    /** True if a request for the resource may be lower than its limit. */
+    static boolean allowsOvercommit(String resource) {
+        return isNative(resource) && !resource.startsWith("hugepages-");
+    }
+
+    static boolean isNative(String resource) {
+        return !resource.contains("/") || resource.contains("kubernetes.io/");
+    }
+
+    private static boolean isExtended(String resource) {
+        return !isNative(resource)
+                && !resource.startsWith("requests.")
+                && Names.qualified("requests." + resource).isEmpty();
+    }
+}
