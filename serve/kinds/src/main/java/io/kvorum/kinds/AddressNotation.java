@@ -67,22 +67,33 @@ public final class AddressNotation {
         }
     }
 
-    /** Validates a CIDR that upstream reports under another path than its own. */
+    /** Validates a CIDR that no {@link AddressField} covers. */
     public static void checkNetwork(Field network) {
         complaint(AddressField.network(""), network.text()).ifPresent(network::invalid);
+    }
+
+    /** Validates the address of an endpoint that no {@link AddressField} covers. */
+    public static void checkDestination(Field address) {
+        complaint(AddressField.address("").asDestination(), address.text()).ifPresent(address::invalid);
     }
 
     public static List<String> warnings(Kind kind, ObjectNode object) {
         return warnings(kind.addressFields(), object);
     }
 
-    /** Warns of IPv6 values that are not in canonical form. */
+    /** Warns of values that are not in canonical form. */
     public static List<String> warnings(List<AddressField> fields, ObjectNode object) {
         List<String> warnings = new ArrayList<>();
         for (AddressField field : fields) {
             each(object, field, (place, text) -> {
                 String best = canonical(text);
-                if (text.contains(":") && complaint(field, text).isEmpty() && !text.equals(best)) {
+                if (!field.isNetwork()
+                        && IpNetwork.address(text).filter(IpNetwork::isIpv4).isPresent()
+                        && !text.equals(best)) {
+                    warnings.add(
+                            "%s: non-standard IP address \"%s\" will be considered invalid in a future Kubernetes release: use \"%s\""
+                                    .formatted(place.path(), text, best));
+                } else if (text.contains(":") && complaint(field, text).isEmpty() && !text.equals(best)) {
                     warnings.add("%s: IPv6 %s \"%s\" should be in RFC 5952 canonical format (\"%s\")"
                             .formatted(place.path(), field.isNetwork() ? "CIDR value" : "address", text, best));
                 }

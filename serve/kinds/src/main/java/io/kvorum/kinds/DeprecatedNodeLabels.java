@@ -21,25 +21,22 @@ public final class DeprecatedNodeLabels {
 
     private DeprecatedNodeLabels() {}
 
-    /** @param at the path of a map entry, which includes the label */
     public static void warn(Place at, String label, List<String> warnings) {
         if (ADVICE.containsKey(label)) {
             warnings.add(at.path() + ": " + ADVICE.get(label));
         }
     }
 
-    /** Warns of the keys in a list of requirements, such as {@code matchExpressions}. */
-    public static void warnOfKeys(JsonNode requirements, Place at, List<String> warnings) {
+    /** Warns of the keys in the {@code matchExpressions} of a node selector term. */
+    public static void warnOfTerm(JsonNode term, Place termPlace, List<String> warnings) {
+        JsonNode requirements = Tree.at(term, "matchExpressions");
+        Place at = termPlace.field("matchExpressions");
         for (int i = 0; i < requirements.size(); i++) {
             String label = Tree.text(requirements.path(i), "key");
             if (ADVICE.containsKey(label)) {
                 warnings.add("%s: %s is %s".formatted(at.index(i).field("key").path(), label, ADVICE.get(label)));
             }
         }
-    }
-
-    public static void warnOfTerm(JsonNode term, Place at, List<String> warnings) {
-        warnOfKeys(Tree.at(term, "matchExpressions"), at.field("matchExpressions"), warnings);
     }
 
     public static void warnOfSelector(JsonNode selector, Place at, List<String> warnings) {

@@ -62,8 +62,8 @@ public final class MetadataRules {
     private static void name(Function<String, List<String>> names, JsonNode metadata, Problems problems) {
         String generateName = Tree.text(metadata, "generateName");
         if (!generateName.isEmpty()) {
-            String sample = generateName.endsWith("-")
-                    ? generateName.substring(0, generateName.length() - 1) + "a"
+            String sample = generateName.length() > 1 && generateName.endsWith("-")
+                    ? generateName.substring(0, generateName.length() - 2) + "a"
                     : generateName;
             problems.invalid(METADATA.field("generateName"), generateName, names.apply(sample));
         }

@@ -2,12 +2,15 @@ package io.kvorum.kinds.certificates;
 
 import io.kvorum.apimachinery.naming.Names;
 import io.kvorum.apimachinery.selector.FieldLabels;
+import io.kvorum.apimachinery.status.ApiException;
 import io.kvorum.apimachinery.table.Column;
 import io.kvorum.apimachinery.table.HumanDuration;
 import io.kvorum.apimachinery.table.Layout;
 import io.kvorum.apimachinery.table.Row;
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.validation.KindRules;
+import io.kvorum.apimachinery.validation.Place;
+import io.kvorum.apimachinery.validation.Problems;
 import io.kvorum.kinds.Kind;
 import io.kvorum.kinds.Trait;
 import java.time.Duration;
@@ -16,8 +19,6 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /** CertificateSigningRequests: what they ask for stays as it was made, and they are approved through their own URL alone. */
@@ -51,20 +52,29 @@ public final class CertificateSigningRequest implements Kind {
         next.set("spec", old.path("spec").deepCopy());
     }
 
+    /** Only the approval subresource can add or remove a decision; changes to an existing one are ignored. */
     @Override
     public void prepareStatus(ObjectNode next, ObjectNode old) {
-        ArrayNode conditions = Tree.array();
-        Tree.list(old, "status", "conditions").stream()
-                .filter(CertificateSigningRequest::isDecision)
-                .forEach(conditions::add);
-        Tree.list(next, "status", "conditions").stream()
-                .filter(each -> !isDecision(each))
-                .forEach(conditions::add);
-        ObjectNode status = Tree.ensureObject(next, "status");
-        if (conditions.isEmpty()) {
-            status.remove("conditions");
-        } else {
-            status.set("conditions", conditions);
+        Problems problems = new Problems();
+        for (String type : DECISIONS) {
+            Optional<ObjectNode> stored = condition(old, type);
+            Optional<ObjectNode> given = condition(next, type);
+            if (stored.isPresent() != given.isPresent()) {
+                problems.forbidden(
+                        Place.of("status", "conditions"),
+                        "updates may not %s a condition of type \"%s\""
+                                .formatted(given.isPresent() ? "add" : "remove", type));
+            } else if (given.isPresent()) {
+                given.get().removeAll().setAll(stored.orElseThrow().deepCopy());
+            }
+        }
+        if (problems.count() > 0) {
+            rules().checkStatus(next, problems);
+            throw ApiException.invalid(
+                    "CertificateSigningRequest",
+                    "certificates.k8s.io",
+                    Tree.text(old, "metadata", "name"),
+                    problems.causes());
         }
     }
 
@@ -87,10 +97,6 @@ public final class CertificateSigningRequest implements Kind {
         return Tree.objects(request, "status", "conditions").stream()
                 .filter(each -> Tree.text(each, "type").equals(type))
                 .findFirst();
-    }
-
-    private static boolean isDecision(JsonNode condition) {
-        return DECISIONS.contains(Tree.text(condition, "type"));
     }
 
     @Override

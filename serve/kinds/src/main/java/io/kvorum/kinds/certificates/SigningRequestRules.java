@@ -120,7 +120,8 @@ final class SigningRequestRules implements KindRules {
                 type.duplicate();
             }
             if ((type.is("Approved") && seen.contains("Denied")) || (type.is("Denied") && seen.contains("Approved"))) {
-                type.invalid("Approved and Denied conditions are mutually exclusive");
+                type.reportedAt(status.get("conditions"))
+                        .invalid("Approved and Denied conditions are mutually exclusive");
             }
         }
         Field certificate = status.get("certificate");

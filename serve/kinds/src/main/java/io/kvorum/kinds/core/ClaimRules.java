@@ -112,7 +112,7 @@ public final class ClaimRules implements KindRules {
     private static ObjectNode immutablePart(ObjectNode claim, ObjectNode next, ObjectNode before) {
         ObjectNode spec = Tree.objectAt(claim, "spec").map(ObjectNode::deepCopy).orElseGet(Tree::object);
         if (claim.equals(before)) {
-            ClaimSource.align(spec); // earlier releases stored only one of the two fields
+            ClaimSource.align(spec, spec); // earlier releases stored only one of the two fields
         }
         if (Tree.text(before, "spec", "volumeName").isEmpty()) {
             spec.remove("volumeName");

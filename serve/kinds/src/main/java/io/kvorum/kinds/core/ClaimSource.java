@@ -21,19 +21,19 @@ final class ClaimSource {
     private ClaimSource() {}
 
     /** Copies the field that is there to the one that is not; one that the older field does not take is dropped, as documented. */
-    static void align(ObjectNode spec) {
-        if (!Tree.text(spec, NEW, "namespace").isEmpty()) {
+    static void align(ObjectNode spec, JsonNode stored) {
+        if (!Tree.text(spec, NEW, "namespace").isEmpty() && !Tree.has(stored, NEW)) {
             spec.remove(NEW); // cross-namespace sources are an alpha feature
         }
         boolean hasOld = Tree.has(spec, OLD);
         boolean hasNew = Tree.has(spec, NEW);
         if (hasOld && !hasNew) {
-            if (OF_OLD.contains(kindOf(spec.get(OLD)))) {
+            if (OF_OLD.contains(kindOf(spec.get(OLD))) || Tree.has(stored, OLD)) {
                 spec.set(NEW, spec.get(OLD).deepCopy());
             } else {
                 spec.remove(OLD);
             }
-        } else if (hasNew && !hasOld) {
+        } else if (hasNew && !hasOld && Tree.text(spec, NEW, "namespace").isEmpty()) {
             spec.set(OLD, Tree.ensureObject(spec, NEW).deepCopy().without("namespace"));
         }
     }

@@ -16,23 +16,22 @@ final class NamespaceRules implements KindRules {
 
     @Override
     public void checkNew(ObjectNode object, Problems problems) {
-        finalizers(object, List.of(), problems);
+        Field finalizers = Field.root(object, problems).get("spec", "finalizers");
+        finalizers.items().forEach(each -> finalizer(each.reportedAt(finalizers)));
     }
 
     /** Runs for every subresource, including {@code finalize}, the only one that can change these finalizers. */
     @Override
     public void checkMetadataChange(ObjectNode object, ObjectNode before, Problems problems) {
-        finalizers(object, Tree.texts(before, "spec", "finalizers"), problems);
+        List<String> stored = Tree.texts(before, "spec", "finalizers");
+        Field.root(object, problems).get("spec", "finalizers").items().stream()
+                .filter(each -> !stored.contains(each.text()))
+                .forEach(NamespaceRules::finalizer);
     }
 
-    private static void finalizers(ObjectNode namespace, List<String> stored, Problems problems) {
-        Field finalizers = Field.root(namespace, problems).get("spec", "finalizers");
-        for (Field finalizer : finalizers.items()) {
-            if (!stored.contains(finalizer.text())) {
-                finalizer.reportedAt(finalizers).check(Names::qualified);
-                MetadataRules.finalizerDomain(finalizer.reportedAt(finalizers));
-            }
-        }
+    private static void finalizer(Field finalizer) {
+        finalizer.check(Names::qualified);
+        MetadataRules.finalizerDomain(finalizer);
     }
 
     @Override

@@ -15,12 +15,15 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** Validates Nodes. */
 final class NodeRules implements KindRules {
+    private static final String TAINTS = "scheduler.alpha.kubernetes.io/taints";
+    private static final String AVOID_PODS = "scheduler.alpha.kubernetes.io/preferAvoidPods";
     private static final List<String> EFFECTS = List.of("NoSchedule", "PreferNoSchedule", "NoExecute");
 
     @Override
     public void check(ObjectNode object, Problems problems) {
         Field spec = Field.root(object, problems).get("spec");
         taints(spec.get("taints").reportedAt("metadata.taints"));
+        annotations(Field.root(object, problems).get("metadata", "annotations"));
         Field cidrs = spec.get("podCIDRs");
         long families = cidrs.texts().stream()
                 .flatMap(cidr -> IpNetwork.cidr(cidr).stream())
@@ -29,6 +32,21 @@ final class NodeRules implements KindRules {
                 .count();
         if (cidrs.size() > 1 && families < cidrs.size()) {
             cidrs.invalid("may specify no more than one CIDR for each IP family");
+        }
+    }
+
+    private static void annotations(Field annotations) {
+        Field taints = annotations.get(TAINTS);
+        if (!taints.isEmpty()) {
+            JsonText.parse(taints.text())
+                    .filter(parsed -> parsed.isArray() || parsed.isNull())
+                    .ifPresentOrElse(
+                            parsed -> taints(Field.of(parsed, taints.place(), taints.problems())),
+                            () -> annotations.problems().invalid(annotations.place(), TAINTS, "must be a JSON list"));
+        }
+        Field avoided = annotations.get(AVOID_PODS);
+        if (!avoided.isEmpty() && !JsonText.isObject(avoided.text())) {
+            annotations.problems().invalid(annotations.get("AvoidPods").place(), AVOID_PODS, "must be a JSON object");
         }
     }
 
@@ -54,10 +72,6 @@ final class NodeRules implements KindRules {
             for (String name : status.get(list).value().propertyNames()) {
                 ResourceLists.checkQuantity(name, status.get(list, name));
             }
-        }
-        Field swap = status.get("nodeInfo", "swap", "capacity").reportedAt("status.nodeSwapStatus.capacity");
-        if (swap.isPresent() && swap.number() <= 0) {
-            swap.invalid("must be greater than zero");
         }
     }
 

@@ -37,12 +37,12 @@ public final class PersistentVolumeClaim implements Kind {
     @Override
     public void prepareCreate(ObjectNode object) {
         object.putObject("status").put("phase", "Pending");
-        ClaimSource.align(ensureObject(object, "spec"));
+        ClaimSource.align(ensureObject(object, "spec"), Tree.object());
     }
 
     @Override
     public void prepareUpdate(ObjectNode next, ObjectNode old) {
-        ClaimSource.align(ensureObject(next, "spec"));
+        ClaimSource.align(ensureObject(next, "spec"), Tree.at(old, "spec"));
     }
 
     @Override

@@ -43,11 +43,19 @@ public final class PersistentVolumeRules implements KindRules {
             SelectorRules.nodeSelector(affinity.get("required"));
         } else if (affinity.isPresent()) {
             affinity.get("required").required("must specify required node constraints");
-        } else if (VolumeSourceRules.present(spec.value()).indexOf("local") == 0) {
-            affinity.required("Local volume requires node affinity");
         }
         spec.get("storageClassName").checkUnlessEmpty(Names::dns1123Subdomain);
         spec.get("volumeMode").oneOfIfPresent(ClaimRules.VOLUME_MODES);
+        spec.get(ATTRIBUTES_CLASS).ifPresent(name -> {
+            name.requireAndCheck(Names::dns1123Subdomain);
+            if (!spec.get("csi").isPresent()) {
+                spec.get("csi").required("has to be specified when using volumeAttributesClassName");
+            }
+        });
+        Field options = Field.root(object, problems).get("metadata", "annotations", MOUNT_OPTIONS);
+        if (options.isPresent() && !VolumeSourceRules.takesMountOptionsAnnotation(spec.value())) {
+            options.forbidden("may not specify mount options for this volume type");
+        }
     }
 
     public static void inlineSpec(Field spec) {
@@ -77,12 +85,11 @@ public final class PersistentVolumeRules implements KindRules {
         spec.get("accessModes").require();
         ClaimRules.accessModes(spec.get("accessModes"));
         VolumeSourceRules.check(spec, volumeName);
-        spec.get(ATTRIBUTES_CLASS).ifPresent(name -> {
-            name.requireAndCheck(Names::dns1123Subdomain);
-            if (!spec.get("csi").isPresent()) {
-                spec.get("csi").required("has to be specified when using volumeAttributesClassName");
-            }
-        });
+        if (spec.get("local").isPresent()
+                && !spec.get("nodeAffinity").isPresent()
+                && VolumeSourceRules.present(spec.value()).getFirst().equals("local")) {
+            spec.get("nodeAffinity").required("Local volume requires node affinity");
+        }
     }
 
     private static void capacity(Field capacity) {

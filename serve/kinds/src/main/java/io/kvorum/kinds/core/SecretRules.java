@@ -10,15 +10,11 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import tools.jackson.core.JacksonException;
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
 /** Secrets; what their data must hold depends on their type. */
 final class SecretRules implements KindRules {
     private static final Place DATA = Place.of("data");
-    private static final JsonMapper JSON = new JsonMapper();
     private static final String TLS = "kubernetes.io/tls";
     private static final String ACCOUNT_NAME = "kubernetes.io/service-account.name";
 
@@ -55,18 +51,8 @@ final class SecretRules implements KindRules {
     private static void dockerConfig(Field file) {
         if (!file.isPresent()) {
             file.required("");
-        } else if (!isJsonObject(decoded(file.text()))) {
-            // The parser's message could quote the credentials.
+        } else if (!JsonText.isObject(new String(decoded(file.text()), StandardCharsets.UTF_8))) {
             file.problems().invalid(file.place(), "<secret contents redacted>", "must be a JSON object");
-        }
-    }
-
-    private static boolean isJsonObject(byte[] content) {
-        try {
-            JsonNode parsed = JSON.readTree(new String(content, StandardCharsets.UTF_8));
-            return parsed.isObject() || parsed.isNull();
-        } catch (JacksonException e) {
-            return false;
         }
     }
 

@@ -8,8 +8,10 @@ import io.kvorum.apimachinery.validation.MetadataRules;
 import io.kvorum.apimachinery.validation.Problems;
 import io.kvorum.kinds.AddressField;
 import io.kvorum.kinds.AddressNotation;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
@@ -41,7 +43,8 @@ final class ServiceRules implements KindRules {
                     .invalid("may not be set to 'None' for " + type.text() + " services");
         }
         type.requireOneOf(TYPES);
-        ports(spec.get("ports"), type);
+        ports(spec.get("ports"));
+        nodePorts(spec);
         MetadataRules.labels(spec.get("selector"));
         AddressNotation.checkLoopback(List.of(EXTERNAL_IPS), object, null, problems);
         ServiceTrafficRules.check(service);
@@ -63,10 +66,9 @@ final class ServiceRules implements KindRules {
         }
     }
 
-    private static void ports(Field ports, Field type) {
+    private static void ports(Field ports) {
         Set<String> names = new HashSet<>();
         Set<String> numbers = new HashSet<>();
-        Set<String> nodePorts = new HashSet<>();
         for (Field port : ports.items()) {
             PortRules.check(port, ports.size() > 1);
             Field name = port.get("name");
@@ -88,12 +90,28 @@ final class ServiceRules implements KindRules {
                                         .put("protocol", protocol)
                                         .put("port", port.get("port").number()));
             }
+        }
+    }
+
+    private static void nodePorts(Field spec) {
+        boolean isAllocated = ServiceSpec.needsNodePorts(spec.value());
+        Map<String, Long> portsByNodePort = new HashMap<>();
+        for (Field port : spec.get("ports").items()) {
             Field nodePort = port.get("nodePort");
+            long number = port.get("port").number();
             if (nodePort.number() != 0) {
-                nodePort(nodePort, type);
-                if (!nodePorts.add(protocol + "/" + nodePort.number())) {
-                    nodePort.duplicate();
-                }
+                nodePort(nodePort, spec.get("type"));
+            } else if (!isAllocated) {
+                continue;
+            }
+            // Entries with the same port number are allocated the same node port.
+            String key =
+                    port.get("protocol").text() + (nodePort.number() == 0 ? " for " + number : " " + nodePort.number());
+            Long other = portsByNodePort.putIfAbsent(key, number);
+            if (other != null && other != number && isAllocated) {
+                nodePort.invalid("provided port is already allocated");
+            } else if (other != null) {
+                nodePort.duplicate();
             }
         }
     }

@@ -46,6 +46,20 @@ public final class VolumeSourceRules {
             "storageos", "deprecated in v1.22, non-functional in v1.25+");
     private static final List<String> CSI_SECRETS = List.of(
             "controllerPublishSecretRef", "controllerExpandSecretRef", "nodePublishSecretRef", "nodeExpandSecretRef");
+    private static final List<String> WITH_MOUNT_OPTIONS_ANNOTATION = List.of(
+            "gcePersistentDisk",
+            "awsElasticBlockStore",
+            "glusterfs",
+            "nfs",
+            "rbd",
+            "quobyte",
+            "cephfs",
+            "iscsi",
+            "cinder",
+            "azureFile",
+            "vsphereVolume",
+            "azureDisk",
+            "photonPersistentDisk");
     private static final int MAX_DRIVER_BYTES = 63;
     private static final int MAX_INITIATOR_TARGET_LENGTH = 64;
 
@@ -53,6 +67,10 @@ public final class VolumeSourceRules {
 
     static List<String> present(JsonNode spec) {
         return SOURCES.stream().filter(name -> Tree.has(spec, name)).toList();
+    }
+
+    static boolean takesMountOptionsAnnotation(JsonNode spec) {
+        return present(spec).stream().anyMatch(WITH_MOUNT_OPTIONS_ANNOTATION::contains);
     }
 
     static void check(Field spec, String volumeName) {
@@ -92,7 +110,7 @@ public final class VolumeSourceRules {
                         .ifPresent(secret -> secret.get("namespace").require());
             case "iscsi" -> {
                 source.get("secretRef").ifPresent(secret -> secret.get("name").require());
-                Field portal = source.get("targetPortal");
+                Field portal = source.get("targetPortal").reportedAt(source.get("targetportal"));
                 if (source.get("initiatorName").isPresent()
                         && (volumeName + ":" + portal.text()).length() > MAX_INITIATOR_TARGET_LENGTH) {
                     portal.invalid(

@@ -50,11 +50,6 @@ public final class EndpointSlice implements Kind {
     }
 
     @Override
-    public List<AddressField> addressFields() {
-        return ADDRESSES;
-    }
-
-    @Override
     public Set<Trait> traits() {
         return Set.of(Trait.VALIDATED_BY_RULES);
     }

@@ -6,11 +6,11 @@ import io.kvorum.apimachinery.validation.Field;
 import io.kvorum.apimachinery.validation.KindRules;
 import io.kvorum.apimachinery.validation.Place;
 import io.kvorum.apimachinery.validation.Problems;
+import io.kvorum.kinds.AddressNotation;
 import io.kvorum.kinds.core.PortRules;
 import io.kvorum.model.IpNetwork;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -56,12 +56,14 @@ final class EndpointSliceRules implements KindRules {
     }
 
     private static void address(Field address, Field addresses, String type) {
-        Optional<IpNetwork> parsed = IpNetwork.address(address.text());
-        if (parsed.isEmpty()) {
-            address.invalid(IpNetwork.NO_ADDRESS);
-        } else if (parsed.get().isIpv4() != type.equals("IPv4")) {
-            address.reportedAt(addresses).invalid("must be an %s address".formatted(type));
-        }
+        AddressNotation.checkDestination(address);
+        IpNetwork.address(address.text()).ifPresent(parsed -> {
+            if (parsed.isIpv4() != type.equals("IPv4")) {
+                address.reportedAt(addresses).invalid("must be an %s address".formatted(type));
+            } else if (!parsed.isIpv4() && !address.is(parsed.addressText())) {
+                address.invalid("must be in canonical form (\"%s\")".formatted(parsed.addressText()));
+            }
+        });
     }
 
     private static void hints(Field hints, Function<String, List<String>> format) {

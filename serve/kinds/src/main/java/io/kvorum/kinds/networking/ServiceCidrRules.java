@@ -6,6 +6,7 @@ import io.kvorum.apimachinery.validation.KindRules;
 import io.kvorum.apimachinery.validation.Problems;
 import io.kvorum.kinds.AddressNotation;
 import io.kvorum.model.IpNetwork;
+import java.util.List;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -28,12 +29,11 @@ final class ServiceCidrRules implements KindRules {
 
     private static void ranges(Field cidrs, int firstNew) {
         cidrs.items().subList(firstNew, cidrs.size()).forEach(ServiceCidrRules::range);
-        long families = cidrs.texts().stream()
+        List<Boolean> families = cidrs.texts().stream()
                 .flatMap(cidr -> IpNetwork.cidr(cidr).stream())
                 .map(IpNetwork::isIpv4)
-                .distinct()
-                .count();
-        if (cidrs.size() == 2 && families < 2) {
+                .toList();
+        if (families.size() == 2 && families.getFirst().equals(families.getLast())) {
             cidrs.invalid("may specify no more than one IP for each IP family, i.e 192.168.0.0/24 and 2001:db8::/64");
         }
     }

@@ -41,16 +41,13 @@ public final class CsiDriver implements Kind {
 
     /** The generation is unset until the spec first changes. */
     @Override
-    public void prepareUpdate(ObjectNode next, ObjectNode old) {
-        if (!Tree.at(next, "spec").equals(Tree.at(old, "spec"))) {
-            ensureObject(next, "metadata")
-                    .set("generation", Tree.whole(Tree.number(old, "metadata", "generation") + 1));
-        }
+    public void prepareCreate(ObjectNode object) {
+        ensureObject(object, "metadata").remove("generation");
     }
 
     @Override
     public Set<Trait> traits() {
-        return Set.of(Trait.VALIDATED_BY_RULES, Trait.WITHOUT_GENERATION, Trait.NEEDS_VERSION_TO_UPDATE);
+        return Set.of(Trait.VALIDATED_BY_RULES, Trait.NEEDS_VERSION_TO_UPDATE);
     }
 
     @Override

@@ -1,10 +1,8 @@
 package io.kvorum.kinds.storage;
 
 import io.kvorum.apimachinery.naming.Names;
-import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.validation.Field;
 import io.kvorum.apimachinery.validation.KindRules;
-import io.kvorum.apimachinery.validation.Place;
 import io.kvorum.apimachinery.validation.Problems;
 import io.kvorum.kinds.DeprecatedNodeLabels;
 import java.util.HashMap;
@@ -63,12 +61,12 @@ final class StorageClassRules implements KindRules {
 
     @Override
     public void warn(ObjectNode object, @Nullable ObjectNode before, List<String> warnings) {
-        List<ObjectNode> terms = Tree.objects(object, "allowedTopologies");
-        for (int i = 0; i < terms.size(); i++) {
-            DeprecatedNodeLabels.warnOfKeys(
-                    Tree.at(terms.get(i), "matchLabelExpressions"),
-                    Place.of("allowedTopologies").index(i).field("matchLabelExpressions"),
-                    warnings);
+        for (Field term :
+                Field.root(object, new Problems()).get("allowedTopologies").items()) {
+            for (Field expression : term.get("matchLabelExpressions").items()) {
+                DeprecatedNodeLabels.warn(
+                        expression.get("key").place(), expression.get("key").text(), warnings);
+            }
         }
     }
 }
