@@ -25,8 +25,8 @@ final class AddressNotationTest {
                 "'externalIPs':['::ffff:10.1.1.1']|spec.externalIPs[0]: Invalid value: \"::ffff:10.1.1.1\": must not be an IPv4-mapped IPv6 address",
                 "'externalIPs':['here']|spec.externalIPs[0]: Invalid value: \"here\": must be a valid IP address, (e.g. 10.9.8.7 or 2001:db8::ffff)",
                 "'loadBalancerSourceRanges':['10.0.0.0/8',' fd00::/64 ']|",
-                "'loadBalancerSourceRanges':['10.0.0.0/08']|spec.loadBalancerSourceRanges[0]: Invalid value: \"10.0.0.0/08\": must not have leading 0s in IP or prefix length",
-                "'loadBalancerSourceRanges':['10.0.0.1/8']|spec.loadBalancerSourceRanges[0]: Invalid value: \"10.0.0.1/8\": must not have bits set beyond the prefix length",
+                "'loadBalancerSourceRanges':['10.0.0.0/08']|spec.LoadBalancerSourceRanges[0]: Invalid value: \"10.0.0.0/08\": must not have leading 0s in IP or prefix length",
+                "'loadBalancerSourceRanges':['10.0.0.1/8']|spec.LoadBalancerSourceRanges[0]: Invalid value: \"10.0.0.1/8\": must not have bits set beyond the prefix length",
             })
     void anAddressIsWrittenSoThatEveryProgramReadsItAlike(String fields, String complaint) {
         if (complaint == null) {

@@ -64,7 +64,7 @@ final class KindRulesTest {
                 "v1/endpoints|'subsets':[{'addresses':[{'ip':'10.0.0.1'}],'ports':[{'port':5432}]}]",
                 "v1/events|'involvedObject':{'kind':'Pod','name':'p','namespace':'n'}",
                 "events.k8s.io/v1/events|'eventTime':'2026-01-01T00:00:00.000000Z','reportingController':'a.b/c','reportingInstance':'i','action':'Binding','reason':'Scheduled','type':'Normal','regarding':{'kind':'Pod','name':'p','namespace':'n'}",
-                "certificates.k8s.io/v1/certificatesigningrequests|'spec':{'request':'LS0tLS1CRUdJTiBDRVJUSUZJQ0FURSBSRVFVRVNULS0tLS0=','signerName':'kubernetes.io/kubelet-serving','usages':['digital signature']}",
+                "certificates.k8s.io/v1/certificatesigningrequests|'spec':{'request':'LS0tLS1CRUdJTiBDRVJUSUZJQ0FURSBSRVFVRVNULS0tLS0KTUlISk1IRUNBUUF3RHpFTk1Bc0dBMVVFQXd3RWRHVnpkREJaTUJNR0J5cUdTTTQ5QWdFR0NDcUdTTTQ5QXdFSApBMElBQkF1VG4rTy9DS3p2bTc4TkNjK3pJZEhNM0UzSmJIeVJQTkREN2RUS0tFMlByS3AxZFd6OXpWRWhLQ3JuCnhlVEpWNUtpNkRNaGRxQWx2clBrNlZiLy9HbWdBREFLQmdncWhrak9QUVFEQWdOSUFEQkZBaUVBOU56VzlnRzkKRWxqcWJhNkNtdlFPQXNoei9DNFk1VjhBSEU1SnpnYTU1SllDSUNDeXdHT1M4RjJDVG1HYXB3dWMrVUxGeE5mbgpCSndaWUNkbUVXZ05BQ3d5Ci0tLS0tRU5EIENFUlRJRklDQVRFIFJFUVVFU1QtLS0tLQo=','signerName':'kubernetes.io/kubelet-serving','usages':['digital signature']}",
                 "flowcontrol.apiserver.k8s.io/v1/flowschemas|'spec':{'priorityLevelConfiguration':{'name':'a'},'rules':[{'subjects':[{'kind':'User','user':{'name':'u'}}],'nonResourceRules':[{'verbs':['*'],'nonResourceURLs':['*']}]}]}",
                 "flowcontrol.apiserver.k8s.io/v1/prioritylevelconfigurations|'spec':{'type':'Limited','limited':{'limitResponse':{'type':'Queue','queuing':{}}}}",
                 "admissionregistration.k8s.io/v1/validatingadmissionpolicybindings|'spec':{'policyName':'p','validationActions':['Deny','Audit']}"
@@ -102,7 +102,7 @@ final class KindRulesTest {
                 "networking.k8s.io/v1/ipaddresses|'spec':{'parentRef':{'resource':'services','name':'a'}}|metadata.name: Invalid value: \"a\": must be a valid IP address, (e.g. 10.9.8.7 or 2001:db8::ffff)",
                 "storage.k8s.io/v1/volumeattributesclasses|'driverName':'a.b'|parameters: Required value: must contain at least one key/value pair",
                 "storage.k8s.io/v1/volumeattachments|'spec':{'attacher':'a.b','nodeName':'n'}|spec.source: Required value: must specify exactly one of inlineVolumeSpec and persistentVolumeName",
-                "node.k8s.io/v1/runtimeclasses|'overhead':{}|handler: Required value",
+                "node.k8s.io/v1/runtimeclasses|'handler':'a','overhead':{'podFixed':{'cpu':'-1'}}|overhead.limits[cpu]: Invalid value: \"-1\": must be greater than or equal to 0",
                 "apps/v1/controllerrevisions|'revision':1|data: Required value: data is mandatory",
                 "v1/podtemplates|'template':{'spec':{}}|template.spec.containers: Required value",
                 "v1/endpoints|'subsets':[{'addresses':[{'ip':'db'}],'ports':[{'port':0}]}]|subsets[0].addresses[0].ip: Invalid value: \"db\": must be a valid IP address, (e.g. 10.9.8.7 or 2001:db8::ffff)",
@@ -115,7 +115,7 @@ final class KindRulesTest {
                 "admissionregistration.k8s.io/v1/mutatingadmissionpolicybindings|'spec':{'policyName':'p','paramRef':{'selector':{'matchExpressions':[{'key':'a','operator':'In'}]},'parameterNotFoundAction':'Deny'}}|spec.paramRef.selector.matchExpressions[0].values: Required value: must be specified when `operator` is 'In' or 'NotIn'",
                 "apps/v1/daemonsets|" + DAEMON
                         + ",'updateStrategy':{'rollingUpdate':{'maxUnavailable':0}}}|spec.updateStrategy.rollingUpdate.maxUnavailable: Required value: cannot be 0 when maxSurge is 0",
-                "v1/resourcequotas|'spec':{'hard':{'cpus':'1'}}|spec.hard[cpus]: Invalid value: \"cpus\": must be a standard resource for quota",
+                "v1/resourcequotas|'spec':{'hard':{'storage':'1'}}|spec.hard[storage]: Invalid value: \"storage\": must be a standard resource for quota",
                 "v1/resourcequotas|'spec':{'hard':{'pods':'1500m'}}|spec.hard[pods]: Invalid value: \"1500m\": must be an integer",
                 "v1/resourcequotas|'spec':{'hard':{'cpu':'1'},'scopes':['BestEffort']}|spec.scopes: Invalid value: [\"BestEffort\"]: unsupported scope applied to resource",
                 "v1/resourcequotas|'spec':{'scopes':['Terminating','NotTerminating']}|spec.scopes: Invalid value: [\"Terminating\",\"NotTerminating\"]: conflicting scopes",
@@ -128,7 +128,7 @@ final class KindRulesTest {
                         + BACKEND
                         + "}]}}]}|spec.rules[0].http.paths[0].path: Invalid value: \"/a/../b\": must not contain '/../'",
                 "discovery.k8s.io/v1/endpointslices|'addressType':'IPv4','endpoints':[{'addresses':['10.0.0.1'],'hostname':'A'}]|endpoints[0].hostname: Invalid value: \"A\": a lowercase RFC 1123 label must consist of lower case alphanumeric characters or '-', and must start and end with an alphanumeric character (e.g. 'my-name',  or '123-abc', regex used for validation is '[a-z0-9]([-a-z0-9]*[a-z0-9])?')",
-                "discovery.k8s.io/v1/endpointslices|'addressType':'IPv4','endpoints':[{'addresses':['fd00::1']}]|endpoints[0].addresses[0]: Invalid value: \"fd00::1\": must be an IPv4 address"
+                "discovery.k8s.io/v1/endpointslices|'addressType':'IPv4','endpoints':[{'addresses':['fd00::1']}]|endpoints[0].addresses: Invalid value: \"fd00::1\": must be an IPv4 address"
             })
     void whatIsWrongIsSaidInUpstreamsWords(String resource, String rest, String problem) {
         assertThat(create(resource, named(resource, rest))).first().isEqualTo(problem);

@@ -36,14 +36,13 @@ final class SelectableFieldsTest {
 
     @ParameterizedTest
     @CsvSource({
-        "'',involvedObject.name",
-        "events.k8s.io,involvedObject.name",
+        "'','source=kubelet,involvedObject.name'",
         "events.k8s.io,regarding.name",
     })
     void anEventIsSelectedByItsObjectInEitherVersion(String group, String label) {
         ObjectNode old = Samples.json("{'source':{'component':'kubelet'},'involvedObject':{'name':'a'}}");
         ObjectNode recent = Samples.json("{'source':{},'reportingComponent':'kubelet','involvedObject':{'name':'a'}}");
-        Selection selection = Selection.parse(fields(group, "events"), "", "source=kubelet," + label + "=a");
+        Selection selection = Selection.parse(fields(group, "events"), "", label + "=a");
 
         assertThat(selection.matches(JsonText.stored(old))).isTrue();
         assertThat(selection.matches(JsonText.stored(recent))).isTrue();

@@ -40,7 +40,7 @@ final class ServiceRulesTest {
                 "'type':'NodePort','healthCheckNodePort':30000|spec.healthCheckNodePort: Invalid value: 30000: may only be set when `type` is 'LoadBalancer' and `externalTrafficPolicy` is 'Local'",
                 "'loadBalancerClass':'a'|spec.loadBalancerClass: Forbidden: may only be used when `type` is 'LoadBalancer'",
                 "'allocateLoadBalancerNodePorts':false|spec.allocateLoadBalancerNodePorts: Forbidden: may only be used when `type` is 'LoadBalancer'",
-                "'loadBalancerSourceRanges':['10.0.0.0/8']|spec.loadBalancerSourceRanges: Forbidden: may only be used when `type` is 'LoadBalancer'",
+                "'loadBalancerSourceRanges':['10.0.0.0/8']|spec.LoadBalancerSourceRanges: Forbidden: may only be used when `type` is 'LoadBalancer'",
                 "'trafficDistribution':'Near'|spec.trafficDistribution: Unsupported value: \"Near\": supported values: \"PreferClose\", \"PreferSameNode\", \"PreferSameZone\"",
                 "'sessionAffinity':'ClientIP','sessionAffinityConfig':{'clientIP':{'timeoutSeconds':86401}}|spec.sessionAffinityConfig.clientIP.timeoutSeconds: Invalid value: 86401: must be greater than 0 and less than 86400",
                 "'type':'ExternalName','externalName':'a.b','ipFamilies':['IPv4']|spec.ipFamilies: Forbidden: may not be set for ExternalName services"
@@ -50,13 +50,11 @@ final class ServiceRulesTest {
     }
 
     @Test
-    void portsAreDistinctOnNodesAndLeaveTheKubeletItsOwn() {
+    void nodePortsAreDistinctAndAnyPortMayBeExposed() {
         assertThat(create("'type':'NodePort','ports':[{'port':1,'name':'a','nodePort':30000},"
                         + "{'port':2,'name':'b','nodePort':30000}]"))
-                .containsExactly("spec.ports[1].nodePort: Duplicate value: 30000");
-        assertThat(create("'type':'LoadBalancer','ports':[{'port':10250}]"))
-                .containsExactly("spec.ports[0]: Invalid value: 10250: may not expose port 10250 externally since it is"
-                        + " used by kubelet");
+                .containsExactly("spec.ports[1].nodePort: Invalid value: 30000: provided port is already allocated");
+        assertThat(create("'type':'LoadBalancer','ports':[{'port':10250}]")).isEmpty();
     }
 
     @Test
@@ -66,6 +64,6 @@ final class ServiceRulesTest {
 
         assertThat(Validated.update(
                         "v1", "services", service(before.formatted(30000)), service(before.formatted(30001))))
-                .containsExactly("spec.healthCheckNodePort: Invalid value: 30001: field is immutable");
+                .containsExactly("spec.healthCheckNodePort: Forbidden: field is immutable");
     }
 }

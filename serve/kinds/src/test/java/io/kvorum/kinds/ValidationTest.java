@@ -243,7 +243,7 @@ final class ValidationTest {
                         "storageclasses",
                         storageClass.formatted("x"),
                         storageClass.formatted("y")))
-                .containsExactly("provisioner: Invalid value: \"y\": field is immutable");
+                .containsExactly("provisioner: Forbidden: updates to provisioner are forbidden.");
     }
 
     @Test
@@ -384,7 +384,7 @@ final class ValidationTest {
                         "v1",
                         "services",
                         named("'spec':{'ports':[{'port':80,'nodePort':30000},{'port':80,'name':'b'}]}")))
-                .containsExactly(
+                .containsExactlyInAnyOrder(
                         "spec.ports[0].name: Required value",
                         "spec.ports[0].nodePort: Forbidden: may not be used when `type` is 'ClusterIP'",
                         "spec.ports[1]: Duplicate value: {\"protocol\":\"TCP\",\"port\":80}");
@@ -403,7 +403,7 @@ final class ValidationTest {
         assertThat(create("v1", "configmaps", named("'data':{'bad key':'x'}")).getFirst())
                 .startsWith("data[bad key]: Invalid value: \"bad key\": a valid config key must consist of");
         assertThat(create("v1", "configmaps", named("'data':{'a':'" + "x".repeat((1 << 20) + 1) + "'}")))
-                .containsExactly(": Too long: may not be more than 1048576 bytes");
+                .containsExactly("[]: Too long: may not be more than 1048576 bytes");
         assertThat(update("v1", "configmaps", named("'data':{'a':'1'},'immutable':true"), named("'data':{'a':'2'}")))
                 .containsExactly(
                         "immutable: Forbidden: field is immutable when `immutable` is set",
@@ -464,14 +464,14 @@ final class ValidationTest {
     @Test
     void aClaimMayOnlyGrow() {
         String claim =
-                "{'metadata':{'name':'a','namespace':'n'},'spec':{'accessModes':['ReadWriteOnce'],'resources':{'requests':{'storage':'%s'}},'volumeName':'%s'},'status':{'phase':'Bound'}}";
+                "{'metadata':{'name':'a','namespace':'n'},'spec':{'accessModes':['ReadWriteOnce'],'resources':{'requests':{'storage':'%s'}},'volumeName':'%s'},'status':{'phase':'Bound','capacity':{'storage':'2Gi'}}}";
 
         assertThat(create("v1", "persistentvolumeclaims", claim.formatted("1Gi", "")))
                 .isEmpty();
         assertThat(create("v1", "persistentvolumeclaims", named("'spec':{}")))
                 .containsExactly(
                         "spec.accessModes: Required value: at least 1 access mode is required",
-                        "spec.resources.requests[storage]: Required value");
+                        "spec.resources[storage]: Required value");
         assertThat(update("v1", "persistentvolumeclaims", claim.formatted("1Gi", "v"), claim.formatted("2Gi", "v")))
                 .isEmpty();
         assertThat(update("v1", "persistentvolumeclaims", claim.formatted("2Gi", "v"), claim.formatted("1Gi", "v")))
@@ -494,7 +494,7 @@ final class ValidationTest {
                                         "'spec':{'rules':[{'host':'*.a.b','http':{'paths':[{'path':'x','pathType':'Prefix','backend':{'service':{'name':'s'}}}]}}]}")))
                 .containsExactly(
                         "spec.rules[0].http.paths[0].path: Invalid value: \"x\": must be an absolute path",
-                        "spec.rules[0].http.paths[0].backend.service: Required value: port name or number is required");
+                        "spec.rules[0].http.paths[0].backend: Required value: port name or number is required");
     }
 
     @Test

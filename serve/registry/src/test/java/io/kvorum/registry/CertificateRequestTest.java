@@ -20,7 +20,7 @@ class CertificateRequestTest {
         cluster.create(requests, Cluster.json("""
             {'apiVersion':'certificates.k8s.io/v1','kind':'CertificateSigningRequest','metadata':{'name':'r'},
              'spec':{'username':'alice','signerName':'example.com/a','usages':['client auth'],
-              'request':'LS0tLS1CRUdJTiBDRVJUSUZJQ0FURSBSRVFVRVNULS0tLS0='}}\
+              'request':'LS0tLS1CRUdJTiBDRVJUSUZJQ0FURSBSRVFVRVNULS0tLS0KTUlISk1IRUNBUUF3RHpFTk1Bc0dBMVVFQXd3RWRHVnpkREJaTUJNR0J5cUdTTTQ5QWdFR0NDcUdTTTQ5QXdFSApBMElBQkF1VG4rTy9DS3p2bTc4TkNjK3pJZEhNM0UzSmJIeVJQTkREN2RUS0tFMlByS3AxZFd6OXpWRWhLQ3JuCnhlVEpWNUtpNkRNaGRxQWx2clBrNlZiLy9HbWdBREFLQmdncWhrak9QUVFEQWdOSUFEQkZBaUVBOU56VzlnRzkKRWxqcWJhNkNtdlFPQXNoei9DNFk1VjhBSEU1SnpnYTU1SllDSUNDeXdHT1M4RjJDVG1HYXB3dWMrVUxGeE5mbgpCSndaWUNkbUVXZ05BQ3d5Ci0tLS0tRU5EIENFUlRJRklDQVRFIFJFUVVFU1QtLS0tLQo='}}\
             """));
     }
 
@@ -47,8 +47,8 @@ class CertificateRequestTest {
 
     @Test
     void itIsApprovedThroughItsOwnUrlAlone() {
-        assertThat(approve(Part.STATUS).at("/status/conditions").isMissingNode())
-                .isTrue();
+        assertThatThrownBy(() -> approve(Part.STATUS))
+                .hasMessageContaining("updates may not add a condition of type \"Approved\"");
         assertThat(approve(Part.APPROVAL).at("/status/conditions/0/type").stringValue())
                 .isEqualTo("Approved");
     }

@@ -87,14 +87,13 @@ public final class VolumeSourceRules {
         Field source = spec.get(name);
         switch (name) {
             case "csi" -> csi(source);
-            case "local" -> {
+            case "hostPath", "local" -> {
                 if (source.get("path").require()
                         && VolumeRules.hasBacksteps(source.get("path").text())) {
                     source.get("path").invalid("must not contain '..'");
                 }
             }
             default -> {
-                // SHARED
                 persistentFields(name, source, volumeName);
             }
         }

@@ -29,7 +29,6 @@ final class RuntimeClassRules implements KindRules {
                         Tree.object().set("limits", overhead.value()), Place.of("overhead"), problems));
         MetadataRules.labels(runtimeClass.get("scheduling", "nodeSelector"));
         Field tolerations = runtimeClass.get("scheduling", "tolerations");
-        // TOLERATIONS
         Set<List<String>> seen = new HashSet<>();
         for (Field toleration : tolerations.items()) {
             if (!seen.add(Stream.of("key", "operator", "value", "effect")

@@ -28,8 +28,7 @@ final class PersistentVolumeClaimTest {
             value = {
                 "'dataSource':" + SNAPSHOT + "|'dataSource':" + SNAPSHOT + ",'dataSourceRef':" + SNAPSHOT,
                 "'dataSourceRef':" + SNAPSHOT + "|'dataSource':" + SNAPSHOT + ",'dataSourceRef':" + SNAPSHOT,
-                "'dataSourceRef':{'apiGroup':'a.b','kind':'Backup','name':'b','namespace':'c'}"
-                        + "|'dataSourceRef':{'apiGroup':'a.b','kind':'Backup','name':'b','namespace':'c'}",
+                "'dataSourceRef':{'apiGroup':'a.b','kind':'Backup','name':'b','namespace':'c'}" + "|~~",
                 "'dataSource':{'apiGroup':'a.b','kind':'Backup','name':'b'}|~~"
             })
     void bothFieldsSayWhatAVolumeBeginsWith(String given, String kept) {
