@@ -79,16 +79,52 @@ public record Quantity(BigDecimal amount, Format format) implements Comparable<Q
 
     /** @throws Malformed with upstream's text when it is no quantity */
     public static Quantity parse(String text) {
+        if (text.isEmpty()) {
+            throw Malformed.shape();
+        }
         int end = numberEnd(text);
         BigDecimal number = number(text.substring(0, end));
         String suffix = text.substring(end);
-        if (suffix.length() > 1 && (suffix.charAt(0) == 'e' || suffix.charAt(0) == 'E')) {
-            return new Quantity(number.scaleByPowerOfTen(exponent(suffix.substring(1))), Format.DECIMAL_EXPONENT);
-        }
         if (suffix.length() == 2 && suffix.charAt(1) == 'i') {
             return binary(number, suffix.charAt(0));
         }
-        return new Quantity(number.scaleByPowerOfTen(decimalExponent(suffix)), Format.DECIMAL_SI);
+        return new Quantity(
+                number.scaleByPowerOfTen(powerOfTen(suffix)),
+                isExponent(suffix) ? Format.DECIMAL_EXPONENT : Format.DECIMAL_SI);
+    }
+
+    /**
+     * The text that the API stores for a quantity. This is the canonical form, unless the given digits are already the canonical
+     * ones: upstream then keeps the spelling, such as {@code 1.125} or {@code +1}.
+     *
+     * @throws Malformed with upstream's text when it is no quantity
+     */
+    public static String normalize(String text) {
+        Quantity quantity = parse(text);
+        int end = numberEnd(text);
+        BigDecimal number = number(text.substring(0, end)).abs();
+        String digits = number.unscaledValue().toString();
+        String suffix = text.substring(end);
+        boolean isKept;
+        if (quantity.format == Format.BINARY_SI) {
+            int suffixDigits = 3 * (BINARY_SUFFIXES.indexOf(suffix.charAt(0)) + 1);
+            isKept = number.scale() == 0 && digits.length() + suffixDigits < 15 && number.longValue() % 8 != 0;
+        } else {
+            int exponent = powerOfTen(suffix) - number.scale();
+            isKept = digits.length() <= 18
+                    && exponent >= -SMALLEST_SCALE
+                    && exponent % 3 == 0
+                    && !digits.endsWith("000");
+        }
+        return isKept && number.compareTo(BigDecimal.ONE) >= 0 ? text : quantity.toString();
+    }
+
+    private static boolean isExponent(String suffix) {
+        return suffix.length() > 1 && (suffix.charAt(0) == 'e' || suffix.charAt(0) == 'E');
+    }
+
+    private static int powerOfTen(String suffix) {
+        return isExponent(suffix) ? exponent(suffix.substring(1)) : decimalExponent(suffix);
     }
 
     private static int numberEnd(String text) {
@@ -104,11 +140,11 @@ public record Quantity(BigDecimal amount, Format format) implements Comparable<Q
     }
 
     private static BigDecimal number(String digits) {
-        boolean hasDigit = digits.chars().anyMatch(c -> isDigit((char) c));
-        if (!hasDigit || digits.indexOf('.') != digits.lastIndexOf('.')) {
+        if (digits.indexOf('.') != digits.lastIndexOf('.')) {
             throw Malformed.shape();
         }
-        return new BigDecimal(digits);
+        // Upstream reads a missing number, as in "Gi", as zero.
+        return digits.chars().anyMatch(c -> isDigit((char) c)) ? new BigDecimal(digits) : BigDecimal.ZERO;
     }
 
     private static int exponent(String digits) {

@@ -39,6 +39,8 @@ final class QuantityTest {
         "5., 5",
         "0.0000000001, 1n",
         "1u, 1u",
+        "Gi, 0",
+        "100Ei, 9223372036854775807",
         "3.3Ki, 3379200m",
         "9223372036854775808, 9223372036854775807",
         "100E, 9223372036854775807"
@@ -48,7 +50,7 @@ final class QuantityTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"", "abc", "-", ".", "1.2.3", "Gi", "1 Gi"})
+    @ValueSource(strings = {"", "abc", "1.2.3", "1 Gi"})
     void whatHasNoNumberIsRefusedWithTheRegularExpression(String text) {
         assertThatThrownBy(() -> Quantity.parse(text))
                 .isInstanceOf(Quantity.Malformed.class)
@@ -59,6 +61,12 @@ final class QuantityTest {
     @ValueSource(strings = {"1i", "1mi", "1ki", "1Kii", "1e1.5", "1e99999999", "1K"})
     void anUnknownSuffixIsRefused(String text) {
         assertThatThrownBy(() -> Quantity.parse(text)).isInstanceOf(Quantity.Malformed.class);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1.125, 1.125", "+1, +1", "1E3, 1E3", "1.5, 1500m", "0.125, 125m", "1000, 1k", "+8Mi, 8Mi", "1024Mi, 1Gi"})
+    void theApiKeepsASpellingWhoseDigitsAreCanonical(String given, String stored) {
+        assertThat(Quantity.normalize(given)).isEqualTo(stored);
     }
 
     @Test

@@ -45,6 +45,25 @@ final class StoredForm {
         normalize(object);
     }
 
+    /**
+     * Puts the original pod template into an updated object if the update did not change the template.
+     *
+     * @param upgraded the original after {@link #upgrade}
+     * @return whether {@code next} was changed
+     */
+    static boolean restoreTemplate(ObjectNode next, ObjectNode upgraded, ObjectNode original) {
+        String spec = Tree.text(next, "kind").equals(REVISION) ? "/data/spec" : "/spec";
+        JsonNode template = original.at(spec).path("template");
+        if (Tree.text(next, "apiVersion").equals(APPS)
+                && template.isObject()
+                && next.at(spec) instanceof ObjectNode holder
+                && holder.path("template").equals(upgraded.at(spec).path("template"))) {
+            holder.set("template", template);
+            return true;
+        }
+        return false;
+    }
+
     /** Normalizes an object as the type that it names. */
     static void normalize(ObjectNode object) {
         type(object).ifPresent(type -> Normalizer.normalize(type.schema(), object));

@@ -6,6 +6,7 @@ import io.kvorum.apimachinery.protobuf.ProtobufCodec;
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.kinds.autoscaling.AutoscalerConversion;
 import io.kvorum.model.Bytes;
+import io.kvorum.registry.cache.StoredObject;
 import io.kvorum.registry.cache.UnreadableValue;
 import java.util.HashSet;
 import java.util.List;
@@ -31,7 +32,7 @@ final class StoredValue {
     /** @throws UnreadableValue when it is no object that this release can read */
     static Bytes toJson(Bytes value) {
         if (value.startsWith(PROTOBUF_MAGIC)) {
-            return fromProtobuf(value);
+            return upgraded(fromProtobuf(value));
         }
         if (value.startsWith(SEALED)) {
             throw new UnreadableValue("it is encrypted with a key that this server does not have");
@@ -55,7 +56,24 @@ final class StoredValue {
         return JsonText.stored(object);
     }
 
-    private static Bytes fromProtobuf(Bytes value) {
+    /**
+     * The bytes to store for an update. An unchanged pod template keeps the form that an earlier release gave it, because that
+     * release's controllers may still be running or may be rolled back to, and they would take another form for a new template.
+     */
+    static Bytes updated(Bytes value, StoredObject current) {
+        Bytes original = current.original();
+        if (original.equals(current.value())) {
+            return value;
+        }
+        ObjectNode next = ObjectFormat.parse(value);
+        ObjectNode asStored =
+                original.startsWith(PROTOBUF_MAGIC) ? fromProtobuf(original) : ObjectFormat.parse(original);
+        return StoredForm.restoreTemplate(next, ObjectFormat.parse(current.value()), asStored)
+                ? JsonText.stored(next)
+                : value;
+    }
+
+    private static ObjectNode fromProtobuf(Bytes value) {
         ObjectNode object;
         try {
             object = ProtobufCodec.builtIn().decodeStored(value.toByteArray());
@@ -66,7 +84,7 @@ final class StoredValue {
             throw new UnreadableValue("it has no name");
         }
         Tree.ensureObject(object, "metadata").remove(List.of("resourceVersion", "selfLink"));
-        return upgraded(current(object));
+        return current(object);
     }
 
     /** The version that objects of the kind are stored in today, where it has other fields than one of before. */

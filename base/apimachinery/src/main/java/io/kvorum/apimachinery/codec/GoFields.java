@@ -2,6 +2,7 @@ package io.kvorum.apimachinery.codec;
 
 import io.kvorum.apimachinery.schema.ObjectSchema;
 import io.kvorum.apimachinery.schema.ObjectSchema.FieldType;
+import io.kvorum.apimachinery.type.BuiltInCatalogue;
 import io.kvorum.apimachinery.type.Catalogue;
 import java.io.IOException;
 import java.io.InputStream;
@@ -17,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 /** The fields of the built-in types as upstream's Go structs hold them, from the catalogue and go-fields.txt. Thread-safe. */
 final class GoFields {
     private static final String TABLE = "go-fields.txt";
+    static final GoFields BUILT_IN = new GoFields(BuiltInCatalogue.load());
 
     /**
      * One field of a struct.
@@ -33,7 +35,7 @@ final class GoFields {
     private final Map<String, String> lines = read();
     private final Map<String, Struct> structs = new ConcurrentHashMap<>();
 
-    GoFields(Catalogue catalogue) {
+    private GoFields(Catalogue catalogue) {
         this.catalogue = catalogue;
     }
 

@@ -1,6 +1,8 @@
 package io.kvorum.apimachinery.codec;
 
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
@@ -38,6 +40,19 @@ final class JsonReader {
 
     /** @throws Document.Unreadable when it is no JSON, too deep, or followed by more */
     Document read(byte[] json) {
+        try {
+            return parse(json);
+        } catch (Document.Unreadable e) {
+            // Go replaces invalid UTF-8 with U+FFFD.
+            byte[] repaired = new String(json, StandardCharsets.UTF_8).getBytes(StandardCharsets.UTF_8);
+            if (Arrays.equals(repaired, json)) {
+                throw e;
+            }
+            return parse(repaired);
+        }
+    }
+
+    private Document parse(byte[] json) {
         Progress progress = new Progress();
         try (JsonParser parser = factory.createParser(ObjectReadContext.empty(), json)) {
             if (parser.nextToken() == null) {
@@ -61,7 +76,7 @@ final class JsonReader {
         return switch (token) {
             case START_OBJECT -> object(parser, at, progress);
             case START_ARRAY -> array(parser, at, progress);
-            case VALUE_STRING -> NODES.stringNode(parser.getString());
+            case VALUE_STRING -> NODES.stringNode(wellFormed(parser.getString()));
             case VALUE_NUMBER_INT -> wholeNumber(parser);
             case VALUE_NUMBER_FLOAT -> fraction(parser);
             case VALUE_TRUE -> NODES.booleanNode(true);
@@ -70,6 +85,20 @@ final class JsonReader {
             case NOT_AVAILABLE, END_OBJECT, END_ARRAY, PROPERTY_NAME, VALUE_EMBEDDED_OBJECT ->
                 throw new Document.Unreadable("unexpected " + token);
         };
+    }
+
+    /** Replaces unpaired surrogates with U+FFFD, as Go does. */
+    private static String wellFormed(String text) {
+        for (int i = 0; i < text.length(); i++) {
+            if (Character.isSurrogate(text.charAt(i))) {
+                StringBuilder repaired = new StringBuilder(text.length());
+                text.codePoints()
+                        .map(point -> Character.getType(point) == Character.SURROGATE ? 0xFFFD : point)
+                        .forEach(repaired::appendCodePoint);
+                return repaired.toString();
+            }
+        }
+        return text;
     }
 
     /** Beyond the range there is only infinity, which JSON cannot write. */

@@ -5,7 +5,6 @@ import io.kvorum.apimachinery.codec.GoFields.Struct;
 import io.kvorum.apimachinery.schema.ObjectSchema.FieldType;
 import io.kvorum.apimachinery.schema.ObjectSchema.FieldType.Scalar;
 import io.kvorum.apimachinery.schema.ObjectSchema.Form;
-import io.kvorum.apimachinery.type.BuiltInCatalogue;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -20,14 +19,13 @@ import tools.jackson.databind.node.ObjectNode;
  * place and leaves values of the wrong type alone. Thread-safe.
  */
 public final class Normalizer {
-    private static final GoFields FIELDS = new GoFields(BuiltInCatalogue.load());
     private static final String CORE_TYPES = "io.k8s.api.core.v1.";
 
     private Normalizer() {}
 
     /** Normalizes the object; one of a custom type stays as it is. */
     public static void normalize(String schema, ObjectNode object) {
-        Struct struct = FIELDS.struct(schema);
+        Struct struct = GoFields.BUILT_IN.struct(schema);
         if (struct == null) {
             return;
         }
@@ -45,7 +43,7 @@ public final class Normalizer {
 
     /** The names of the fields that every normalized object of the type has. */
     public static List<String> alwaysWritten(String schema) {
-        Struct struct = FIELDS.struct(schema);
+        Struct struct = GoFields.BUILT_IN.struct(schema);
         return struct == null
                 ? List.of()
                 : struct.alwaysWritten().stream().map(Field::name).toList();

@@ -54,7 +54,8 @@ public final class ObjectCodec {
     private Decoded decodeText(
             byte[] body, Encoding encoding, Target target, FieldValidation validation, boolean isApplied) {
         Document document = document(body, encoding, target);
-        if (!(document.root() instanceof ObjectNode object)) {
+        JsonNode root = document.root().isNull() ? Tree.object() : document.root();
+        if (!(root instanceof ObjectNode object)) {
             throw unrecognized(
                     body,
                     target,

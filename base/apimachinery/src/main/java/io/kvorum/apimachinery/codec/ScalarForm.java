@@ -13,6 +13,8 @@ import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeParseException;
 import java.time.temporal.ChronoUnit;
 import java.util.Base64;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 
@@ -20,12 +22,17 @@ import tools.jackson.databind.node.JsonNodeFactory;
 final class ScalarForm {
     private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
     private static final DateTimeFormatter MICROS = DateTimeFormatter.ofPattern("yyyy-MM-dd'T'HH:mm:ss.SSSSSS'Z'");
+    private static final String SECONDS = "\\d{4}-\\d\\d-\\d\\dT\\d\\d:\\d\\d:\\d\\d";
+    private static final String OFFSET = "Z|[-+]\\d\\d:\\d\\d";
+    private static final Pattern TIME = Pattern.compile("(" + SECONDS + ")(?:[.,](\\d)\\d*)?(" + OFFSET + ")");
+    private static final Pattern MICRO_TIME = Pattern.compile("(" + SECONDS + ")[.,](\\d{6})(" + OFFSET + ")");
 
     private ScalarForm() {}
 
     static JsonNode canonical(JsonNode value, Scalar type, String struct, Step at) {
         boolean fits = switch (type.form()) {
-            case STRING, TIME, MICRO_TIME, DURATION, BASE64 -> value.isString();
+            case STRING, TIME, MICRO_TIME, DURATION -> value.isString();
+            case BASE64 -> value.isString() || value.isArray();
             case BOOLEAN -> value.isBoolean();
             case INT32 -> value.isIntegralNumber() && value.canConvertToInt();
             case INT64 -> value.isIntegralNumber() && value.canConvertToLong();
@@ -39,12 +46,16 @@ final class ScalarForm {
         return switch (type.form()) {
             case QUANTITY -> quantity(value);
             case TIME ->
-                NODES.stringNode(time(value.stringValue())
+                NODES.stringNode(time(value.stringValue(), TIME)
                         .truncatedTo(ChronoUnit.SECONDS)
                         .toString());
             case MICRO_TIME ->
-                NODES.stringNode(MICROS.format(time(value.stringValue()).atOffset(ZoneOffset.UTC)));
-            case BASE64 -> base64(value);
+                NODES.stringNode(
+                        MICROS.format(time(value.stringValue(), MICRO_TIME).atOffset(ZoneOffset.UTC)));
+            case BASE64 ->
+                NODES.stringNode(Base64.getEncoder()
+                        .encodeToString(
+                                value.isArray() ? bytes(value, struct, at, type) : base64(value.stringValue())));
             case DOUBLE -> value.isIntegralNumber() ? value : number(value.doubleValue());
             case STRING, DURATION, BOOLEAN, INT32, INT64, INT_OR_STRING -> value;
         };
@@ -62,14 +73,17 @@ final class ScalarForm {
         };
     }
 
-    /** Rounds a canonical quantity away from zero to thousandths, the precision of resource lists. */
+    /** Rounds a quantity away from zero to thousandths, the precision of resource lists. */
     static JsonNode roundedUpToMilli(JsonNode value) {
         String text = value.stringValue("");
-        if (!text.endsWith("u") && !text.endsWith("n") && !text.contains("e-")) {
+        if (!text.endsWith("u") && !text.endsWith("n") && !text.contains("-") && !text.contains(".")) {
             return value;
         }
         Quantity exact = Quantity.parse(text);
-        return NODES.stringNode(new Quantity(exact.amount().setScale(3, RoundingMode.UP), exact.format()).toString());
+        return exact.amount().scale() <= 3
+                ? value
+                : NODES.stringNode(
+                        new Quantity(exact.amount().setScale(3, RoundingMode.UP), exact.format()).toString());
     }
 
     /** The zero value, which a null stands for in a list or map. */
@@ -98,27 +112,54 @@ final class ScalarForm {
     private static JsonNode quantity(JsonNode value) {
         try {
             String text = value.isString() ? value.stringValue().strip() : value.toString();
-            return NODES.stringNode(Quantity.parse(text).toString());
+            return NODES.stringNode(Quantity.normalize(text));
         } catch (Quantity.Malformed e) {
             throw new TypeMismatch(e.problem());
         }
     }
 
-    private static Instant time(String text) {
+    /** @param layout has groups for the time in seconds, the fraction and the offset */
+    private static Instant time(String text, Pattern layout) {
+        Matcher parts = layout.matcher(text);
+        if (!parts.matches()) {
+            throw malformedTime(text, layout);
+        }
         try {
-            return OffsetDateTime.parse(text).toInstant();
+            String fraction = parts.group(2) == null ? "" : "." + parts.group(2);
+            return OffsetDateTime.parse(parts.group(1) + fraction + parts.group(3))
+                    .toInstant();
         } catch (DateTimeParseException e) {
-            throw new TypeMismatch("parsing time \"%s\" as \"2006-01-02T15:04:05Z07:00\": cannot parse \"%s\""
-                    .formatted(text, text.substring(Math.min(e.getErrorIndex(), text.length()))));
+            throw malformedTime(text, layout);
         }
     }
 
-    private static JsonNode base64(JsonNode value) {
+    private static TypeMismatch malformedTime(String text, Pattern layout) {
+        return new TypeMismatch("parsing time \"%s\" as \"2006-01-02T15:04:05%sZ07:00\": cannot parse \"%s\""
+                .formatted(text, layout.equals(MICRO_TIME) ? ".000000" : "", text));
+    }
+
+    private static byte[] base64(String text) {
+        String joined = text.replace("\n", "").replace("\r", "");
+        if (joined.length() % 4 != 0) {
+            throw new TypeMismatch("illegal base64 data at input byte " + joined.length() / 4 * 4);
+        }
         try {
-            Base64.getDecoder().decode(value.stringValue().replace("\n", "").replace("\r", ""));
-            return value;
+            return Base64.getDecoder().decode(joined);
         } catch (IllegalArgumentException e) {
             throw new TypeMismatch("illegal base64 data: " + e.getMessage());
         }
+    }
+
+    /** Go also accepts bytes as a list of numbers. */
+    private static byte[] bytes(JsonNode numbers, String struct, Step at, Scalar type) {
+        byte[] bytes = new byte[numbers.size()];
+        for (int i = 0; i < bytes.length; i++) {
+            JsonNode number = numbers.get(i);
+            if (!number.isInt() || number.intValue() >>> Byte.SIZE != 0) {
+                throw TypeMismatch.of(number, struct, at, type);
+            }
+            bytes[i] = (byte) number.intValue();
+        }
+        return bytes;
     }
 }

@@ -1,14 +1,9 @@
 package io.kvorum.apimachinery.codec;
 
-import java.math.BigDecimal;
-import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
-import java.util.regex.Pattern;
 import org.snakeyaml.engine.v2.api.LoadSettings;
-import org.snakeyaml.engine.v2.common.ScalarStyle;
 import org.snakeyaml.engine.v2.composer.Composer;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 import org.snakeyaml.engine.v2.nodes.MappingNode;
@@ -16,7 +11,6 @@ import org.snakeyaml.engine.v2.nodes.Node;
 import org.snakeyaml.engine.v2.nodes.NodeTuple;
 import org.snakeyaml.engine.v2.nodes.ScalarNode;
 import org.snakeyaml.engine.v2.nodes.SequenceNode;
-import org.snakeyaml.engine.v2.nodes.Tag;
 import org.snakeyaml.engine.v2.parser.ParserImpl;
 import org.snakeyaml.engine.v2.scanner.StreamReader;
 import org.snakeyaml.engine.v2.schema.CoreSchema;
@@ -26,17 +20,10 @@ import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * Reads YAML into JSON trees, as Kubernetes' tools do, which keep to YAML 1.1: {@code 0644} is octal and {@code yes} is true.
- * Aliases are expanded within the limits. Any thread.
+ * Reads YAML into JSON trees, as Kubernetes' tools do. Aliases are expanded within the limits. Any thread.
  */
 final class YamlReader {
     private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
-    /** Parsing a number takes time that grows with the square of its length. */
-    private static final int MAX_NUMBER_CHARS = 1000;
-
-    private static final Pattern OCTAL = Pattern.compile("[-+]?0[0-7]+");
-    private static final Set<String> TRUE = Set.of("y", "Y", "yes", "Yes", "YES", "on", "On", "ON");
-    private static final Set<String> FALSE = Set.of("n", "N", "no", "No", "NO", "off", "Off", "OFF");
 
     private final Limits limits;
 
@@ -44,13 +31,16 @@ final class YamlReader {
         this.limits = limits;
     }
 
-    /** @throws Document.Unreadable when it is no YAML, or beyond the limits */
+    /**
+     * Reads the first document and ignores the rest.
+     *
+     * @throws Document.Unreadable when it is no YAML, or beyond the limits
+     */
     Document read(byte[] yaml) {
         try {
-            Node root =
-                    composer(yaml).getSingleNode().orElseThrow(() -> new Document.Unreadable("the document is empty"));
-            return document(root);
-        } catch (YamlEngineException | NumberFormatException e) {
+            Composer composer = composer(yaml);
+            return composer.hasNext() ? document(composer.next()) : new Document(NODES.nullNode(), List.of());
+        } catch (YamlEngineException e) {
             throw unreadable(e);
         }
     }
@@ -66,7 +56,7 @@ final class YamlReader {
                 }
             }
             return documents;
-        } catch (YamlEngineException | NumberFormatException e) {
+        } catch (YamlEngineException e) {
             throw unreadable(e);
         }
     }
@@ -113,7 +103,7 @@ final class YamlReader {
             return switch (node) {
                 case MappingNode mapping -> object(mapping, at, depth);
                 case SequenceNode sequence -> array(sequence, at, depth);
-                case ScalarNode scalar -> scalar(scalar);
+                case ScalarNode scalar -> YamlScalars.value(scalar);
                 default ->
                     throw new Document.Unreadable("error converting YAML to JSON: unexpected " + node.getNodeType());
             };
@@ -125,12 +115,13 @@ final class YamlReader {
                 if (!(tuple.getKeyNode() instanceof ScalarNode key)) {
                     throw new Document.Unreadable("error converting YAML to JSON: a key is not a plain value");
                 }
-                Step here = at.field(key.getValue());
+                String name = YamlScalars.key(key);
+                Step here = at.field(name);
                 chars += key.getValue().length();
-                if (object.has(key.getValue()) && duplicates.size() < Limits.MAX_REPORTED_FIELDS) {
+                if (object.has(name) && duplicates.size() < Limits.MAX_REPORTED_FIELDS) {
                     duplicates.add(here.indexed());
                 }
-                object.set(key.getValue(), value(tuple.getValueNode(), here, depth + 1));
+                object.set(name, value(tuple.getValueNode(), here, depth + 1));
             }
             return object;
         }
@@ -141,51 +132,6 @@ final class YamlReader {
                 array.add(value(item, at.index(array.size()), depth + 1));
             }
             return array;
-        }
-
-        private static JsonNode scalar(ScalarNode scalar) {
-            Tag tag = scalar.getTag();
-            String text = scalar.getValue();
-            if (tag.equals(Tag.NULL)) {
-                return NODES.nullNode();
-            }
-            if (tag.equals(Tag.BOOL)) {
-                return NODES.booleanNode(Boolean.parseBoolean(text));
-            }
-            if ((tag.equals(Tag.INT) || tag.equals(Tag.FLOAT)) && text.length() > MAX_NUMBER_CHARS) {
-                throw new Document.Unreadable("error converting YAML to JSON: a number is too long");
-            }
-            if (tag.equals(Tag.INT)) {
-                return wholeNumber(text);
-            }
-            if (tag.equals(Tag.FLOAT)) {
-                return fraction(text);
-            }
-            boolean isPlain = scalar.getScalarStyle() == ScalarStyle.PLAIN;
-            return isPlain && (TRUE.contains(text) || FALSE.contains(text))
-                    ? NODES.booleanNode(TRUE.contains(text))
-                    : NODES.stringNode(text);
-        }
-
-        private static JsonNode wholeNumber(String text) {
-            BigInteger number = text.startsWith("0x")
-                    ? new BigInteger(text.substring(2), 16)
-                    : text.startsWith("0o")
-                            ? new BigInteger(text.substring(2), 8)
-                            : new BigInteger(text, OCTAL.matcher(text).matches() ? 8 : 10);
-            if (number.bitLength() < Integer.SIZE) {
-                return NODES.numberNode(number.intValue());
-            }
-            return number.bitLength() < Long.SIZE ? NODES.numberNode(number.longValue()) : NODES.numberNode(number);
-        }
-
-        private static JsonNode fraction(String text) {
-            try {
-                double value = new BigDecimal(text).doubleValue();
-                return Double.isInfinite(value) ? NODES.stringNode(text) : NODES.numberNode(value);
-            } catch (NumberFormatException infinityOrNotANumber) {
-                return NODES.stringNode(text);
-            }
         }
     }
 }

@@ -8,9 +8,15 @@ import io.kvorum.model.Revision;
 public final class StoredObject {
     private final Key key;
     private final Bytes value;
+    private final Bytes original;
     private final Revision revision;
 
     public StoredObject(Key key, Bytes value, Revision revision) {
+        this(key, value, value, revision);
+    }
+
+    public StoredObject(Key key, Bytes value, Bytes original, Revision revision) {
+        this.original = original;
         this.key = key;
         this.value = value;
         this.revision = revision;
@@ -23,6 +29,11 @@ public final class StoredObject {
     /** The stored bytes, which hold no resourceVersion. */
     public Bytes value() {
         return value;
+    }
+
+    /** The bytes before they were converted from the form of an earlier release; kept only for objects that are read to be updated. */
+    public Bytes original() {
+        return original;
     }
 
     /** The revision of its last change: its resourceVersion. */
