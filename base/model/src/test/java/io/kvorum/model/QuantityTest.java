@@ -64,7 +64,16 @@ final class QuantityTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"1.125, 1.125", "+1, +1", "1E3, 1E3", "1.5, 1500m", "0.125, 125m", "1000, 1k", "+8Mi, 8Mi", "1024Mi, 1Gi"})
+    @CsvSource({
+        "1.125, 1.125",
+        "+1, +1",
+        "1E3, 1E3",
+        "1.5, 1500m",
+        "0.125, 125m",
+        "1000, 1k",
+        "+8Mi, 8Mi",
+        "1024Mi, 1Gi"
+    })
     void theApiKeepsASpellingWhoseDigitsAreCanonical(String given, String stored) {
         assertThat(Quantity.normalize(given)).isEqualTo(stored);
     }

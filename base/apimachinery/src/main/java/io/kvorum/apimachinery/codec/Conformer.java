@@ -22,12 +22,9 @@ final class Conformer {
     private static final List<String> OF_ALL_OBJECTS = List.of("apiVersion", "kind", "metadata");
 
     private final Catalogue catalogue;
-    private final boolean isApplied;
     private final List<String> unknown = new ArrayList<>();
 
-    /** @param isApplied whether the tree is an apply configuration, in which a null or an empty list or map claims its field */
-    Conformer(Catalogue catalogue, boolean isApplied) {
-        this.isApplied = isApplied;
+    Conformer(Catalogue catalogue) {
         this.catalogue = catalogue;
     }
 
@@ -58,7 +55,7 @@ final class Conformer {
                     }
                 }
             } else if (entry.getValue().isNull()) {
-                if (!field.get().traits().isNullable() && !isApplied) {
+                if (!field.get().traits().isNullable()) {
                     object.remove(name);
                 }
             } else {
@@ -69,11 +66,9 @@ final class Conformer {
                 if (schemaName.equals(NestedSchemas.SCHEMA)) {
                     // Upstream decodes these separately and does not report their unknown fields.
                     NestedSchemas.forEach(
-                            name,
-                            value,
-                            nested -> new Conformer(catalogue, false).object(nested, schemaName, at.field(name)));
+                            name, value, nested -> new Conformer(catalogue).object(nested, schemaName, at.field(name)));
                 }
-                if (keeps == Keeps.VALUES && !isApplied && isLeftOut(value, field.get(), schemaName)) {
+                if (keeps == Keeps.VALUES && isLeftOut(value, field.get(), schemaName)) {
                     object.remove(name);
                 } else {
                     object.set(name, value);

@@ -2,6 +2,7 @@ package io.kvorum.apimachinery.codec;
 
 import io.kvorum.apimachinery.protobuf.MalformedProtobuf;
 import io.kvorum.apimachinery.protobuf.ProtobufCodec;
+import io.kvorum.apimachinery.schema.ObjectSchema.Keeps;
 import io.kvorum.apimachinery.status.ApiException;
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.type.Catalogue;
@@ -38,21 +39,8 @@ public final class ObjectCodec {
     public Decoded decode(byte[] body, Encoding encoding, Target target, FieldValidation validation) {
         if (encoding == Encoding.PROTOBUF) {
             ObjectNode object = protobuf(body, target);
-            return conform(object, target, validation, List.of(), false);
+            return conform(object, target, validation, List.of());
         }
-        return decodeText(body, encoding, target, validation, false);
-    }
-
-    /**
-     * Reads the configuration of a server-side apply. Unlike {@link #decode}, it keeps null fields and empty lists and maps,
-     * because the field manager owns them.
-     */
-    public Decoded decodeApplied(byte[] body, Target target, FieldValidation validation) {
-        return decodeText(body, Encoding.YAML, target, validation, true);
-    }
-
-    private Decoded decodeText(
-            byte[] body, Encoding encoding, Target target, FieldValidation validation, boolean isApplied) {
         Document document = document(body, encoding, target);
         JsonNode root = document.root().isNull() ? Tree.object() : document.root();
         if (!(root instanceof ObjectNode object)) {
@@ -62,10 +50,11 @@ public final class ObjectCodec {
                     "couldn't get version/kind; json parse error: json: cannot unmarshal %s into Go value of type struct"
                             .formatted(TypeMismatch.word(document.root())));
         }
+        requireIdentityOfCustomResource(object, body, target);
         identify(object, target);
         List<String> problems = new ArrayList<>();
         document.duplicates().forEach(path -> problems.add("duplicate field \"" + path + "\""));
-        return conform(object, target, validation, problems, isApplied);
+        return conform(object, target, validation, problems);
     }
 
     /**
@@ -75,7 +64,7 @@ public final class ObjectCodec {
      */
     public Decoded conform(ObjectNode object, Target target, FieldValidation validation) {
         identify(object, target);
-        return conform(object, target, validation, List.of(), false);
+        return conform(object, target, validation, List.of());
     }
 
     private ObjectNode protobuf(byte[] body, Target target) {
@@ -142,6 +131,20 @@ public final class ObjectCodec {
         return shown < body.length ? start + " ..." : start;
     }
 
+    /** Only built-in types get their kind and apiVersion from the URL. */
+    private void requireIdentityOfCustomResource(ObjectNode object, byte[] body, Target target) {
+        boolean isCustom = catalogue
+                .schema(target.schema())
+                .filter(schema -> schema.keeps() != Keeps.VALUES)
+                .isPresent();
+        for (String field : List.of("kind", "apiVersion")) {
+            if (isCustom && Tree.text(object, field).isEmpty()) {
+                throw unrecognized(
+                        body, target, "Object '%s' is missing".formatted(field.equals("kind") ? "Kind" : field));
+            }
+        }
+    }
+
     /** Checks apiVersion and kind against what was expected, and fills them in where the client left them out. */
     private static void identify(ObjectNode object, Target target) {
         checkIdentity(Tree.text(object, "apiVersion"), Tree.text(object, "kind"), target);
@@ -175,9 +178,8 @@ public final class ObjectCodec {
                                 target.kind().kind()));
     }
 
-    private Decoded conform(
-            ObjectNode object, Target target, FieldValidation validation, List<String> duplicates, boolean isApplied) {
-        Conformer conformer = new Conformer(catalogue, isApplied);
+    private Decoded conform(ObjectNode object, Target target, FieldValidation validation, List<String> duplicates) {
+        Conformer conformer = new Conformer(catalogue);
         try {
             conformer.conform(object, target.schema());
         } catch (TypeMismatch e) {
