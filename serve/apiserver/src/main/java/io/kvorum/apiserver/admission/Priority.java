@@ -13,6 +13,8 @@ import tools.jackson.databind.node.ObjectNode;
 /** Turns the name of a pod's priority class into the number the scheduler goes by; any thread. */
 final class Priority implements Plugin {
 
+    private static final String PREEMPT = "PreemptLowerPriority";
+
     private final ClusterObjects objects;
 
     Priority(ClusterObjects objects) {
@@ -77,12 +79,14 @@ final class Priority implements Plugin {
         }
         chosen.filter(each -> name.isEmpty()).ifPresent(each -> spec.put("priorityClassName", Fields.name(each)));
         spec.put("priority", value);
-        if (!spec.hasNonNull("preemptionPolicy")) {
-            spec.put(
-                    "preemptionPolicy",
-                    chosen.map(each -> each.path("preemptionPolicy").asString("PreemptLowerPriority"))
-                            .orElse("PreemptLowerPriority"));
+        String policy = chosen.map(each -> each.path("preemptionPolicy").asString(PREEMPT)).orElse(PREEMPT);
+        String wanted = spec.path("preemptionPolicy").stringValue(policy);
+        if (!wanted.equals(policy)) {
+            throw Subject.forbidden(request,
+                    "the string value of PreemptionPolicy (%s) must not be provided in pod spec; priority admission controller computed %s from the given PriorityClass name"
+                            .formatted(wanted, policy));
         }
+        spec.put("preemptionPolicy", policy);
     }
 
     /** Clients that update a pod from their own copy need not know these fields. */

@@ -1,5 +1,6 @@
 package io.kvorum.apiserver.admission;
 
+import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apiserver.cluster.ClusterObjects;
 import io.kvorum.apiserver.cluster.KnownResources;
 import tools.jackson.databind.JsonNode;
@@ -29,9 +30,24 @@ final class RuntimeClassPlugin implements Plugin {
                         Subject.forbidden(request, "pod rejected: RuntimeClass \"%s\" not found".formatted(name)));
         JsonNode overhead = runtimeClass.path("overhead").path("podFixed");
         if (!overhead.isEmpty()) {
+            if (!spec.path("overhead").isEmpty() && !spec.path("overhead").equals(overhead)) {
+                throw Subject.forbidden(request, "pod rejected: Pod's Overhead doesn't match RuntimeClass's defined Overhead");
+            }
             spec.set("overhead", overhead.deepCopy());
         }
         addScheduling(request, spec, runtimeClass.path("scheduling"));
+    }
+
+    @Override
+    public void check(AdmissionRequest request) {
+        if (!Subject.isNew(request, KnownResources.PODS) || !Tree.has(Subject.object(request), "spec", "overhead")) {
+            return;
+        }
+        String name = Tree.text(Subject.object(request), "spec", "runtimeClassName");
+        boolean isDefined = !name.isEmpty() && objects.find(KnownResources.RUNTIME_CLASSES, "", name).filter(found -> Tree.has(found, "overhead")).isPresent();
+        if (!isDefined) {
+            throw Subject.forbidden(request, "pod rejected: Pod Overhead set without corresponding RuntimeClass defined Overhead");
+        }
     }
 
     private static void addScheduling(AdmissionRequest request, ObjectNode spec, JsonNode scheduling) {

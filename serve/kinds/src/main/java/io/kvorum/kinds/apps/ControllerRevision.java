@@ -18,7 +18,19 @@ import tools.jackson.databind.node.ObjectNode;
 public final class ControllerRevision implements Kind {
     @Override
     public KindRules rules() {
-        return ControllerRevision::check;
+        return new KindRules() {
+            @Override
+            public void check(ObjectNode object, Problems problems) {
+                problems.notNegative(Place.ROOT, object, "revision");
+            }
+
+            @Override
+            public void checkNew(ObjectNode object, Problems problems) {
+                if (!Tree.at(object, "data").isObject()) {
+                    problems.required(Place.of("data"), Tree.has(object, "data") ? "data must be a valid JSON object" : "data is mandatory");
+                }
+            }
+        };
     }
 
     @Override
@@ -28,7 +40,7 @@ public final class ControllerRevision implements Kind {
 
     @Override
     public Set<Trait> traits() {
-        return Set.of(Trait.WITHOUT_GENERATION);
+        return Set.of(Trait.WITHOUT_GENERATION, Trait.VALIDATED_BY_RULES);
     }
 
     @Override
@@ -37,7 +49,7 @@ public final class ControllerRevision implements Kind {
                 ControllerRevision::cells,
                 Column.named(),
                 Column.text("Controller", "Whose revision it is."),
-                Column.number("Revision", "The revision's number."),
+                Column.text("Revision", "The revision's number."),
                 Column.age());
     }
 
@@ -57,12 +69,5 @@ public final class ControllerRevision implements Kind {
         String kind = Tree.text(owner, "kind").toLowerCase(Locale.ROOT);
         String group = slash < 0 ? "" : "." + apiVersion.substring(0, slash);
         return kind + group + "/" + Tree.text(owner, "name");
-    }
-
-    private static void check(ObjectNode revision, Problems problems) {
-        if (!Tree.has(revision, "data")) {
-            problems.required(Place.of("data"), "data is mandatory");
-        }
-        problems.notNegative(Place.ROOT, revision, "revision");
     }
 }

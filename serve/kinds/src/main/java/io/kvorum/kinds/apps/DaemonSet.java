@@ -1,22 +1,28 @@
 package io.kvorum.kinds.apps;
 
-import static io.kvorum.apimachinery.tree.Tree.ensureObject;
-import static io.kvorum.apimachinery.tree.Tree.fill;
-
+import io.kvorum.apimachinery.status.ApiException;
 import io.kvorum.apimachinery.table.Column;
 import io.kvorum.apimachinery.table.Layout;
 import io.kvorum.apimachinery.table.Row;
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.validation.KindRules;
+import io.kvorum.kinds.AddressField;
 import io.kvorum.kinds.Kind;
 import io.kvorum.kinds.Trait;
 import io.kvorum.kinds.pod.PodColumns;
 import io.kvorum.kinds.pod.PodDefaults;
+import io.kvorum.kinds.pod.PodSpecRules;
+import java.util.List;
+import java.util.OptionalLong;
 import java.util.Set;
+import static io.kvorum.apimachinery.tree.Tree.ensureObject;
+import static io.kvorum.apimachinery.tree.Tree.fill;
 import tools.jackson.databind.node.ObjectNode;
 
 /** DaemonSets. */
 public final class DaemonSet implements Kind {
+    private static final String TEMPLATE_GENERATION = "deprecated.daemonset.template.generation";
+
     @Override
     public void setDefaults(ObjectNode daemonSet) {
         ObjectNode spec = ensureObject(daemonSet, "spec");
@@ -24,7 +30,40 @@ public final class DaemonSet implements Kind {
             fill(pace, "maxUnavailable", 1);
             fill(pace, "maxSurge", 0);
         });
+        Tree.objectAt(spec, "updateStrategy", "rollingUpdate").ifPresent(pace -> {
+            fill(pace, "maxUnavailable", 0);
+            fill(pace, "maxSurge", 0);
+        });
         PodDefaults.templateOf(spec);
+        if (!Tree.has(daemonSet, "metadata", "annotations", TEMPLATE_GENERATION)) {
+            setTemplateGeneration(daemonSet, 1);
+        }
+    }
+
+    @Override
+    public void prepareCreate(ObjectNode daemonSet) {
+        long given = templateGeneration(daemonSet).orElseThrow(() -> ApiException.badRequest("the annotation " + TEMPLATE_GENERATION + " must be an integer"));
+        setTemplateGeneration(daemonSet, Math.max(1, given));
+    }
+
+    @Override
+    public void prepareUpdate(ObjectNode next, ObjectNode old) {
+        boolean isSame = Tree.at(next, "spec", "template").equals(Tree.at(old, "spec", "template"));
+        setTemplateGeneration(next, templateGeneration(old).orElse(1) + (isSame ? 0 : 1));
+    }
+
+    @Override
+    public void prepareStatus(ObjectNode next, ObjectNode old) {
+        setTemplateGeneration(next, templateGeneration(old).orElse(1));
+    }
+
+    private static OptionalLong templateGeneration(ObjectNode daemonSet) {
+        String text = Tree.text(daemonSet, "metadata", "annotations", TEMPLATE_GENERATION);
+        return text.matches("[-+]?[0-9]{1,18}") ? OptionalLong.of(Long.parseLong(text)) : OptionalLong.empty();
+    }
+
+    private static void setTemplateGeneration(ObjectNode daemonSet, long generation) {
+        ensureObject(ensureObject(daemonSet, "metadata"), "annotations").put(TEMPLATE_GENERATION, Long.toString(generation));
     }
 
     @Override
@@ -33,8 +72,13 @@ public final class DaemonSet implements Kind {
     }
 
     @Override
+    public List<AddressField> addressFields() {
+        return PodSpecRules.addressFields("spec.template.spec");
+    }
+
+    @Override
     public Set<Trait> traits() {
-        return Set.of(Trait.REQUIRED_BY_RULES);
+        return Set.of(Trait.VALIDATED_BY_RULES);
     }
 
     @Override

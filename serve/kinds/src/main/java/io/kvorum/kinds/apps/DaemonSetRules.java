@@ -1,43 +1,47 @@
 package io.kvorum.kinds.apps;
 
-import io.kvorum.apimachinery.tree.Tree;
-import io.kvorum.apimachinery.validation.KindRules;
-import io.kvorum.apimachinery.validation.Place;
+import io.kvorum.apimachinery.validation.Field;
 import io.kvorum.apimachinery.validation.Problems;
+import io.kvorum.kinds.pod.PodWarnings;
 import io.kvorum.kinds.pod.TemplateRules;
-import tools.jackson.databind.JsonNode;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.node.ObjectNode;
 
-/** DaemonSets. */
-final class DaemonSetRules implements KindRules {
-    private static final Place SPEC = Place.of("spec");
+/** Validates DaemonSets. Stateless. */
+final class DaemonSetRules extends WorkloadRules {
+    DaemonSetRules() {
+        super(List.of("currentNumberScheduled", "numberMisscheduled", "desiredNumberScheduled", "numberReady", "updatedNumberScheduled",
+                "numberAvailable", "numberUnavailable", "collisionCount"), List.of());
+    }
 
     @Override
     public void check(ObjectNode object, Problems problems) {
-        JsonNode spec = Tree.at(object, "spec");
-        TemplateRules.selector(spec, "daemonset", problems);
-        TemplateRules.lastingTemplate(spec, "DaemonSet", problems);
-        problems.notNegative(SPEC, spec, "minReadySeconds");
-        problems.notNegative(SPEC, spec, "revisionHistoryLimit");
-        Place at = SPEC.fields("updateStrategy", "rollingUpdate");
-        JsonNode rolling = Tree.at(spec, "updateStrategy", "rollingUpdate");
-        TemplateRules.countOrShare(rolling, at, "maxUnavailable", problems);
-        TemplateRules.countOrShare(rolling, at, "maxSurge", problems);
-        boolean hasUnavailable =
-                Tree.has(rolling, "maxUnavailable") && !TemplateRules.isZero(Tree.at(rolling, "maxUnavailable"));
-        boolean hasSurge = Tree.has(rolling, "maxSurge") && !TemplateRules.isZero(Tree.at(rolling, "maxSurge"));
-        if (hasUnavailable && hasSurge) {
-            problems.invalid(
-                    at.field("maxSurge"),
-                    Tree.at(rolling, "maxSurge"),
-                    "may not be set when maxUnavailable is non-zero");
-        } else if (!hasUnavailable && !hasSurge && !rolling.isMissingNode()) {
-            problems.required(at.field("maxUnavailable"), "cannot be 0 when maxSurge is 0");
+        Field spec = Field.root(object, problems).get("spec");
+        TemplateRules.selector(spec);
+        notEmpty(spec.get("selector"), "DaemonSet");
+        TemplateRules.longRunning(spec.get("template"), "DaemonSet");
+        spec.get("minReadySeconds").notNegative();
+        spec.get("revisionHistoryLimit").notNegative();
+        Field strategy = spec.get("updateStrategy");
+        strategy.get("type").reportedAt(strategy).oneOf(List.of("RollingUpdate", "OnDelete"));
+        if (strategy.get("type").is("RollingUpdate")) {
+            rollingUpdate(strategy.get("rollingUpdate", "maxUnavailable"), strategy.get("rollingUpdate", "maxSurge"));
+        }
+    }
+
+    private static void rollingUpdate(Field unavailable, Field surge) {
+        TemplateRules.countOrShare(unavailable);
+        TemplateRules.countOrShare(surge);
+        if (!TemplateRules.isZero(unavailable) && !TemplateRules.isZero(surge)) {
+            surge.invalid("may not be set when maxUnavailable is non-zero");
+        } else if (TemplateRules.isZero(unavailable) && TemplateRules.isZero(surge)) {
+            unavailable.required("cannot be 0 when maxSurge is 0");
         }
     }
 
     @Override
-    public void checkChange(ObjectNode object, ObjectNode before, Problems problems) {
-        TemplateRules.unchangedSelector(object, before, problems);
+    public void warn(ObjectNode object, @Nullable ObjectNode before, List<String> warnings) {
+        PodWarnings.template(object, before, warnings, "spec", "template");
     }
 }

@@ -1,18 +1,20 @@
 package io.kvorum.kinds.apps;
 
-import static io.kvorum.apimachinery.tree.Tree.ensureObject;
-import static io.kvorum.apimachinery.tree.Tree.fill;
-
 import io.kvorum.apimachinery.table.Column;
 import io.kvorum.apimachinery.table.Layout;
 import io.kvorum.apimachinery.table.Row;
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.validation.KindRules;
+import io.kvorum.kinds.AddressField;
 import io.kvorum.kinds.Kind;
 import io.kvorum.kinds.Trait;
 import io.kvorum.kinds.pod.PodColumns;
 import io.kvorum.kinds.pod.PodDefaults;
+import io.kvorum.kinds.pod.PodSpecRules;
+import java.util.List;
 import java.util.Set;
+import static io.kvorum.apimachinery.tree.Tree.ensureObject;
+import static io.kvorum.apimachinery.tree.Tree.fill;
 import tools.jackson.databind.node.ObjectNode;
 
 /** Deployments. */
@@ -22,8 +24,8 @@ public final class Deployment implements Kind {
         ObjectNode spec = ensureObject(deployment, "spec");
         fill(spec, "replicas", 1);
         RolloutDefaults.fill(spec, "strategy", pace -> {
-            fill(pace, "maxUnavailable", "25%");
-            fill(pace, "maxSurge", "25%");
+            pace.putIfAbsent("maxUnavailable", pace.stringNode("25%"));
+            pace.putIfAbsent("maxSurge", pace.stringNode("25%"));
         });
         fill(spec, "progressDeadlineSeconds", 600);
         PodDefaults.templateOf(spec);
@@ -35,8 +37,13 @@ public final class Deployment implements Kind {
     }
 
     @Override
+    public List<AddressField> addressFields() {
+        return PodSpecRules.addressFields("spec.template.spec");
+    }
+
+    @Override
     public Set<Trait> traits() {
-        return Set.of(Trait.REQUIRED_BY_RULES);
+        return Set.of(Trait.VALIDATED_BY_RULES);
     }
 
     @Override
@@ -45,8 +52,8 @@ public final class Deployment implements Kind {
                 Deployment::cells,
                 Column.named(),
                 PodColumns.READY_OF_ALL,
-                PodColumns.UP_TO_DATE,
-                PodColumns.AVAILABLE,
+                Column.text("Up-to-date", "Number of pods that have the current template."),
+                Column.text("Available", "Number of pods that have been ready for minReadySeconds."),
                 Column.age(),
                 PodColumns.CONTAINERS,
                 PodColumns.IMAGES,

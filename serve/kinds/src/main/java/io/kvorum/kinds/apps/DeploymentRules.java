@@ -1,59 +1,43 @@
 package io.kvorum.kinds.apps;
 
-import io.kvorum.apimachinery.tree.Tree;
-import io.kvorum.apimachinery.validation.KindRules;
-import io.kvorum.apimachinery.validation.Place;
+import io.kvorum.apimachinery.validation.Field;
 import io.kvorum.apimachinery.validation.Problems;
 import io.kvorum.kinds.pod.TemplateRules;
 import java.util.List;
-import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Deployments. */
-final class DeploymentRules implements KindRules {
-    private static final Place SPEC = Place.of("spec");
+/** Validates Deployments. Stateless. */
+final class DeploymentRules extends WorkloadRules {
+    DeploymentRules() {
+        super(List.of("replicas", "unavailableReplicas", "terminatingReplicas", "collisionCount"), List.of("updatedReplicas", "readyReplicas", "availableReplicas"));
+    }
 
     @Override
     public void check(ObjectNode object, Problems problems) {
-        JsonNode spec = Tree.at(object, "spec");
-        TemplateRules.selector(spec, "deployment", problems);
-        TemplateRules.lastingTemplate(spec, "Deployment", problems);
-        strategy(Tree.at(spec, "strategy"), problems);
+        Field spec = Field.root(object, problems).get("spec");
+        selectorAndTemplate(spec, spec.get("template"), "Deployment");
+        strategy(spec.get("strategy"));
         for (String field : List.of("replicas", "minReadySeconds", "revisionHistoryLimit", "progressDeadlineSeconds")) {
-            problems.notNegative(SPEC, spec, field);
+            spec.get(field).notNegative();
         }
-        if (Tree.has(spec, "progressDeadlineSeconds")
-                && Tree.number(spec, "progressDeadlineSeconds") <= Tree.number(spec, "minReadySeconds")) {
-            problems.invalid(
-                    SPEC.field("progressDeadlineSeconds"),
-                    Tree.number(spec, "progressDeadlineSeconds"),
-                    "must be greater than minReadySeconds");
+        Field deadline = spec.get("progressDeadlineSeconds");
+        if (deadline.isPresent() && deadline.number() <= spec.get("minReadySeconds").number()) {
+            deadline.invalid("must be greater than minReadySeconds");
         }
     }
 
-    private static void strategy(JsonNode strategy, Problems problems) {
-        Place at = SPEC.fields("strategy", "rollingUpdate");
-        JsonNode rolling = Tree.at(strategy, "rollingUpdate");
-        if (Tree.text(strategy, "type").equals("Recreate")) {
-            if (!rolling.isMissingNode()) {
-                problems.forbidden(at, "may not be specified when strategy `type` is 'Recreate'");
+    private static void strategy(Field strategy) {
+        Field rolling = strategy.get("rollingUpdate");
+        strategy.get("type").reportedAt(strategy).oneOf(List.of("Recreate", "RollingUpdate"));
+        if (strategy.get("type").is("Recreate") && rolling.isPresent()) {
+            rolling.forbidden("may not be specified when strategy `type` is 'Recreate'");
+        } else if (strategy.get("type").is("RollingUpdate")) {
+            Field unavailable = rolling.get("maxUnavailable");
+            TemplateRules.countOrShare(unavailable);
+            TemplateRules.countOrPercent(rolling.get("maxSurge"));
+            if (TemplateRules.isZero(unavailable) && TemplateRules.isZero(rolling.get("maxSurge"))) {
+                unavailable.invalid("may not be 0 when `maxSurge` is 0");
             }
-            return;
         }
-        TemplateRules.countOrShare(rolling, at, "maxUnavailable", problems);
-        TemplateRules.countOrPercent(rolling, at, "maxSurge", problems);
-        boolean isStuck = TemplateRules.isZero(Tree.at(rolling, "maxUnavailable"))
-                && TemplateRules.isZero(Tree.at(rolling, "maxSurge"));
-        if (isStuck) {
-            problems.invalid(
-                    at.field("maxUnavailable"),
-                    Tree.at(rolling, "maxUnavailable"),
-                    "may not be 0 when `maxSurge` is 0");
-        }
-    }
-
-    @Override
-    public void checkChange(ObjectNode object, ObjectNode before, Problems problems) {
-        TemplateRules.unchangedSelector(object, before, problems);
     }
 }

@@ -1,25 +1,25 @@
 package io.kvorum.kinds.apps;
 
-import static io.kvorum.apimachinery.tree.Tree.ensureObject;
-import static io.kvorum.apimachinery.tree.Tree.fill;
-
 import io.kvorum.apimachinery.selector.FieldLabels;
 import io.kvorum.apimachinery.table.Column;
 import io.kvorum.apimachinery.table.Layout;
 import io.kvorum.apimachinery.table.Row;
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.validation.KindRules;
+import io.kvorum.kinds.AddressField;
 import io.kvorum.kinds.Kind;
 import io.kvorum.kinds.Trait;
 import io.kvorum.kinds.pod.PodColumns;
 import io.kvorum.kinds.pod.PodDefaults;
+import io.kvorum.kinds.pod.PodSpecRules;
+import java.util.List;
 import java.util.Set;
+import static io.kvorum.apimachinery.tree.Tree.ensureObject;
+import static io.kvorum.apimachinery.tree.Tree.fill;
 import tools.jackson.databind.node.ObjectNode;
 
 /** ReplicaSets. */
 public final class ReplicaSet implements Kind {
-    private static final FieldLabels FIELDS = FieldLabels.own().withAbsent("0", "status.replicas");
-
     @Override
     public void setDefaults(ObjectNode replicaSet) {
         ObjectNode spec = ensureObject(replicaSet, "spec");
@@ -33,13 +33,13 @@ public final class ReplicaSet implements Kind {
     }
 
     @Override
-    public Set<Trait> traits() {
-        return Set.of(Trait.REQUIRED_BY_RULES);
+    public List<AddressField> addressFields() {
+        return PodSpecRules.addressFields("spec.template.spec");
     }
 
     @Override
-    public FieldLabels selectableFields() {
-        return FIELDS;
+    public Set<Trait> traits() {
+        return Set.of(Trait.VALIDATED_BY_RULES);
     }
 
     @Override

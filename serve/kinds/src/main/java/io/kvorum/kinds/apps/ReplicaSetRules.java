@@ -1,26 +1,21 @@
 package io.kvorum.kinds.apps;
 
-import io.kvorum.apimachinery.tree.Tree;
-import io.kvorum.apimachinery.validation.KindRules;
-import io.kvorum.apimachinery.validation.Place;
+import io.kvorum.apimachinery.validation.Field;
 import io.kvorum.apimachinery.validation.Problems;
-import io.kvorum.kinds.pod.TemplateRules;
-import tools.jackson.databind.JsonNode;
+import java.util.List;
 import tools.jackson.databind.node.ObjectNode;
 
-/** ReplicaSets. */
-final class ReplicaSetRules implements KindRules {
-    @Override
-    public void check(ObjectNode object, Problems problems) {
-        JsonNode spec = Tree.at(object, "spec");
-        problems.notNegative(Place.of("spec"), spec, "replicas");
-        problems.notNegative(Place.of("spec"), spec, "minReadySeconds");
-        TemplateRules.selector(spec, "replica set", problems);
-        TemplateRules.lastingTemplate(spec, "ReplicaSet", problems);
+/** Validates ReplicaSets. Stateless. */
+final class ReplicaSetRules extends WorkloadRules {
+    ReplicaSetRules() {
+        super(List.of("replicas", "terminatingReplicas"), List.of("fullyLabeledReplicas", "readyReplicas", "availableReplicas"));
     }
 
     @Override
-    public void checkChange(ObjectNode object, ObjectNode before, Problems problems) {
-        TemplateRules.unchangedSelector(object, before, problems);
+    public void check(ObjectNode object, Problems problems) {
+        Field spec = Field.root(object, problems).get("spec");
+        spec.get("replicas").notNegative();
+        spec.get("minReadySeconds").notNegative();
+        selectorAndTemplate(spec, spec.get("template"), "ReplicaSet");
     }
 }

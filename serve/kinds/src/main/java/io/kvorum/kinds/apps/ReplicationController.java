@@ -1,21 +1,25 @@
 package io.kvorum.kinds.apps;
 
-import static io.kvorum.apimachinery.tree.Tree.ensureObject;
-import static io.kvorum.apimachinery.tree.Tree.fill;
-
 import io.kvorum.apimachinery.selector.FieldLabels;
 import io.kvorum.apimachinery.table.Layout;
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.validation.KindRules;
+import io.kvorum.kinds.AddressField;
 import io.kvorum.kinds.Kind;
 import io.kvorum.kinds.Trait;
 import io.kvorum.kinds.pod.PodDefaults;
+import io.kvorum.kinds.pod.PodSpecRules;
+import java.util.List;
 import java.util.Set;
+import static io.kvorum.apimachinery.tree.Tree.ensureObject;
+import static io.kvorum.apimachinery.tree.Tree.fill;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /** ReplicationControllers: the core group's older ReplicaSets. */
 public final class ReplicationController implements Kind {
+    private static final FieldLabels FIELDS = FieldLabels.own().withAbsent("0", "status.replicas");
+
     /** Its selector and labels come from the template's labels. */
     @Override
     public void setDefaults(ObjectNode controller) {
@@ -26,7 +30,9 @@ public final class ReplicationController implements Kind {
         }
         PodDefaults.labelsFromTemplate(controller);
         fill(spec, "replicas", 1);
-        PodDefaults.templateOf(spec);
+        if (Tree.has(spec, "template")) {
+PodDefaults.templateOf(spec);
+}
     }
 
     @Override
@@ -35,13 +41,18 @@ public final class ReplicationController implements Kind {
     }
 
     @Override
+    public List<AddressField> addressFields() {
+        return PodSpecRules.addressFields("spec.template.spec");
+    }
+
+    @Override
     public Set<Trait> traits() {
-        return Set.of(Trait.REQUIRED_BY_RULES);
+        return Set.of(Trait.VALIDATED_BY_RULES);
     }
 
     @Override
     public FieldLabels selectableFields() {
-        return new ReplicaSet().selectableFields();
+        return FIELDS;
     }
 
     @Override

@@ -1,44 +1,36 @@
 package io.kvorum.kinds.apps;
 
-import io.kvorum.apimachinery.selector.LabelSelector;
-import io.kvorum.apimachinery.selector.MalformedSelector;
 import io.kvorum.apimachinery.tree.Tree;
-import io.kvorum.apimachinery.validation.KindRules;
-import io.kvorum.apimachinery.validation.Place;
+import io.kvorum.apimachinery.validation.Field;
 import io.kvorum.apimachinery.validation.Problems;
 import io.kvorum.kinds.pod.TemplateRules;
-import java.util.SortedMap;
-import tools.jackson.databind.JsonNode;
+import java.util.List;
 import tools.jackson.databind.node.ObjectNode;
 
-/** ReplicationControllers, whose selector is plain labels. */
-final class ReplicationControllerRules implements KindRules {
-    private static final Place SPEC = Place.of("spec");
+/** Validates ReplicationControllers, whose selector is a mutable map of labels. Stateless. */
+final class ReplicationControllerRules extends WorkloadRules {
+    ReplicationControllerRules() {
+        super(List.of("replicas"), List.of("fullyLabeledReplicas", "readyReplicas", "availableReplicas"));
+    }
 
     @Override
     public void check(ObjectNode object, Problems problems) {
-        JsonNode spec = Tree.at(object, "spec");
-        problems.notNegative(SPEC, spec, "replicas");
-        SortedMap<String, String> selector = Tree.textMap(spec, "selector");
-        if (selector.isEmpty()) {
-            problems.required(SPEC.field("selector"));
-        } else {
-            matching(selector, spec, problems);
+        Field spec = Field.root(object, problems).get("spec");
+        spec.get("replicas").notNegative();
+        spec.get("minReadySeconds").notNegative();
+        spec.get("selector").require();
+        Field template = spec.get("template");
+        if (!template.isPresent()) {
+            template.required("");
+            return;
         }
-        TemplateRules.lastingTemplate(spec, "ReplicationController", problems);
+        Field labels = template.get("metadata", "labels");
+        if (!Tree.textMap(labels.value()).entrySet().containsAll(Tree.textMap(spec.value(), "selector").entrySet())) {
+            labels.invalid("`selector` does not match template `labels`");
+        }
+        TemplateRules.longRunning(template, "ReplicationController");
     }
 
-    private static void matching(SortedMap<String, String> selector, JsonNode spec, Problems problems) {
-        JsonNode labels = Tree.at(spec, "template", "metadata", "labels");
-        try {
-            if (!LabelSelector.ofLabels(selector).matches(Tree.textMap(labels))) {
-                problems.invalid(
-                        SPEC.fields("template", "metadata", "labels"),
-                        labels,
-                        "`selector` does not match template `labels`");
-            }
-        } catch (MalformedSelector e) {
-            problems.invalid(SPEC.field("selector"), Tree.at(spec, "selector"), e.problem());
-        }
-    }
+    @Override
+    public void checkChange(ObjectNode object, ObjectNode before, Problems problems) {}
 }

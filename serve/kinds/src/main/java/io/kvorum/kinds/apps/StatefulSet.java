@@ -1,20 +1,23 @@
 package io.kvorum.kinds.apps;
 
-import static io.kvorum.apimachinery.tree.Tree.ensureObject;
-import static io.kvorum.apimachinery.tree.Tree.fill;
-import static io.kvorum.apimachinery.tree.Tree.objects;
-
+import io.kvorum.apimachinery.naming.Names;
 import io.kvorum.apimachinery.table.Column;
 import io.kvorum.apimachinery.table.Layout;
 import io.kvorum.apimachinery.table.Row;
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.validation.KindRules;
+import io.kvorum.kinds.AddressField;
 import io.kvorum.kinds.Kind;
 import io.kvorum.kinds.Trait;
 import io.kvorum.kinds.core.PersistentVolumeClaim;
 import io.kvorum.kinds.pod.PodColumns;
 import io.kvorum.kinds.pod.PodDefaults;
+import io.kvorum.kinds.pod.PodSpecRules;
+import java.util.List;
 import java.util.Set;
+import static io.kvorum.apimachinery.tree.Tree.ensureObject;
+import static io.kvorum.apimachinery.tree.Tree.fill;
+import static io.kvorum.apimachinery.tree.Tree.objects;
 import tools.jackson.databind.node.ObjectNode;
 
 /** StatefulSets. */
@@ -24,13 +27,16 @@ public final class StatefulSet implements Kind {
         ObjectNode spec = ensureObject(statefulSet, "spec");
         fill(spec, "replicas", 1);
         fill(spec, "podManagementPolicy", "OrderedReady");
-        RolloutDefaults.fill(spec, "updateStrategy", pace -> fill(pace, "partition", 0));
+        ObjectNode strategy = ensureObject(spec, "updateStrategy");
+        if (Tree.text(strategy, "type").isEmpty() || Tree.has(strategy, "rollingUpdate")) {
+            RolloutDefaults.fill(spec, "updateStrategy", pace -> fill(pace, "partition", 0));
+        }
+        fill(spec, "revisionHistoryLimit", RolloutDefaults.KEPT_REVISIONS);
         ObjectNode retention = ensureObject(spec, "persistentVolumeClaimRetentionPolicy");
         fill(retention, "whenDeleted", "Retain");
         fill(retention, "whenScaled", "Retain");
         for (ObjectNode claim : objects(spec, "volumeClaimTemplates")) {
-            fill(claim, "apiVersion", "v1");
-            fill(claim, "kind", "PersistentVolumeClaim");
+            claim.put("apiVersion", "v1").put("kind", "PersistentVolumeClaim");
             new PersistentVolumeClaim().setDefaults(claim);
         }
         PodDefaults.templateOf(spec);
@@ -42,8 +48,19 @@ public final class StatefulSet implements Kind {
     }
 
     @Override
+    public List<AddressField> addressFields() {
+        return PodSpecRules.addressFields("spec.template.spec");
+    }
+
+    @Override
     public Set<Trait> traits() {
-        return Set.of(Trait.REQUIRED_BY_RULES);
+        return Set.of(Trait.VALIDATED_BY_RULES);
+    }
+
+    /** The name becomes part of its pods' host names. */
+    @Override
+    public List<String> checkName(String name) {
+        return Names.dns1123Label(name);
     }
 
     @Override

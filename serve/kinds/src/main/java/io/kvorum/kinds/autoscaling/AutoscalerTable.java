@@ -1,13 +1,12 @@
 package io.kvorum.kinds.autoscaling;
 
-import static io.kvorum.apimachinery.table.Row.UNKNOWN;
-
 import io.kvorum.apimachinery.table.Column;
 import io.kvorum.apimachinery.table.Layout;
 import io.kvorum.apimachinery.table.Row;
 import io.kvorum.apimachinery.tree.Tree;
 import java.util.ArrayList;
 import java.util.List;
+import static io.kvorum.apimachinery.table.Row.UNKNOWN;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -20,7 +19,7 @@ final class AutoscalerTable {
             Column.text("Targets", "Measured and wanted values."),
             Column.text("MinPods", "The least number of pods."),
             Column.text("MaxPods", "The greatest number of pods."),
-            Column.number("Replicas", "How many pods there are."),
+            Column.text("Replicas", "How many pods there are."),
             Column.age());
 
     private AutoscalerTable() {}
@@ -32,7 +31,7 @@ final class AutoscalerTable {
                 .text(Tree.text(target, "kind") + "/" + Tree.text(target, "name"))
                 .text(Row.orElse(targets(object), Row.NONE))
                 .text(Row.orElse(Tree.scalar(object, "spec", "minReplicas"), Row.UNSET))
-                .text(Tree.scalar(object, "spec", "maxReplicas"))
+                .number(Tree.number(object, "spec", "maxReplicas"))
                 .number(Tree.number(object, "status", "currentReplicas"))
                 .age();
     }

@@ -1,9 +1,5 @@
 package io.kvorum.kinds.autoscaling;
 
-import static io.kvorum.apimachinery.tree.Tree.ensureObject;
-import static io.kvorum.apimachinery.tree.Tree.fill;
-import static io.kvorum.apimachinery.tree.Tree.objectAt;
-
 import io.kvorum.apimachinery.table.Layout;
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.type.ResourceType;
@@ -12,6 +8,9 @@ import io.kvorum.kinds.Kind;
 import io.kvorum.kinds.Trait;
 import io.kvorum.kinds.VersionConversion;
 import java.util.Set;
+import static io.kvorum.apimachinery.tree.Tree.ensureObject;
+import static io.kvorum.apimachinery.tree.Tree.fill;
+import static io.kvorum.apimachinery.tree.Tree.objectAt;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -24,10 +23,31 @@ public final class HorizontalPodAutoscaler implements Kind {
     public void setDefaults(ObjectNode autoscaler) {
         ObjectNode spec = ensureObject(autoscaler, "spec");
         fill(spec, "minReplicas", 1);
-        boolean isFirstVersion = Tree.text(autoscaler, "apiVersion").equals("autoscaling/v1");
-        if (isFirstVersion) {
-            return;
+        if (!AutoscalerConversion.isV1(autoscaler)) {
+            fillMetrics(spec);
         }
+    }
+
+    @Override
+    public void prepareCreate(ObjectNode autoscaler) {
+        normalize(autoscaler);
+    }
+
+    @Override
+    public void prepareUpdate(ObjectNode next, ObjectNode old) {
+        normalize(next);
+    }
+
+    /** Gives an autoscaler of version 1 the form in which it is read back. */
+    private static void normalize(ObjectNode autoscaler) {
+        if (AutoscalerConversion.isV1(autoscaler)) {
+            AutoscalerConversion conversion = new AutoscalerConversion();
+            autoscaler.setAll(conversion.served(conversion.stored(autoscaler)));
+        }
+    }
+
+    /** Fills in the metrics and the behavior of a spec of version 2. */
+    static void fillMetrics(ObjectNode spec) {
         if (Tree.at(spec, "metrics").isEmpty()) {
             ObjectNode metric = spec.putArray("metrics").addObject();
             metric.put("type", "Resource");
@@ -45,8 +65,8 @@ public final class HorizontalPodAutoscaler implements Kind {
     }
 
     private static void rules(ObjectNode direction, boolean isUp) {
-        fill(direction, "selectPolicy", "Max");
-        if (Tree.at(direction, "policies").isEmpty()) {
+        direction.putIfAbsent("selectPolicy", direction.stringNode("Max"));
+        if (!Tree.has(direction, "policies")) {
             ArrayNode policies = direction.putArray("policies");
             if (isUp) {
                 policy(policies, "Pods", 4);
@@ -66,7 +86,7 @@ public final class HorizontalPodAutoscaler implements Kind {
 
     @Override
     public Set<Trait> traits() {
-        return Set.of(Trait.WITHOUT_GENERATION);
+        return Set.of(Trait.WITHOUT_GENERATION, Trait.VALIDATED_BY_RULES);
     }
 
     @Override

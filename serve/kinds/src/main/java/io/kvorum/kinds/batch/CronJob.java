@@ -1,22 +1,23 @@
 package io.kvorum.kinds.batch;
 
-import static io.kvorum.apimachinery.tree.Tree.ensureObject;
-import static io.kvorum.apimachinery.tree.Tree.fill;
-import static io.kvorum.apimachinery.tree.Tree.objectAt;
-
 import io.kvorum.apimachinery.naming.Names;
 import io.kvorum.apimachinery.table.Column;
 import io.kvorum.apimachinery.table.Layout;
 import io.kvorum.apimachinery.table.Row;
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.validation.KindRules;
+import io.kvorum.kinds.AddressField;
 import io.kvorum.kinds.Kind;
 import io.kvorum.kinds.Trait;
 import io.kvorum.kinds.pod.PodColumns;
 import io.kvorum.kinds.pod.PodDefaults;
+import io.kvorum.kinds.pod.PodSpecRules;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import static io.kvorum.apimachinery.tree.Tree.ensureObject;
+import static io.kvorum.apimachinery.tree.Tree.fill;
+import static io.kvorum.apimachinery.tree.Tree.objectAt;
 import tools.jackson.databind.node.ObjectNode;
 
 /** CronJobs. */
@@ -28,7 +29,7 @@ public final class CronJob implements Kind {
         fill(spec, "suspend", false);
         fill(spec, "successfulJobsHistoryLimit", 3);
         fill(spec, "failedJobsHistoryLimit", 1);
-        objectAt(spec, "jobTemplate", "spec").ifPresent(PodDefaults::templateOf);
+        Job.fillTemplate(ensureObject(ensureObject(spec, "jobTemplate"), "spec"));
     }
 
     @Override
@@ -37,8 +38,13 @@ public final class CronJob implements Kind {
     }
 
     @Override
+    public List<AddressField> addressFields() {
+        return PodSpecRules.addressFields("spec.jobTemplate.spec.template.spec");
+    }
+
+    @Override
     public Set<Trait> traits() {
-        return Set.of(Trait.REQUIRED_BY_RULES);
+        return Set.of(Trait.VALIDATED_BY_RULES);
     }
 
     /** Its jobs carry eleven more characters, and a job's name must fit into a label. */

@@ -1,12 +1,14 @@
 package io.kvorum.kinds.batch;
 
 import io.kvorum.apimachinery.tree.Tree;
+import io.kvorum.apimachinery.validation.Field;
 import io.kvorum.apimachinery.validation.KindRules;
 import io.kvorum.apimachinery.validation.Place;
 import io.kvorum.apimachinery.validation.Problems;
 import java.time.ZoneId;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -25,11 +27,19 @@ final class CronJobRules implements KindRules {
         problems.notNegative(SPEC, spec, "startingDeadlineSeconds");
         problems.notNegative(SPEC, spec, "successfulJobsHistoryLimit");
         problems.notNegative(SPEC, spec, "failedJobsHistoryLimit");
-        Place job = SPEC.fields("jobTemplate", "spec");
-        if (Tree.flag(spec, "jobTemplate", "spec", "manualSelector")) {
-            problems.unsupported(job.field("manualSelector"), "true", List.of("nil", "false"));
+        Field root = Field.root(object, problems);
+        root.get("spec", "concurrencyPolicy").requireOneOf(List.of("Allow", "Forbid", "Replace"));
+        Field job = root.get("spec", "jobTemplate", "spec");
+        job.get("selector").ifPresent(selector -> selector.invalid("`selector` will be auto-generated"));
+        if (job.get("manualSelector").flag()) {
+            job.get("manualSelector").oneOf(List.of("nil", "false"));
         }
-        JobRules.spec(Tree.at(spec, "jobTemplate", "spec"), job, problems);
+        JobRules.spec(job);
+    }
+
+    @Override
+    public void warn(ObjectNode object, @Nullable ObjectNode before, List<String> warnings) {
+        JobRules.warn(object, before, warnings, "spec.jobTemplate.spec");
     }
 
     private static void schedule(String schedule, Problems problems) {

@@ -14,7 +14,7 @@ final class CronSyntax {
     private static final List<String> DAYS = List.of("sun", "mon", "tue", "wed", "thu", "fri", "sat");
 
     /** Such as {@code 1h30m}, {@code 1.5h} or {@code 90s}. */
-    private static final Pattern DURATION = Pattern.compile("((\\d+(\\.\\d+)?|\\.\\d+)(ns|us|µs|ms|s|m|h))+");
+    private static final Pattern DURATION = Pattern.compile("[-+]?(0|((\\d+(\\.\\d*)?|\\.\\d+)(ns|us|µs|ms|s|m|h))++)");
 
     /** What one of the five fields may hold; names count from the lowest value. */
     private record Field(int least, int most, List<String> names) {}
@@ -40,7 +40,7 @@ final class CronSyntax {
         }
         for (int i = 0; i < FIELDS.size(); i++) {
             for (String part : fields.get(i).split(",", -1)) {
-                Optional<String> problem = range(part, FIELDS.get(i));
+                Optional<String> problem = part.isEmpty() ? Optional.empty() : range(part, FIELDS.get(i));
                 if (problem.isPresent()) {
                     return problem;
                 }
@@ -71,7 +71,7 @@ final class CronSyntax {
         if (ends.length > 2) {
             return Optional.of("too many hyphens: " + part);
         }
-        boolean isStar = stepped[0].equals("*") || stepped[0].equals("?");
+        boolean isStar = ends[0].equals("*") || ends[0].equals("?");
         int first = isStar ? field.least() : value(ends[0], field);
         int last = isStar ? field.most() : value(ends[ends.length - 1], field);
         int step = stepped.length == 2 ? value(stepped[1], new Field(0, 0, List.of())) : 1;
@@ -97,7 +97,7 @@ final class CronSyntax {
         if (name >= 0) {
             return name + field.least();
         }
-        boolean isNumber = !text.isEmpty() && text.length() < 9 && text.chars().allMatch(c -> c >= '0' && c <= '9');
+        boolean isNumber = text.matches("\\+?[0-9]{1,8}");
         return isNumber ? Integer.parseInt(text) : UNREADABLE;
     }
 }

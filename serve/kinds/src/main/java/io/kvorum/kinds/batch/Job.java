@@ -1,9 +1,5 @@
 package io.kvorum.kinds.batch;
 
-import static io.kvorum.apimachinery.tree.Tree.ensureObject;
-import static io.kvorum.apimachinery.tree.Tree.fill;
-import static io.kvorum.apimachinery.tree.Tree.objects;
-
 import io.kvorum.apimachinery.selector.FieldLabels;
 import io.kvorum.apimachinery.table.Column;
 import io.kvorum.apimachinery.table.HumanDuration;
@@ -11,13 +7,18 @@ import io.kvorum.apimachinery.table.Layout;
 import io.kvorum.apimachinery.table.Row;
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.validation.KindRules;
+import io.kvorum.kinds.AddressField;
 import io.kvorum.kinds.Kind;
 import io.kvorum.kinds.Trait;
 import io.kvorum.kinds.pod.PodColumns;
 import io.kvorum.kinds.pod.PodDefaults;
+import io.kvorum.kinds.pod.PodSpecRules;
 import java.time.Instant;
 import java.util.List;
 import java.util.Set;
+import static io.kvorum.apimachinery.tree.Tree.ensureObject;
+import static io.kvorum.apimachinery.tree.Tree.fill;
+import static io.kvorum.apimachinery.tree.Tree.objects;
 import tools.jackson.databind.node.ObjectNode;
 
 /** Jobs. */
@@ -32,14 +33,22 @@ public final class Job implements Kind {
         }
         fill(spec, "parallelism", 1);
         fill(spec, "backoffLimit", Tree.has(spec, "backoffLimitPerIndex") ? Integer.MAX_VALUE : 6);
-        fill(spec, "completionMode", "NonIndexed");
+        spec.putIfAbsent("completionMode", spec.stringNode("NonIndexed"));
         fill(spec, "suspend", false);
         fill(spec, "manualSelector", false);
+        spec.putIfAbsent("podReplacementPolicy", spec.stringNode(Tree.has(spec, "podFailurePolicy") ? "Failed" : "TerminatingOrFailed"));
+        // A new Job gets its labels in prepareCreate, together with the generated ones.
+        if (Tree.has(spec, "selector")) {
+            PodDefaults.labelsFromTemplate(job);
+        }
+        fillTemplate(spec);
+    }
+
+    /** Fills in the defaults that a CronJob's job template has too. */
+    static void fillTemplate(ObjectNode spec) {
         for (ObjectNode rule : objects(spec, "podFailurePolicy", "rules")) {
             objects(rule, "onPodConditions").forEach(condition -> fill(condition, "status", "True"));
         }
-        fill(spec, "podReplacementPolicy", Tree.has(spec, "podFailurePolicy") ? "Failed" : "TerminatingOrFailed");
-        PodDefaults.labelsFromTemplate(job);
         PodDefaults.templateOf(spec);
     }
 
@@ -49,8 +58,13 @@ public final class Job implements Kind {
     }
 
     @Override
+    public List<AddressField> addressFields() {
+        return PodSpecRules.addressFields("spec.template.spec");
+    }
+
+    @Override
     public Set<Trait> traits() {
-        return Set.of(Trait.REQUIRED_BY_RULES);
+        return Set.of(Trait.VALIDATED_BY_RULES);
     }
 
     @Override
@@ -61,6 +75,7 @@ public final class Job implements Kind {
     @Override
     public void prepareCreate(ObjectNode job) {
         JobSelector.generate(job);
+        PodDefaults.labelsFromTemplate(job);
     }
 
     @Override

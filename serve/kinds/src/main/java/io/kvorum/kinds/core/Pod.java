@@ -2,15 +2,22 @@ package io.kvorum.kinds.core;
 
 import io.kvorum.apimachinery.selector.FieldLabels;
 import io.kvorum.apimachinery.table.Layout;
+import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.validation.KindRules;
 import io.kvorum.kinds.AddressField;
 import io.kvorum.kinds.Kind;
 import io.kvorum.kinds.Trait;
+import io.kvorum.kinds.pod.PodAnnotations;
 import io.kvorum.kinds.pod.PodDefaults;
+import io.kvorum.kinds.pod.PodSpecRules;
 import io.kvorum.kinds.pod.QosClass;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /** Pods: they begin pending, with a quality of service, and are given time to end. */
@@ -25,7 +32,9 @@ public final class Pod implements Kind {
                     "status.podIP",
                     "status.podIPs",
                     "status.nominatedNodeName")
-            .withAbsent("false", "spec.hostNetwork");
+            .withAbsent("false", "spec.hostNetwork").from("spec.host", "", "spec.nodeName");
+    private static final List<AddressField> ADDRESSES = Stream.concat(PodSpecRules.addressFields("spec").stream(),
+            Stream.of(AddressField.address("status.podIPs[].ip").judgedByRules(), AddressField.address("status.hostIPs[].ip").judgedByRules())).toList();
     private static final long STANDARD_GRACE_SECONDS = 30;
 
     @Override
@@ -40,18 +49,12 @@ public final class Pod implements Kind {
 
     @Override
     public List<AddressField> addressFields() {
-        return List.of(
-                AddressField.address("spec.dnsConfig.nameservers[]"),
-                AddressField.address("spec.hostAliases[].ip"),
-                AddressField.address("status.podIP"),
-                AddressField.address("status.podIPs[].ip"),
-                AddressField.address("status.hostIP"),
-                AddressField.address("status.hostIPs[].ip"));
+        return ADDRESSES;
     }
 
     @Override
     public Set<Trait> traits() {
-        return Set.of(Trait.REQUIRED_BY_RULES);
+        return Set.of(Trait.VALIDATED_BY_RULES);
     }
 
     @Override
@@ -61,6 +64,8 @@ public final class Pod implements Kind {
 
     @Override
     public void prepareCreate(ObjectNode object) {
+        PodDefaults.mergeLabelKeys(object);
+        PodAnnotations.copyToFields(object);
         ObjectNode status = object.putObject("status");
         status.put("phase", "Pending").put("qosClass", QosClass.of(object.path("spec")));
         if (!object.path("spec").path("schedulingGates").isEmpty()) {
@@ -70,6 +75,26 @@ public final class Pod implements Kind {
                     .put("status", "False")
                     .put("reason", "SchedulingGated")
                     .put("message", "Scheduling is blocked due to non-empty scheduling gates");
+        }
+    }
+
+    /** Keeps the fields that an older client omits. */
+    @Override
+    public void prepareStatus(ObjectNode next, ObjectNode old) {
+        ObjectNode status = Tree.ensureObject(next, "status");
+        JsonNode before = Tree.at(old, "status");
+        keep("qosClass", status, before);
+        keep("observedGeneration", status, before);
+        Map<String, JsonNode> conditions = new HashMap<>();
+        Tree.list(before, "conditions").forEach(condition -> conditions.putIfAbsent(Tree.text(condition, "type"), condition));
+        for (ObjectNode condition : Tree.objects(status, "conditions")) {
+            keep("observedGeneration", condition, conditions.getOrDefault(Tree.text(condition, "type"), condition));
+        }
+    }
+
+    private static void keep(String field, ObjectNode next, JsonNode old) {
+        if (Tree.scalar(next, field).isEmpty() && Tree.has(old, field)) {
+            next.set(field, old.get(field));
         }
     }
 

@@ -4,29 +4,51 @@ import io.kvorum.apimachinery.table.Column;
 import io.kvorum.apimachinery.table.Layout;
 import io.kvorum.apimachinery.table.Row;
 import io.kvorum.apimachinery.tree.Tree;
+import io.kvorum.apimachinery.validation.Field;
 import io.kvorum.apimachinery.validation.KindRules;
+import io.kvorum.apimachinery.validation.Problems;
+import io.kvorum.kinds.AddressField;
 import io.kvorum.kinds.Kind;
 import io.kvorum.kinds.Trait;
 import io.kvorum.kinds.pod.PodDefaults;
+import io.kvorum.kinds.pod.PodSpecRules;
+import io.kvorum.kinds.pod.PodWarnings;
 import io.kvorum.kinds.pod.TemplateRules;
+import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.node.ObjectNode;
 
 /** PodTemplates, which nothing runs by themselves. */
 public final class PodTemplate implements Kind {
     @Override
     public void setDefaults(ObjectNode object) {
-        PodDefaults.podTemplate(object);
+        PodDefaults.templateOf(object);
     }
 
     @Override
     public KindRules rules() {
-        return TemplateRules::podTemplate;
+        return new KindRules() {
+            @Override
+            public void check(ObjectNode object, Problems problems) {
+                TemplateRules.template(Field.root(object, problems).get("template"));
+            }
+
+            @Override
+            public void warn(ObjectNode object, @Nullable ObjectNode before, List<String> warnings) {
+                PodWarnings.template(object, before, warnings, "template");
+            }
+        };
+    }
+
+    @Override
+    public List<AddressField> addressFields() {
+        return PodSpecRules.addressFields("template.spec");
     }
 
     @Override
     public Set<Trait> traits() {
-        return Set.of(Trait.REQUIRED_BY_RULES);
+        return Set.of(Trait.VALIDATED_BY_RULES);
     }
 
     @Override

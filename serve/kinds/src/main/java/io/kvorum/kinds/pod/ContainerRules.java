@@ -1,162 +1,134 @@
 package io.kvorum.kinds.pod;
 
 import io.kvorum.apimachinery.naming.Names;
-import io.kvorum.apimachinery.tree.Tree;
-import io.kvorum.apimachinery.validation.Place;
-import io.kvorum.apimachinery.validation.Problems;
+import io.kvorum.apimachinery.validation.Field;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ObjectNode;
+import java.util.stream.Stream;
 
-/** The containers of one pod spec. Used once. */
-public final class ContainerRules {
-    /** What the kubelet does for containers that are there from the start. */
-    private static final List<String> NOT_EPHEMERAL = List.of(
-            "ports",
-            "livenessProbe",
-            "readinessProbe",
-            "startupProbe",
-            "lifecycle",
-            "resources",
-            "resizePolicy",
-            "restartPolicy",
-            "restartPolicyRules");
+/** Validates the containers of one pod spec. Used once, by one thread. */
+final class ContainerRules {
+    private static final List<String> HOOKS_AND_PROBES = List.of("lifecycle", "livenessProbe", "readinessProbe", "startupProbe");
+    private static final List<String> NOT_EPHEMERAL = List.of("ports", "resources", "resizePolicy", "restartPolicy", "restartPolicyRules");
+    private static final String EPHEMERAL = "cannot be set for an Ephemeral Container";
 
-    private static final String NO_EPHEMERAL = "cannot be set for an Ephemeral Container";
-
-    private final Set<String> volumes;
-    private final boolean usesHostNetwork;
-    private final Problems problems;
+    private final Field spec;
+    private final Map<String, Field> volumes;
+    private final Set<String> claims;
     private final Set<String> names = new HashSet<>();
-    /** Of the containers that run beside each other. */
-    private final Set<String> hostPorts = new HashSet<>();
 
-    public ContainerRules(Set<String> volumes, boolean usesHostNetwork, Problems problems) {
+    /**
+     * @param volumes the pod's valid volumes by name
+     * @param claims the names of the pod's resource claims
+     */
+    ContainerRules(Field spec, Map<String, Field> volumes, Set<String> claims) {
+        this.spec = spec;
         this.volumes = volumes;
-        this.usesHostNetwork = usesHostNetwork;
-        this.problems = problems;
+        this.claims = claims;
     }
 
-    public void containers(List<ObjectNode> containers, Place list) {
-        if (containers.isEmpty()) {
-            problems.required(list);
+    void check() {
+        long graceSeconds = spec.get("terminationGracePeriodSeconds").number();
+        Set<String> hostPorts = new HashSet<>();
+        spec.get("containers").require();
+        for (Field container : spec.get("containers").items()) {
+            common(container);
+            ProbeRules.check(container, graceSeconds);
+            hostPorts(container, hostPorts);
+            hostNetworkPorts(container);
         }
-        hostPorts.clear();
-        for (int i = 0; i < containers.size(); i++) {
-            container(containers.get(i), list.index(i));
-            ProbeRules.check(containers.get(i), list.index(i), problems);
-        }
-    }
-
-    public void initContainers(List<ObjectNode> containers, Place list) {
-        for (int i = 0; i < containers.size(); i++) {
-            ObjectNode container = containers.get(i);
-            Place at = list.index(i);
-            hostPorts.clear();
-            container(container, at);
-            if (Tree.text(container, "restartPolicy").equals("Always")) {
-                ProbeRules.check(container, at, problems);
-                continue;
-            }
-            for (String field : List.of("lifecycle", "livenessProbe", "readinessProbe", "startupProbe")) {
-                if (Tree.has(container, field)) {
-                    problems.forbidden(
-                            at.field(field), "may not be set for init containers without restartPolicy=Always");
-                }
+        for (Field container : spec.get("initContainers").items()) {
+            common(container);
+            hostPorts(container, new HashSet<>());
+            if (container.get("restartPolicy").is("Always")) {
+                ProbeRules.check(container, graceSeconds);
+            } else {
+                forbid(container, HOOKS_AND_PROBES, "may not be set for init containers without restartPolicy=Always");
             }
         }
-    }
-
-    /** To be called last: such a container may join one of the others. */
-    public void ephemeralContainers(List<ObjectNode> containers, Place list) {
         Set<String> targets = Set.copyOf(names);
-        for (int i = 0; i < containers.size(); i++) {
-            ObjectNode container = containers.get(i);
-            Place at = list.index(i);
-            container(container, at);
-            for (String field : NOT_EPHEMERAL) {
-                JsonNode value = Tree.at(container, field);
-                if (!value.isMissingNode() && !(value.isContainer() && value.isEmpty())) {
-                    problems.forbidden(at.field(field), NO_EPHEMERAL);
-                }
+        spec.get("ephemeralContainers").items().forEach(container -> ephemeral(container, targets));
+    }
+
+    private void ephemeral(Field container, Set<String> targets) {
+        common(container);
+        Field target = container.get("targetContainerName");
+        if (!target.isEmpty() && !targets.contains(target.text())) {
+            target.problems().notFound(target.place(), target.text());
+        }
+        forbid(container, NOT_EPHEMERAL.stream().filter(name -> !container.get(name).isEmpty()).toList(), EPHEMERAL);
+        forbid(container, HOOKS_AND_PROBES, EPHEMERAL);
+        for (Field mount : container.get("volumeMounts").items()) {
+            Stream.of("subPath", "subPathExpr").map(mount::get).filter(path -> !path.isEmpty()).forEach(path -> path.forbidden(EPHEMERAL));
+        }
+    }
+
+    private static void forbid(Field container, List<String> fields, String why) {
+        fields.forEach(name -> container.get(name).ifPresent(field -> field.forbidden(why)));
+    }
+
+    private void common(Field container) {
+        Field name = container.get("name");
+        name.requireAndCheck(Names::dns1123Label);
+        if (!names.add(name.text())) {
+            name.duplicate();
+        }
+        container.get("image").require();
+        container.get("terminationMessagePolicy").requireOneOf(List.of("File", "FallbackToLogsOnError"));
+        ports(container.get("ports"));
+        EnvironmentRules.check(container, volumes);
+        MountRules.check(container, volumes);
+        container.get("imagePullPolicy").requireOneOf(List.of("Always", "IfNotPresent", "Never"));
+        ResourceRules.check(container.get("resources"), ResourceRules::containerName);
+        DeviceClaimRules.references(container.get("resources", "claims"), claims);
+        ResizeRules.policies(container.get("resizePolicy"), spec.get("restartPolicy").text());
+        RestartPolicyRules.check(container);
+        container.get("securityContext").ifPresent(context -> SecurityContextRules.container(context, spec));
+    }
+
+    private static void ports(Field ports) {
+        Set<String> portNames = new HashSet<>();
+        for (Field port : ports.items()) {
+            Field name = port.get("name");
+            name.checkUnlessEmpty(Names::portName);
+            if (!name.isEmpty() && !portNames.add(name.text()) && Names.portName(name.text()).isEmpty()) {
+                name.duplicate();
             }
-            List<ObjectNode> mounts = Tree.objects(container, "volumeMounts");
-            for (int j = 0; j < mounts.size(); j++) {
-                for (String field : List.of("subPath", "subPathExpr")) {
-                    if (!Tree.text(mounts.get(j), field).isEmpty()) {
-                        problems.forbidden(at.field("volumeMounts").index(j).field(field), NO_EPHEMERAL);
-                    }
-                }
+            if (port.get("containerPort").number() == 0) {
+                port.get("containerPort").required("");
+            } else {
+                port.get("containerPort").port();
             }
-            String target = Tree.text(container, "targetContainerName");
-            if (!target.isEmpty() && !targets.contains(target)) {
-                problems.notFound(at.field("targetContainerName"), target);
+            if (port.get("hostPort").number() != 0) {
+                port.get("hostPort").port();
+            }
+            port.get("protocol").requireOneOf(List.of("SCTP", "TCP", "UDP"));
+        }
+    }
+
+    /** @param taken the host ports of the containers that run at the same time */
+    private static void hostPorts(Field container, Set<String> taken) {
+        for (Field port : container.get("ports").items()) {
+            Field hostPort = port.get("hostPort");
+            if (hostPort.number() != 0) {
+                String key = port.get("protocol").text() + "/" + port.get("hostIP").text() + "/" + hostPort.number();
+                if (!taken.add(key)) {
+                    hostPort.problems().duplicate(hostPort.place(), key);
+                }
             }
         }
     }
 
-    private void container(ObjectNode container, Place at) {
-        name(Tree.text(container, "name"), at.field("name"));
-        String image = Tree.text(container, "image");
-        if (image.isEmpty()) {
-            problems.required(at.field("image"));
-        } else if (!image.equals(image.strip())) {
-            problems.invalid(at.field("image"), image, "must not have leading or trailing whitespace");
-        }
-        ports(Tree.objects(container, "ports"), at.field("ports"));
-        EnvironmentRules.check(container, at, problems);
-        new MountRules(volumes, problems).check(container, at);
-        ResourceRules.check(Tree.at(container, "resources"), at.field("resources"), problems);
-        RestartPolicyRules.check(container, at, problems);
-        SecurityContextRules.container(Tree.at(container, "securityContext"), at.field("securityContext"), problems);
-    }
-
-    private void name(String name, Place at) {
-        if (name.isEmpty()) {
-            problems.required(at);
+    private void hostNetworkPorts(Field container) {
+        if (!spec.get("hostNetwork").flag()) {
             return;
         }
-        problems.invalid(at, name, Names.dns1123Label(name));
-        if (!names.add(name)) {
-            problems.duplicate(at, name);
-        }
-    }
-
-    private void ports(List<ObjectNode> ports, Place list) {
-        Set<String> portNames = new HashSet<>();
-        for (int i = 0; i < ports.size(); i++) {
-            ObjectNode port = ports.get(i);
-            Place at = list.index(i);
-            String name = Tree.text(port, "name");
-            if (!name.isEmpty()) {
-                problems.invalid(at.field("name"), name, Names.portName(name));
-                if (!portNames.add(name)) {
-                    problems.duplicate(at.field("name"), name);
-                }
-            }
-            numbers(port, at);
-        }
-    }
-
-    private void numbers(ObjectNode port, Place at) {
-        long number = Tree.number(port, "containerPort");
-        long hostPort = Tree.number(port, "hostPort");
-        if (number == 0) {
-            problems.required(at.field("containerPort"));
-        } else {
-            problems.port(at.field("containerPort"), number);
-        }
-        if (hostPort != 0) {
-            problems.port(at.field("hostPort"), hostPort);
-            String taken = "%s/%s/%d".formatted(Tree.text(port, "protocol"), Tree.text(port, "hostIP"), hostPort);
-            if (!hostPorts.add(taken)) {
-                problems.duplicate(at.field("hostPort"), taken);
-            }
-            if (usesHostNetwork && hostPort != number) {
-                problems.invalid(
-                        at.field("hostPort"), hostPort, "must match `containerPort` when `hostNetwork` is true");
+        for (Field port : container.get("ports").items()) {
+            Field hostPort = port.get("hostPort");
+            if (hostPort.number() != 0 && hostPort.number() != port.get("containerPort").number()) {
+                hostPort.invalid("must match `containerPort` when `hostNetwork` is true");
             }
         }
     }

@@ -1,115 +1,107 @@
 package io.kvorum.kinds.pod;
 
-import io.kvorum.apimachinery.tree.Tree;
-import io.kvorum.apimachinery.validation.Place;
-import io.kvorum.apimachinery.validation.Problems;
+import io.kvorum.apimachinery.validation.Field;
+import io.kvorum.kinds.pod.volume.Paths;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ObjectNode;
+import java.util.stream.Collectors;
 
-/** The volumes of one container, as folders and as block devices. */
+/** Validates the volume mounts and block devices of one container. Stateless. */
 final class MountRules {
-    private final Set<String> volumes;
-    private final Problems problems;
+    private MountRules() {}
 
-    /** @param volumes the names of those that the pod has */
-    MountRules(Set<String> volumes, Problems problems) {
-        this.volumes = volumes;
-        this.problems = problems;
+    /** @param volumes the pod's valid volumes by name */
+    static void check(Field container, Map<String, Field> volumes) {
+        mounts(container, volumes);
+        devices(container, volumes);
     }
 
-    void check(ObjectNode container, Place at) {
-        mounts(container, at.field("volumeMounts"));
-        devices(container, at.field("volumeDevices"));
-    }
-
-    private void mounts(ObjectNode container, Place list) {
-        List<ObjectNode> mounts = Tree.objects(container, "volumeMounts");
-        boolean isPrivileged = Tree.flag(container, "securityContext", "privileged");
+    private static void mounts(Field container, Map<String, Field> volumes) {
+        Field mounts = container.get("volumeMounts");
+        Set<String> deviceNames = values(container.get("volumeDevices"), "name");
         Set<String> paths = new HashSet<>();
-        for (int i = 0; i < mounts.size(); i++) {
-            JsonNode mount = mounts.get(i);
-            Place at = list.index(i);
-            String name = Tree.text(mount, "name");
-            String path = Tree.text(mount, "mountPath");
-            if (name.isEmpty()) {
-                problems.required(at.field("name"));
-            } else if (!volumes.contains(name)) {
-                problems.notFound(at.field("name"), name);
+        for (Field mount : mounts.items()) {
+            Field name = mount.get("name");
+            Field path = mount.get("mountPath");
+            volume(name, volumes);
+            if (deviceNames.contains(name.text())) {
+                name.invalid("must not already exist in volumeDevices");
             }
-            if (path.isEmpty()) {
-                problems.required(at.field("mountPath"));
-            } else if (!paths.add(path)) {
-                problems.invalid(at.field("mountPath"), path, "must be unique");
+            path.require();
+            if (!paths.add(path.text())) {
+                path.invalid("must be unique");
             }
-            subPaths(mount, at);
-            propagation(mount, isPrivileged, at);
+            if (!mount.get("subPathExpr").isEmpty() && !mount.get("subPath").isEmpty()) {
+                mount.get("subPathExpr").invalid("subPathExpr and subPath are mutually exclusive");
+            }
+            options(mount.reportedAt(mounts), container.get("securityContext", "privileged").flag());
         }
     }
 
-    private void subPaths(JsonNode mount, Place at) {
-        for (String field : List.of("subPath", "subPathExpr")) {
-            String path = Tree.text(mount, field);
-            if (path.startsWith("/")) {
-                problems.invalid(at.field(field), path, "must be a relative path");
-            } else if (VolumeRules.hasBacksteps(path)) {
-                problems.invalid(at.field(field), path, "must not contain '..'");
+    private static void options(Field mount, boolean isPrivileged) {
+        Paths.descending(mount.get("subPath"));
+        Paths.descending(mount.get("subPathExpr"));
+        Field propagation = mount.get("mountPropagation");
+        propagation.oneOfIfPresent(List.of("Bidirectional", "HostToContainer", "None"));
+        if (propagation.is("Bidirectional") && !isPrivileged) {
+            propagation.forbidden("Bidirectional mount propagation is available only to privileged containers");
+        }
+        Field recursive = mount.get("recursiveReadOnly");
+        recursive.oneOfIfPresent(List.of("Disabled", "Enabled", "IfPossible"));
+        if (recursive.is("Enabled") || recursive.is("IfPossible")) {
+            if (!mount.get("readOnly").flag()) {
+                recursive.forbidden("may only be specified when readOnly is true");
+            }
+            if (propagation.isPresent() && !propagation.is("None")) {
+                recursive.forbidden("may only be specified when mountPropagation is None or not specified");
             }
         }
-        String expression = Tree.text(mount, "subPathExpr");
-        if (!expression.isEmpty() && !Tree.text(mount, "subPath").isEmpty()) {
-            problems.invalid(at.field("subPathExpr"), expression, "subPathExpr and subPath are mutually exclusive");
-        }
     }
 
-    private void propagation(JsonNode mount, boolean isPrivileged, Place at) {
-        String propagation = Tree.text(mount, "mountPropagation");
-        if (propagation.equals("Bidirectional") && !isPrivileged) {
-            problems.forbidden(
-                    at.field("mountPropagation"),
-                    "Bidirectional mount propagation is available only to privileged containers");
+    private static void devices(Field container, Map<String, Field> volumes) {
+        if (container.get("volumeDevices").isEmpty()) {
+            return;
         }
-        boolean isDeeplyReadOnly = List.of("Enabled", "IfPossible").contains(Tree.text(mount, "recursiveReadOnly"));
-        if (isDeeplyReadOnly && !Tree.flag(mount, "readOnly")) {
-            problems.forbidden(at.field("recursiveReadOnly"), "may only be specified when readOnly is true");
-        }
-        if (isDeeplyReadOnly && !propagation.isEmpty() && !propagation.equals("None")) {
-            problems.forbidden(
-                    at.field("recursiveReadOnly"),
-                    "may only be specified when mountPropagation is None or not specified");
-        }
-    }
-
-    /** Volumes that the container gets as block devices. */
-    private void devices(ObjectNode container, Place list) {
+        Set<String> mountNames = values(container.get("volumeMounts"), "name");
+        Set<String> mountPaths = values(container.get("volumeMounts"), "mountPath");
+        Set<String> names = new HashSet<>();
         Set<String> paths = new HashSet<>();
-        Set<String> seen = new HashSet<>();
-        List<String> mounted = Tree.objects(container, "volumeMounts").stream()
-                .map(mount -> Tree.text(mount, "name"))
-                .toList();
-        List<ObjectNode> devices = Tree.objects(container, "volumeDevices");
-        for (int i = 0; i < devices.size(); i++) {
-            Place at = list.index(i);
-            String name = Tree.text(devices.get(i), "name");
-            String path = Tree.text(devices.get(i), "devicePath");
-            if (name.isEmpty()) {
-                problems.required(at.field("name"));
-            } else if (!volumes.contains(name)) {
-                problems.notFound(at.field("name"), name);
-            } else if (!seen.add(name)) {
-                problems.invalid(at.field("name"), name, "must be unique");
-            } else if (mounted.contains(name)) {
-                problems.invalid(at.field("name"), name, "must not already exist in volumeMounts");
+        for (Field device : container.get("volumeDevices").items()) {
+            Field name = device.get("name");
+            Field path = device.get("devicePath");
+            volume(name, volumes).filter(volume -> !volume.get("persistentVolumeClaim").isPresent() && !volume.get("ephemeral").isPresent())
+                    .ifPresent(_ -> name.invalid("can only use volume source type of PersistentVolumeClaim or Ephemeral for block mode"));
+            if (!names.add(name.text())) {
+                name.invalid("must be unique");
             }
-            if (path.isEmpty()) {
-                problems.required(at.field("devicePath"));
-            } else if (!paths.add(path)) {
-                problems.invalid(at.field("devicePath"), path, "must be unique");
-            } else if (VolumeRules.hasBacksteps(path)) {
-                problems.invalid(at.field("devicePath"), path, "can not contain backsteps ('..')");
+            if (mountNames.contains(name.text())) {
+                name.invalid("must not already exist in volumeMounts");
+            }
+            path.require();
+            if (!paths.add(path.text())) {
+                path.invalid("must be unique");
+            }
+            if (Paths.hasBacksteps(path.text())) {
+                path.invalid("can not contain backsteps ('..')");
+            }
+            if (mountPaths.contains(path.text())) {
+                path.invalid("must not already exist as a path in volumeMounts");
             }
         }
+    }
+
+    private static Optional<Field> volume(Field name, Map<String, Field> volumes) {
+        name.require();
+        if (!volumes.containsKey(name.text())) {
+            name.problems().notFound(name.place(), name.text());
+        }
+        return Optional.ofNullable(volumes.get(name.text()));
+    }
+
+    private static Set<String> values(Field list, String field) {
+        return list.items().stream().map(item -> item.get(field).text()).collect(Collectors.toSet());
     }
 }

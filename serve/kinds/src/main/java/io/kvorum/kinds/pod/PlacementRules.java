@@ -1,135 +1,152 @@
 package io.kvorum.kinds.pod;
 
 import io.kvorum.apimachinery.naming.Names;
-import io.kvorum.apimachinery.tree.Tree;
-import io.kvorum.apimachinery.validation.Place;
-import io.kvorum.apimachinery.validation.Problems;
+import io.kvorum.apimachinery.validation.Field;
+import io.kvorum.apimachinery.validation.MetadataRules;
 import io.kvorum.apimachinery.validation.SelectorRules;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ObjectNode;
 
-/** Where a pod wants to run: affinities and spreading. */
-public final class PlacementRules {
-    private static final String REQUIRED = "requiredDuringSchedulingIgnoredDuringExecution";
-    private static final String PREFERRED = "preferredDuringSchedulingIgnoredDuringExecution";
+/** Validates affinities, topology spread constraints and tolerations. Stateless. */
+final class PlacementRules {
+    static final String REQUIRED = "requiredDuringSchedulingIgnoredDuringExecution";
+    static final String PREFERRED = "preferredDuringSchedulingIgnoredDuringExecution";
+    private static final List<String> INCLUSION_POLICIES = List.of("Honor", "Ignore");
 
     private PlacementRules() {}
 
-    public static void check(JsonNode spec, Place at, Problems problems) {
-        Place affinity = at.field("affinity");
-        nodes(Tree.at(spec, "affinity", "nodeAffinity"), affinity.field("nodeAffinity"), problems);
+    static void check(Field spec) {
+        MetadataRules.labels(spec.get("nodeSelector"));
+        spec.get("affinity", "nodeAffinity", REQUIRED).ifPresent(SelectorRules::nodeSelector);
+        for (Field preferred : spec.get("affinity", "nodeAffinity", PREFERRED).items()) {
+            weight(preferred.get("weight"));
+            Field term = preferred.get("preference");
+            SelectorRules.preferredNodes(term.value(), term.place(), term.problems());
+        }
         for (String kind : List.of("podAffinity", "podAntiAffinity")) {
-            pods(Tree.at(spec, "affinity", kind), affinity.field(kind), problems);
+            spec.get("affinity", kind, PREFERRED).items().forEach(preferred -> weight(preferred.get("weight")));
         }
-        spread(Tree.objects(spec, "topologySpreadConstraints"), at.field("topologySpreadConstraints"), problems);
+        podAffinityTerms(spec).forEach(PlacementRules::podAffinityTerm);
+        spread(spec.get("topologySpreadConstraints"));
+        spec.get("tolerations").items().forEach(PlacementRules::toleration);
     }
 
-    private static void nodes(JsonNode affinity, Place at, Problems problems) {
-        List<ObjectNode> terms = Tree.objects(affinity, REQUIRED, "nodeSelectorTerms");
-        Place list = at.fields(REQUIRED, "nodeSelectorTerms");
-        if (terms.isEmpty() && Tree.has(affinity, REQUIRED)) {
-            problems.required(list, "must have at least one node selector term");
+    /** Returns the required and preferred terms of pod affinity and anti-affinity. */
+    static List<Field> podAffinityTerms(Field spec) {
+        List<Field> terms = new ArrayList<>();
+        for (String kind : List.of("podAffinity", "podAntiAffinity")) {
+            terms.addAll(spec.get("affinity", kind, REQUIRED).items());
+            spec.get("affinity", kind, PREFERRED).items().forEach(preferred -> terms.add(preferred.get("podAffinityTerm")));
         }
-        for (int i = 0; i < terms.size(); i++) {
-            SelectorRules.nodes(terms.get(i), list.index(i), problems);
-        }
-        List<ObjectNode> wishes = Tree.objects(affinity, PREFERRED);
-        for (int i = 0; i < wishes.size(); i++) {
-            Place wish = at.field(PREFERRED).index(i);
-            weight(wishes.get(i), wish, problems);
-            SelectorRules.nodes(Tree.at(wishes.get(i), "preference"), wish.field("preference"), problems);
-        }
+        return terms;
     }
 
-    private static void pods(JsonNode affinity, Place at, Problems problems) {
-        List<ObjectNode> terms = Tree.objects(affinity, REQUIRED);
-        for (int i = 0; i < terms.size(); i++) {
-            neighbours(terms.get(i), at.field(REQUIRED).index(i), problems);
-        }
-        List<ObjectNode> wishes = Tree.objects(affinity, PREFERRED);
-        for (int i = 0; i < wishes.size(); i++) {
-            Place wish = at.field(PREFERRED).index(i);
-            weight(wishes.get(i), wish, problems);
-            neighbours(Tree.at(wishes.get(i), "podAffinityTerm"), wish.field("podAffinityTerm"), problems);
+    private static void weight(Field weight) {
+        if (weight.number() < 1 || weight.number() > 100) {
+            weight.problems().invalid(weight.place(), weight.number(), "must be in the range 1-100");
         }
     }
 
-    private static void weight(ObjectNode wish, Place at, Problems problems) {
-        long weight = Tree.number(wish, "weight");
-        if (weight < 1 || weight > 100) {
-            problems.invalid(at.field("weight"), weight, "must be in the range 1-100");
-        }
-    }
-
-    private static void neighbours(JsonNode term, Place at, Problems problems) {
-        for (String selector : List.of("labelSelector", "namespaceSelector")) {
-            SelectorRules.labels(Tree.at(term, selector), at.field(selector), problems);
-        }
-        labelKeys(term, at, problems);
-        for (String namespace : Tree.texts(term, "namespaces")) {
-            problems.invalid(at.field("namespace"), namespace, Names.dns1123Label(namespace));
-        }
-        topologyKey(Tree.text(term, "topologyKey"), at.field("topologyKey"), problems);
-    }
-
-    /** Keys only narrow down what a selector selects. */
-    private static void labelKeys(JsonNode holder, Place at, Problems problems) {
-        for (String field : List.of("matchLabelKeys", "mismatchLabelKeys")) {
-            if (!Tree.at(holder, field).isEmpty() && !Tree.has(holder, "labelSelector")) {
-                problems.forbidden(at.field(field), "must not be specified when labelSelector is not set");
-            }
-        }
-    }
-
-    private static void topologyKey(String key, Place at, Problems problems) {
+    private static void podAffinityTerm(Field term) {
+        SelectorRules.labels(term.get("labelSelector"));
+        SelectorRules.labels(term.get("namespaceSelector"));
+        term.get("namespaces").items().forEach(name -> name.reportedAt(term.get("namespace")).check(Names::dns1123Label));
+        labelKeys(term);
+        Field key = term.get("topologyKey");
         if (key.isEmpty()) {
-            problems.required(at, "can not be empty");
-        } else {
-            problems.invalid(at, key, Names.qualified(key));
+            key.required("can not be empty");
+        }
+        key.check(Names::qualified);
+    }
+
+    private static void labelKeys(Field holder) {
+        Field selector = holder.get("labelSelector");
+        for (Field keys : List.of(holder.get("matchLabelKeys"), holder.get("mismatchLabelKeys"))) {
+            if (selector.isPresent()) {
+                keys.items().forEach(key -> key.check(Names::qualified));
+            } else if (!keys.isEmpty()) {
+                keys.forbidden("must not be specified when labelSelector is not set");
+            }
+        }
+        List<Field> keys = holder.get("matchLabelKeys").items();
+        Set<String> repeated = repeatedKeys(selector);
+        Set<String> mismatched = new HashSet<>(holder.get("mismatchLabelKeys").texts());
+        for (int i = 0; i < keys.size(); i++) {
+            if (repeated.contains(keys.get(i).text())) {
+                keys.get(i).reportedAt(holder.item(i)).invalid("exists in both matchLabelKeys and labelSelector");
+            }
+            if (mismatched.contains(keys.get(i).text())) {
+                keys.get(i).invalid("exists in both matchLabelKeys and mismatchLabelKeys");
+            }
         }
     }
 
-    private static void spread(List<ObjectNode> constraints, Place list, Problems problems) {
-        Set<String> seen = new HashSet<>();
-        for (int i = 0; i < constraints.size(); i++) {
-            ObjectNode constraint = constraints.get(i);
-            Place at = list.index(i);
-            if (Tree.number(constraint, "maxSkew") <= 0) {
-                problems.invalid(at.field("maxSkew"), Tree.number(constraint, "maxSkew"), "must be greater than zero");
+    /** A pod's selector has each of its label keys once, because they are merged into it at creation. */
+    private static Set<String> repeatedKeys(Field selector) {
+        Set<String> seen = new HashSet<>(selector.get("matchLabels").value().propertyNames());
+        Set<String> repeated = new HashSet<>();
+        for (Field expression : selector.get("matchExpressions").items()) {
+            if (!seen.add(expression.get("key").text())) {
+                repeated.add(expression.get("key").text());
             }
-            String key = Tree.text(constraint, "topologyKey");
-            topologyKey(key, at.field("topologyKey"), problems);
-            String otherwise = Tree.text(constraint, "whenUnsatisfiable");
-            if (otherwise.isEmpty()) {
-                problems.unsupported(
-                        at.field("whenUnsatisfiable"), otherwise, List.of("DoNotSchedule", "ScheduleAnyway"));
+        }
+        return repeated;
+    }
+
+    private static void spread(Field constraints) {
+        Map<String, Field> earlier = new HashMap<>();
+        for (Field constraint : constraints.items()) {
+            positive(constraint.get("maxSkew"));
+            if (constraint.get("topologyKey").isEmpty()) {
+                constraint.get("topologyKey").required("can not be empty");
             }
-            if (!seen.add(key + " " + otherwise)) {
-                problems.duplicate(at.field("{topologyKey, whenUnsatisfiable}"), "{%s, %s}".formatted(key, otherwise));
+            Field action = constraint.get("whenUnsatisfiable");
+            action.oneOf(List.of("DoNotSchedule", "ScheduleAnyway"));
+            String pair = "{%s, %s}".formatted(constraint.get("topologyKey").text(), action.text());
+            Field same = earlier.put(pair, constraint);
+            if (same != null) {
+                same.problems().duplicate(same.place().field("{topologyKey, whenUnsatisfiable}"), pair);
             }
-            minDomains(constraint, otherwise, at, problems);
-            labelKeys(constraint, at, problems);
-            SelectorRules.labels(Tree.at(constraint, "labelSelector"), at.field("labelSelector"), problems);
+            Field minDomains = constraint.get("minDomains");
+            minDomains.ifPresent(PlacementRules::positive);
+            if (minDomains.isPresent() && !action.is("DoNotSchedule")) {
+                minDomains.invalid("can only use minDomains if whenUnsatisfiable=DoNotSchedule, not " + action.text());
+            }
+            constraint.get("nodeAffinityPolicy").oneOfIfPresent(INCLUSION_POLICIES);
+            constraint.get("nodeTaintsPolicy").oneOfIfPresent(INCLUSION_POLICIES);
+            labelKeys(constraint);
+            SelectorRules.labels(constraint.get("labelSelector"));
         }
     }
 
-    private static void minDomains(ObjectNode constraint, String otherwise, Place at, Problems problems) {
-        if (!Tree.has(constraint, "minDomains")) {
-            return;
+    private static void positive(Field number) {
+        if (number.number() <= 0) {
+            number.problems().invalid(number.place(), number.number(), "must be greater than zero");
         }
-        long least = Tree.number(constraint, "minDomains");
-        if (least <= 0) {
-            problems.invalid(at.field("minDomains"), least, "must be greater than zero");
+    }
+
+    static void toleration(Field toleration) {
+        Field operator = toleration.get("operator");
+        Field effect = toleration.get("effect");
+        toleration.get("key").checkUnlessEmpty(Names::qualified);
+        if (toleration.get("key").isEmpty() && !operator.is("Exists")) {
+            operator.invalid("operator must be Exists when `key` is empty, which means \"match all values and all keys\"");
         }
-        if (!otherwise.equals("DoNotSchedule")) {
-            problems.invalid(
-                    at.field("minDomains"),
-                    least,
-                    "can only use minDomains if %s=DoNotSchedule, not %s"
-                            .formatted(at.field("whenUnsatisfiable").path(), otherwise));
+        if (toleration.get("tolerationSeconds").isPresent() && !effect.is("NoExecute")) {
+            effect.invalid("effect must be 'NoExecute' when `tolerationSeconds` is set");
+        }
+        Field value = toleration.get("value").reportedAt(operator);
+        switch (operator.text()) {
+            case "", "Equal" -> value.check(Names::labelValue);
+            case "Exists" -> value.checkUnlessEmpty(_ -> List.of("value must be empty when `operator` is 'Exists'"));
+            default -> operator.oneOf(List.of("Equal", "Exists"));
+        }
+        if (!effect.isEmpty()) {
+            effect.oneOf(List.of("NoSchedule", "PreferNoSchedule", "NoExecute"));
         }
     }
 }

@@ -1,12 +1,14 @@
 package io.kvorum.kinds.pod;
 
+import io.kvorum.apimachinery.tree.Tree;
+import io.kvorum.apimachinery.validation.Field;
+import io.kvorum.apimachinery.validation.Problems;
+import java.util.List;
+import java.util.function.Predicate;
 import static io.kvorum.apimachinery.tree.Tree.ensureObject;
 import static io.kvorum.apimachinery.tree.Tree.fill;
 import static io.kvorum.apimachinery.tree.Tree.objectAt;
 import static io.kvorum.apimachinery.tree.Tree.objects;
-
-import io.kvorum.apimachinery.tree.Tree;
-import java.util.List;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -20,22 +22,56 @@ public final class PodDefaults {
         ObjectNode spec = ensureObject(pod, "spec");
         podSpec(spec);
         fill(spec, "enableServiceLinks", true);
-        requestsFromLimits(spec);
         for (String list : WITH_PORTS) {
-            objects(spec, list).forEach(PodDefaults::requestsFromLimits);
+            objects(spec, list).forEach(container -> requestsFromLimits(container, _ -> true));
         }
+        // A stored pod keeps the pod-level resources that it was scheduled with.
+        if (!Tree.has(pod, "metadata", "creationTimestamp")) {
+            PodLevelResources.fill(spec);
+        }
+        requestsFromLimits(spec, PodLevelResources::isSupported);
         if (Tree.flag(spec, "hostNetwork")) {
             hostPorts(spec);
         }
+        if (Tree.number(spec, "terminationGracePeriodSeconds") < 0) {
+            spec.put("terminationGracePeriodSeconds", 1);
+        }
+        objectAt(pod, "status").ifPresent(PodDefaults::podIps);
     }
 
-    public static void podTemplate(ObjectNode podTemplate) {
-        objectAt(podTemplate, "template", "spec").ifPresent(PodDefaults::podSpec);
+    /** Fills in {@code podIP} and {@code podIPs} from each other; if they disagree, {@code podIP} wins. */
+    private static void podIps(ObjectNode status) {
+        String ip = Tree.text(status, "podIP");
+        String first = Tree.text(status.path("podIPs").path(0), "ip");
+        if (!ip.isEmpty() && !ip.equals(first)) {
+            status.putArray("podIPs").addObject().put("ip", ip);
+        } else if (!first.isEmpty()) {
+            status.put("podIP", first);
+        }
     }
 
-    /** The template inside of a workload's spec. */
-    public static void templateOf(ObjectNode spec) {
-        objectAt(spec, "template", "spec").ifPresent(PodDefaults::podSpec);
+    /** Adds the values of a new pod's labels to the selectors whose {@code matchLabelKeys} or {@code mismatchLabelKeys} name them. */
+    public static void mergeLabelKeys(ObjectNode pod) {
+        Field spec = Field.root(pod, new Problems()).get("spec");
+        JsonNode labels = Tree.at(pod, "metadata", "labels");
+        List<Field> holders = PlacementRules.podAffinityTerms(spec);
+        holders.addAll(spec.get("topologySpreadConstraints").items());
+        for (Field holder : holders) {
+            if (holder.get("labelSelector").value() instanceof ObjectNode selector) {
+                require(selector, holder.get("matchLabelKeys").texts(), "In", labels);
+                require(selector, holder.get("mismatchLabelKeys").texts(), "NotIn", labels);
+            }
+        }
+    }
+
+    private static void require(ObjectNode selector, List<String> keys, String operator, JsonNode labels) {
+        keys.stream().filter(labels::has).forEach(key -> selector.withArrayProperty("matchExpressions").addObject()
+                .put("key", key).put("operator", operator).putArray("values").add(Tree.text(labels, key)));
+    }
+
+    /** Fills in the field {@code template} of a workload's spec or of a PodTemplate. */
+    public static void templateOf(ObjectNode holder) {
+        podSpec(ensureObject(ensureObject(holder, "template"), "spec"));
     }
 
     /** A workload without labels of its own has those of its pods. */
@@ -70,14 +106,15 @@ public final class PodDefaults {
         }
     }
 
-    /** Who limits a resource without requesting it requests as much. */
-    private static void requestsFromLimits(ObjectNode holder) {
-        objectAt(holder, "resources", "limits")
-                .filter(limits -> !limits.isEmpty())
-                .ifPresent(limits -> {
-                    ObjectNode requests = ensureObject((ObjectNode) holder.get("resources"), "requests");
-                    limits.properties().forEach(limit -> requests.putIfAbsent(limit.getKey(), limit.getValue()));
-                });
+    /** A resource with a limit and no request requests its limit. */
+    private static void requestsFromLimits(ObjectNode holder, Predicate<String> names) {
+        if (holder.get("resources") instanceof ObjectNode resources) {
+            Tree.at(resources, "limits").forEachEntry((name, limit) -> {
+                if (names.test(name)) {
+                    ensureObject(resources, "requests").putIfAbsent(name, limit);
+                }
+            });
+        }
     }
 
     private static void hostPorts(ObjectNode spec) {

@@ -28,11 +28,15 @@ public final class PodResources {
         return total;
     }
 
-    /**
-     * Containers run beside each other and beside the sidecars; an init container runs beside those sidecars alone that stand before
-     * it. What is said of the pod itself goes before all that.
-     */
+    /** The resources of the pod as a whole take precedence over those of its containers. */
     private static SortedMap<String, Quantity> total(JsonNode spec, String kind) {
+        SortedMap<String, Quantity> total = ofContainers(spec, kind);
+        total.putAll(of(spec, kind));
+        return total;
+    }
+
+    /** Regular containers run together with all sidecars, and an init container only with the sidecars listed before it. */
+    static SortedMap<String, Quantity> ofContainers(JsonNode spec, String kind) {
         SortedMap<String, Quantity> running = new TreeMap<>();
         Tree.objects(spec, "containers").forEach(container -> add(running, of(container, kind)));
         SortedMap<String, Quantity> sidecars = new TreeMap<>();
@@ -48,7 +52,6 @@ public final class PodResources {
         }
         add(running, sidecars);
         merge(running, starting, PodResources::larger);
-        running.putAll(of(spec, kind));
         return running;
     }
 

@@ -2,175 +2,134 @@ package io.kvorum.kinds.pod;
 
 import io.kvorum.apimachinery.naming.Names;
 import io.kvorum.apimachinery.tree.Tree;
-import io.kvorum.apimachinery.validation.MetadataRules;
-import io.kvorum.apimachinery.validation.Place;
-import io.kvorum.apimachinery.validation.Problems;
+import io.kvorum.apimachinery.validation.Field;
+import io.kvorum.kinds.AddressField;
+import io.kvorum.model.IpNetwork;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ObjectNode;
+import java.util.stream.Stream;
 
-/** The spec of a pod, alone or inside of a template. */
+/** Validates the spec of a pod, alone or in a template. Stateless. */
 public final class PodSpecRules {
-    private static final int MOST_SEARCHES = 32;
-    private static final int LONGEST_SEARCHES = 2048;
+    private static final int MAX_NAMESERVERS = 3;
+    private static final int MAX_SEARCHES = 32;
+    private static final int MAX_SEARCH_CHARS = 2048;
+    private static final int MAX_HOSTNAME_BYTES = 64;
 
     private PodSpecRules() {}
 
-    public static void check(JsonNode spec, Place at, Problems problems) {
-        Set<String> volumes = VolumeRules.check(spec, at.field("volumes"), problems);
-        ContainerRules rules = new ContainerRules(volumes, Tree.flag(spec, "hostNetwork"), problems);
-        rules.initContainers(Tree.objects(spec, "initContainers"), at.field("initContainers"));
-        rules.containers(Tree.objects(spec, "containers"), at.field("containers"));
-        rules.ephemeralContainers(Tree.objects(spec, "ephemeralContainers"), at.field("ephemeralContainers"));
-        ResizeRules.checkPolicies(spec, at, problems);
-        lifetimes(spec, at, problems);
-        names(spec, at, problems);
-        MetadataRules.labels(at.field("nodeSelector"), Tree.textMap(spec, "nodeSelector"), problems);
-        tolerations(Tree.objects(spec, "tolerations"), at.field("tolerations"), problems);
-        dns(spec, at, problems);
-        gates(spec, at, problems);
-        host(spec, at, problems);
-        PlacementRules.check(spec, at, problems);
-        SecurityContextRules.pod(Tree.at(spec, "securityContext"), at.field("securityContext"), problems);
-    }
-
-    private static void lifetimes(JsonNode spec, Place at, Problems problems) {
-        problems.notNegative(at, spec, "terminationGracePeriodSeconds");
-        if (Tree.has(spec, "activeDeadlineSeconds")) {
-            long seconds = Tree.number(spec, "activeDeadlineSeconds");
-            if (seconds < 1 || seconds > Integer.MAX_VALUE) {
-                problems.invalid(
-                        at.field("activeDeadlineSeconds"), seconds, "must be between 1 and 2147483647, inclusive");
+    /** Validates a Pod, which has some rules that templates do not have. */
+    public static void pod(Field pod) {
+        Field spec = pod.get("spec");
+        check(spec);
+        PodAnnotations.check(pod.get("metadata", "annotations"), spec);
+        VolumeRules.checkOfPod(spec.get("volumes"), pod.get("metadata", "name").text());
+        for (Field container : Containers.all(spec)) {
+            Field image = container.get("image");
+            if (!image.is(image.text().strip())) {
+                image.invalid("must not have leading or trailing whitespace");
             }
         }
     }
 
-    private static void names(JsonNode spec, Place at, Problems problems) {
-        for (String field : List.of("serviceAccountName", "nodeName", "priorityClassName", "runtimeClassName")) {
-            String name = Tree.text(spec, field);
-            if (!name.isEmpty()) {
-                problems.invalid(at.field(field), name, Names.dns1123Subdomain(name));
-            }
+    /** Returns the fields of a pod spec at this path whose IP address notation is checked. */
+    public static List<AddressField> addressFields(String spec) {
+        return List.of(
+                AddressField.address(spec + ".dnsConfig.nameservers[]").judgedByRules(),
+                AddressField.address(spec + ".hostAliases[].ip").judgedByRules());
+    }
+
+    static void check(Field spec) {
+        Map<String, Field> volumes = VolumeRules.check(spec.get("volumes"));
+        Set<String> claims = DeviceClaimRules.check(spec.get("resourceClaims"));
+        new ContainerRules(spec, volumes, claims).check();
+        PodLevelResources.check(spec, claims);
+        spec.get("restartPolicy").requireOneOf(List.of("Always", "OnFailure", "Never"));
+        spec.get("activeDeadlineSeconds").ifPresent(seconds -> seconds.between(1, Integer.MAX_VALUE));
+        spec.get("preemptionPolicy").ifPresent(policy -> policy.requireOneOf(List.of("PreemptLowerPriority", "Never")));
+        spec.get("overhead").ifPresent(PodSpecRules::overhead);
+        names(spec);
+        dns(spec);
+        gates(spec);
+        PlacementRules.check(spec);
+        SecurityContextRules.pod(spec);
+        OsRules.check(spec);
+    }
+
+    private static void overhead(Field overhead) {
+        ResourceRules.check(Tree.object().set("limits", overhead.value()), overhead.place(), overhead.problems());
+    }
+
+    private static void names(Field spec) {
+        for (String name : List.of("serviceAccountName", "nodeName", "priorityClassName")) {
+            spec.get(name).checkUnlessEmpty(Names::dns1123Subdomain);
         }
-        for (String field : List.of("hostname", "subdomain")) {
-            String name = Tree.text(spec, field);
-            if (!name.isEmpty()) {
-                problems.invalid(at.field(field), name, Names.dns1123Label(name));
+        spec.get("runtimeClassName").checkIfPresent(Names::dns1123Subdomain);
+        spec.get("hostname").checkUnlessEmpty(Names::dns1123Label);
+        spec.get("subdomain").checkUnlessEmpty(Names::dns1123Label);
+        spec.get("hostnameOverride").ifPresent(override -> {
+            Stream.of("setHostnameAsFQDN", "hostNetwork").filter(name -> spec.get(name).flag())
+                    .forEach(name -> override.forbidden("may not be specified when " + name + " is true"));
+            override.maxBytes(MAX_HOSTNAME_BYTES);
+            override.check(Names::dns1123Subdomain);
+        });
+        for (Field alias : spec.get("hostAliases").items()) {
+            address(alias.get("ip"));
+            alias.get("hostnames").items().forEach(name -> name.check(Names::dns1123Subdomain));
+        }
+    }
+
+    private static void dns(Field spec) {
+        spec.get("dnsPolicy").requireOneOf(List.of("ClusterFirstWithHostNet", "ClusterFirst", "Default", "None"));
+        Field config = spec.get("dnsConfig");
+        Field servers = config.get("nameservers");
+        if (spec.get("dnsPolicy").is("None") && servers.isEmpty()) {
+            if (config.isPresent()) {
+                servers.required("must provide at least one DNS nameserver when `dnsPolicy` is None");
+            } else {
+                config.required("must provide `dnsConfig` when `dnsPolicy` is None");
+            }
+            return;
+        }
+        if (servers.size() > MAX_NAMESERVERS) {
+            servers.invalid("must not have more than 3 nameservers");
+        }
+        servers.items().forEach(PodSpecRules::address);
+        searches(config.get("searches"));
+        config.get("options").items().stream().filter(option -> option.get("name").isEmpty()).forEach(option -> option.required("must not be empty"));
+    }
+
+    private static void searches(Field searches) {
+        if (searches.size() > MAX_SEARCHES) {
+            searches.invalid("must not have more than " + MAX_SEARCHES + " search paths");
+        }
+        if (String.join(" ", searches.texts()).length() > MAX_SEARCH_CHARS) {
+            searches.invalid("must not have more than " + MAX_SEARCH_CHARS + " characters (including spaces) in the search list");
+        }
+        for (Field search : searches.items()) {
+            // A search domain may be the root, end with a dot, and have underscores anywhere but at the end of a label.
+            if (!search.is(".")) {
+                search.check(name -> Names.dns1123Subdomain(name.replaceFirst("\\.$", "").replaceAll("_(?=[^.])", "a")));
             }
         }
     }
 
-    private static void tolerations(List<ObjectNode> tolerations, Place list, Problems problems) {
-        for (int i = 0; i < tolerations.size(); i++) {
-            Place at = list.index(i);
-            ObjectNode toleration = tolerations.get(i);
-            String key = Tree.text(toleration, "key");
-            String operator = Tree.text(toleration, "operator");
-            if (!key.isEmpty()) {
-                problems.invalid(at.field("key"), key, Names.qualified(key));
-            } else if (!operator.equals("Exists")) {
-                problems.invalid(
-                        at.field("operator"),
-                        operator,
-                        "operator must be Exists when `key` is empty, which means \"match all values and all keys\"");
-            }
-            if (operator.equals("Exists") && !Tree.text(toleration, "value").isEmpty()) {
-                problems.invalid(at.field("operator"), operator, "value must be empty when `operator` is 'Exists'");
-            }
-            if (Tree.has(toleration, "tolerationSeconds")
-                    && !Tree.text(toleration, "effect").equals("NoExecute")) {
-                problems.invalid(
-                        at.field("effect"),
-                        Tree.text(toleration, "effect"),
-                        "effect must be 'NoExecute' when `tolerationSeconds` is set");
-            }
+    private static void address(Field address) {
+        if (IpNetwork.address(address.text()).isEmpty()) {
+            address.invalid(IpNetwork.NO_ADDRESS);
         }
     }
 
-    private static void dns(JsonNode spec, Place at, Problems problems) {
-        List<String> servers = Tree.texts(spec, "dnsConfig", "nameservers");
-        if (Tree.text(spec, "dnsPolicy").equals("None") && servers.isEmpty()) {
-            problems.required(
-                    at.fields("dnsConfig", "nameservers"),
-                    "must provide at least one DNS nameserver when `dnsPolicy` is None");
-        }
-        if (servers.size() > 3) {
-            problems.invalid(
-                    at.fields("dnsConfig", "nameservers"),
-                    Tree.at(spec, "dnsConfig", "nameservers"),
-                    "must not have more than 3 nameservers");
-        }
-        JsonNode searches = Tree.at(spec, "dnsConfig", "searches");
-        Place here = at.fields("dnsConfig", "searches");
-        if (searches.size() > MOST_SEARCHES) {
-            problems.invalid(here, searches, "must not have more than " + MOST_SEARCHES + " search paths");
-        }
-        if (String.join(" ", Tree.texts(searches)).length() > LONGEST_SEARCHES) {
-            problems.invalid(
-                    here,
-                    searches,
-                    "must not have more than " + LONGEST_SEARCHES
-                            + " characters (including spaces) in the search list");
-        }
-    }
-
-    /** What a pod shares with its node. */
-    private static void host(JsonNode spec, Place at, Problems problems) {
-        if (Tree.flag(spec, "hostPID") && Tree.flag(spec, "shareProcessNamespace")) {
-            problems.invalid(
-                    at.field("shareProcessNamespace"),
-                    Tree.at(spec, "shareProcessNamespace"),
-                    "ShareProcessNamespace and HostPID cannot both be enabled");
-        }
-        if (Tree.has(spec, "hostUsers") && !Tree.flag(spec, "hostUsers")) {
-            for (String field : List.of("hostNetwork", "hostPID", "hostIPC")) {
-                if (Tree.flag(spec, field)) {
-                    problems.forbidden(at.field(field), "when `hostUsers` is false");
-                }
-            }
-        } else {
-            procMounts(spec, at, problems);
-        }
-        List<ObjectNode> aliases = Tree.objects(spec, "hostAliases");
-        for (int i = 0; i < aliases.size(); i++) {
-            for (String name : Tree.texts(aliases.get(i), "hostnames")) {
-                problems.invalid(
-                        at.field("hostAliases").index(i).field("hostnames"), name, Names.dns1123Subdomain(name));
-            }
-        }
-    }
-
-    /** An unmasked /proc exposes the host's kernel unless the pod has a user namespace. */
-    private static void procMounts(JsonNode spec, Place at, Problems problems) {
-        for (String list : List.of("initContainers", "containers", "ephemeralContainers")) {
-            List<ObjectNode> containers = Tree.objects(spec, list);
-            for (int i = 0; i < containers.size(); i++) {
-                if (Tree.text(containers.get(i), "securityContext", "procMount").equals("Unmasked")) {
-                    problems.invalid(
-                            at.field(list).index(i).fields("securityContext", "procMount"),
-                            "Unmasked",
-                            "`hostUsers` must be false to use `Unmasked`");
-                }
-            }
-        }
-    }
-
-    private static void gates(JsonNode spec, Place at, Problems problems) {
-        List<ObjectNode> readiness = Tree.objects(spec, "readinessGates");
-        for (int i = 0; i < readiness.size(); i++) {
-            String type = Tree.text(readiness.get(i), "conditionType");
-            problems.invalid(at.field("readinessGates").index(i).field("conditionType"), type, Names.qualified(type));
-        }
-        Set<String> seen = new HashSet<>();
-        List<ObjectNode> gates = Tree.objects(spec, "schedulingGates");
-        for (int i = 0; i < gates.size(); i++) {
-            String name = Tree.text(gates.get(i), "name");
-            Place here = at.field("schedulingGates").index(i);
-            problems.invalid(here, name, Names.qualified(name));
-            if (!seen.add(name)) {
-                problems.duplicate(here, name);
+    private static void gates(Field spec) {
+        spec.get("readinessGates").items().forEach(gate -> gate.get("conditionType").check(Names::qualified));
+        Set<String> names = new HashSet<>();
+        for (Field gate : spec.get("schedulingGates").items()) {
+            Field name = gate.get("name").reportedAt(gate);
+            name.check(Names::qualified);
+            if (!names.add(name.text())) {
+                name.duplicate();
             }
         }
     }

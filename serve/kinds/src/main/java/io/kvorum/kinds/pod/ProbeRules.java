@@ -1,88 +1,90 @@
 package io.kvorum.kinds.pod;
 
 import io.kvorum.apimachinery.naming.Names;
-import io.kvorum.apimachinery.tree.Tree;
+import io.kvorum.apimachinery.validation.Field;
 import io.kvorum.apimachinery.validation.Place;
 import io.kvorum.apimachinery.validation.Problems;
 import java.util.List;
+import java.util.regex.Pattern;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ObjectNode;
 
-/** Probes and lifecycle hooks of a container. */
+/** Validates the probes and lifecycle hooks of a container. Stateless. */
 public final class ProbeRules {
     private static final List<String> HANDLERS = List.of("exec", "httpGet", "tcpSocket", "grpc", "sleep");
-
-    private static final String GRACE = "terminationGracePeriodSeconds";
+    private static final List<String> COUNTS =
+            List.of("initialDelaySeconds", "timeoutSeconds", "periodSeconds", "successThreshold", "failureThreshold");
+    private static final Pattern HEADER_NAME = Pattern.compile("[-A-Za-z0-9]+");
 
     private ProbeRules() {}
 
-    public static void check(ObjectNode container, Place at, Problems problems) {
-        for (String name : List.of("livenessProbe", "startupProbe", "readinessProbe")) {
-            if (Tree.has(container, name)) {
-                boolean restarts = !name.equals("readinessProbe");
-                probe(Tree.at(container, name), at.field(name), restarts, problems);
-                grace(Tree.at(container, name), at.field(name).field(GRACE), restarts, problems);
-            }
+    /** @param graceSeconds the pod's termination grace period, which limits a sleep */
+    static void check(Field container, long graceSeconds) {
+        container.get("lifecycle", "postStart").ifPresent(hook -> handler(hook, graceSeconds));
+        container.get("lifecycle", "preStop").ifPresent(hook -> handler(hook, graceSeconds));
+        container.get("livenessProbe").ifPresent(probe -> probe(probe, false));
+        container.get("readinessProbe").ifPresent(probe -> probe(probe, true));
+        container.get("startupProbe").ifPresent(probe -> probe(probe, false));
+    }
+
+    private static void probe(Field probe, boolean isReadiness) {
+        handler(probe, 0);
+        COUNTS.forEach(count -> probe.get(count).notNegative());
+        Field grace = probe.get("terminationGracePeriodSeconds");
+        if (grace.isPresent() && grace.number() <= 0) {
+            grace.invalid("must be greater than 0");
         }
-        for (String name : List.of("postStart", "preStop")) {
-            if (Tree.has(container, "lifecycle", name)) {
-                handler(Tree.at(container, "lifecycle", name), at.fields("lifecycle", name), problems);
-            }
+        if (isReadiness && grace.isPresent()) {
+            grace.invalid("must not be set for readinessProbes");
+        }
+        if (!isReadiness && probe.get("successThreshold").number() != 1) {
+            probe.get("successThreshold").invalid("must be 1");
         }
     }
 
-    private static void probe(JsonNode probe, Place at, boolean mustSucceedOnce, Problems problems) {
-        handler(probe, at, problems);
-        for (String field : List.of(
-                "initialDelaySeconds", "timeoutSeconds", "periodSeconds", "successThreshold", "failureThreshold")) {
-            problems.notNegative(at, probe, field);
-        }
-        if (mustSucceedOnce && Tree.numberOr(1, probe, "successThreshold") != 1) {
-            problems.invalid(at.field("successThreshold"), Tree.number(probe, "successThreshold"), "must be 1");
-        }
-    }
-
-    private static void grace(JsonNode probe, Place at, boolean restarts, Problems problems) {
-        long seconds = Tree.number(probe, GRACE);
-        if (Tree.has(probe, GRACE) && !restarts) {
-            problems.invalid(at, seconds, "must not be set for readinessProbes");
-        } else if (Tree.has(probe, GRACE) && seconds <= 0) {
-            problems.invalid(at, seconds, "must be greater than 0");
-        }
-    }
-
-    private static void handler(JsonNode holder, Place at, Problems problems) {
-        List<String> present =
-                HANDLERS.stream().filter(each -> Tree.has(holder, each)).toList();
+    private static void handler(Field holder, long graceSeconds) {
+        List<String> present = HANDLERS.stream().filter(name -> holder.get(name).isPresent()).toList();
         if (present.isEmpty()) {
-            problems.required(at, "must specify a handler type");
+            holder.required("must specify a handler type");
+            return;
         }
-        for (int i = 1; i < present.size(); i++) {
-            problems.forbidden(at.field(present.get(i)), "may not specify more than 1 handler type");
+        Field action = holder.get(present.getFirst());
+        switch (present.getFirst()) {
+            case "exec" -> action.get("command").require();
+            case "httpGet" -> http(action);
+            case "sleep" -> sleep(action.get("seconds").reportedAt(action), graceSeconds);
+            default -> port(action.get("port"));
         }
-        for (String name : present) {
-            action(name, Tree.at(holder, name), at.field(name), problems);
-        }
+        present.stream().skip(1).forEach(name -> holder.get(name).forbidden("may not specify more than 1 handler type"));
     }
 
-    private static void action(String name, JsonNode action, Place at, Problems problems) {
-        switch (name) {
-            case "exec" -> {
-                if (Tree.at(action, "command").isEmpty()) {
-                    problems.required(at.field("command"));
-                }
+    private static void http(Field action) {
+        port(action.get("port"));
+        action.get("scheme").oneOf(List.of("HTTP", "HTTPS"));
+        Field headers = action.get("httpHeaders");
+        for (Field header : headers.items()) {
+            if (!HEADER_NAME.matcher(header.get("name").text()).matches()) {
+                header.get("name").reportedAt(headers).invalid("a valid HTTP header must consist of alphanumeric characters or '-' (e.g."
+                        + " 'X-Header-Name', regex used for validation is '" + HEADER_NAME + "')");
             }
-            case "httpGet", "tcpSocket", "grpc" -> port(Tree.at(action, "port"), at.field("port"), problems);
-            default -> {}
         }
     }
 
-    /** A number, or the name of one of the container's ports. */
+    private static void sleep(Field seconds, long graceSeconds) {
+        if (seconds.number() < 0 || seconds.number() > graceSeconds) {
+            seconds.invalid("must be non-negative and less than terminationGracePeriodSeconds (%d)".formatted(graceSeconds));
+        }
+    }
+
+    /** Validates a port number or the name of a container port. */
     public static void port(JsonNode port, Place at, Problems problems) {
-        if (port.isString()) {
-            problems.invalid(at, port.stringValue(), Names.portName(port.stringValue()));
+        port(Field.of(port, at, problems));
+    }
+
+    private static void port(Field port) {
+        if (port.value().isString()) {
+            port.check(Names::portName);
         } else {
-            problems.port(at, port.longValue(0));
+            port.port();
         }
     }
 }

@@ -1,11 +1,10 @@
 package io.kvorum.kinds.pod;
 
+import io.kvorum.apimachinery.tree.Tree;
+import java.util.List;
 import static io.kvorum.apimachinery.tree.Tree.fill;
 import static io.kvorum.apimachinery.tree.Tree.objectAt;
 import static io.kvorum.apimachinery.tree.Tree.objects;
-
-import io.kvorum.apimachinery.tree.Tree;
-import java.util.List;
 import tools.jackson.databind.node.ObjectNode;
 
 /** Volumes of a pod, and those sources that persistent volumes have as well. */
@@ -27,7 +26,7 @@ public final class VolumeDefaults {
         objectAt(volume, "downwardAPI").ifPresent(VolumeDefaults::downwardApi);
         objectAt(volume, "projected").ifPresent(VolumeDefaults::projected);
         objectAt(volume, "ephemeral", "volumeClaimTemplate", "spec")
-                .ifPresent(spec -> fill(spec, "volumeMode", "Filesystem"));
+                .filter(spec -> !Tree.has(spec, "volumeMode")).ifPresent(spec -> spec.put("volumeMode", "Filesystem"));
         objectAt(volume, "image")
                 .ifPresent(image ->
                         fill(image, "pullPolicy", ContainerDefaults.pullPolicy(Tree.text(image, "reference"))));
@@ -46,9 +45,9 @@ public final class VolumeDefaults {
             fill(rbd, "keyring", "/etc/ceph/keyring");
         });
         objectAt(holder, "azureDisk").ifPresent(disk -> {
-            fill(disk, "cachingMode", "ReadWrite");
-            fill(disk, "kind", "Shared");
-            fill(disk, "fsType", "ext4");
+            disk.putIfAbsent("cachingMode", disk.stringNode("ReadWrite"));
+            disk.putIfAbsent("kind", disk.stringNode("Shared"));
+            disk.putIfAbsent("fsType", disk.stringNode("ext4"));
             fill(disk, "readOnly", false);
         });
         objectAt(holder, "scaleIO").ifPresent(scaleIo -> {

@@ -1,5 +1,6 @@
 package io.kvorum.kinds.policy;
 
+import io.kvorum.apimachinery.naming.Names;
 import io.kvorum.apimachinery.table.Column;
 import io.kvorum.apimachinery.table.Layout;
 import io.kvorum.apimachinery.table.Row;
@@ -11,22 +12,26 @@ import io.kvorum.apimachinery.validation.SelectorRules;
 import io.kvorum.kinds.Kind;
 import io.kvorum.kinds.Trait;
 import io.kvorum.kinds.pod.TemplateRules;
+import java.util.List;
 import java.util.Set;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /** PodDisruptionBudgets. */
 public final class PodDisruptionBudget implements Kind {
-    private static final Place SPEC = Place.of("spec");
-
     @Override
     public KindRules rules() {
-        return PodDisruptionBudget::check;
+        return new DisruptionBudgetRules();
+    }
+
+    @Override
+    public List<String> checkName(String name) {
+        return Names.pathSegment(name);
     }
 
     @Override
     public Set<Trait> traits() {
-        return Set.of(Trait.REQUIRED_BY_RULES, Trait.NEEDS_VERSION_TO_UPDATE);
+        return Set.of(Trait.VALIDATED_BY_RULES, Trait.NEEDS_VERSION_TO_UPDATE);
     }
 
     @Override
@@ -47,15 +52,5 @@ public final class PodDisruptionBudget implements Kind {
                 .text(Row.orElse(Tree.scalar(object, "spec", "maxUnavailable"), "N/A"))
                 .number(Tree.number(object, "status", "disruptionsAllowed"))
                 .age();
-    }
-
-    private static void check(ObjectNode object, Problems problems) {
-        JsonNode spec = Tree.at(object, "spec");
-        if (Tree.has(spec, "minAvailable") && Tree.has(spec, "maxUnavailable")) {
-            problems.invalid(SPEC, spec, "minAvailable and maxUnavailable cannot be both set");
-        }
-        SelectorRules.labels(Tree.at(spec, "selector"), SPEC.field("selector"), problems);
-        TemplateRules.countOrShare(spec, SPEC, "minAvailable", problems);
-        TemplateRules.countOrShare(spec, SPEC, "maxUnavailable", problems);
     }
 }

@@ -2,10 +2,12 @@ package io.kvorum.kinds.pod;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvorum.apimachinery.validation.Field;
 import io.kvorum.apimachinery.validation.Place;
 import io.kvorum.apimachinery.validation.Problems;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ObjectMapper;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -41,10 +43,10 @@ final class ResizeRulesTest {
                 .isEmpty();
 
         assertThat(resize(pod(small), pod(small + ",'limits':{'ephemeral-storage':'1Gi'}")))
-                .containsExactly("spec.containers[0].resources: Forbidden: only cpu and memory can be resized");
+                .containsExactly("spec: Forbidden: only cpu and memory resources are mutable");
         assertThat(resize(pod(small), pod("'requests':{'cpu':'100m'}")))
                 .containsExactly(
-                        "spec.containers[0].resources.requests[memory]: Forbidden: can be changed but not removed");
+                        "spec.containers[0].resources.requests: Forbidden: resource requests cannot be removed");
     }
 
     @Test
@@ -57,7 +59,7 @@ final class ResizeRulesTest {
         assertThat(resize(pod(guaranteed), pod(REQUESTS.formatted("100m") + limits.formatted("200m"))))
                 .singleElement()
                 .asString()
-                .startsWith("spec: Forbidden: the pod would become Burstable");
+                .startsWith("spec: Invalid value: \"Guaranteed\": Pod QOS Class may not change");
     }
 
     @Test
@@ -66,7 +68,7 @@ final class ResizeRulesTest {
         assertThat(resize(read(init.formatted("1")), read(init.formatted("2"))))
                 .singleElement()
                 .asString()
-                .contains("only those with restartPolicy=Always can be resized");
+                .contains("resources for non-sidecar init containers are immutable");
 
         String whole = "{'spec':{'resources':{'requests':{'cpu':'%s'}},'containers':[{'name':'a'}]}}";
         assertThat(resize(read(whole.formatted("1")), read(whole.formatted("2"))))
@@ -85,20 +87,16 @@ final class ResizeRulesTest {
     @Test
     void aResizePolicyNamesCpuOrMemoryOnce() {
         Problems problems = new Problems();
-        ResizeRules.checkPolicies(read("""
-                    {'restartPolicy':'Never','containers':[{'name':'a','resizePolicy':[
+        JsonNode container = read("""
+                    {'resizePolicy':[
                      {'resourceName':'cpu','restartPolicy':'NotRequired'},
                      {'resourceName':'cpu','restartPolicy':'RestartContainer'},
-                     {'resourceName':'disk','restartPolicy':'Maybe'}]}]}"""), Place.of("spec"), problems);
-
+                     {'resourceName':'disk','restartPolicy':'NotRequired'}]}""");
+        ResizeRules.policies(Field.root(container, problems).get("resizePolicy"), "Never");
         assertThat(texts(problems))
                 .containsExactly(
-                        "spec.containers[0].resizePolicy[1].resourceName: Duplicate value: \"cpu\"",
-                        "spec.containers[0].resizePolicy[1].restartPolicy: Invalid value: \"RestartContainer\":"
-                                + " must be NotRequired where the pod's restartPolicy is Never",
-                        "spec.containers[0].resizePolicy[2].resourceName: Unsupported value: \"disk\":"
-                                + " supported values: \"cpu\", \"memory\"",
-                        "spec.containers[0].resizePolicy[2].restartPolicy: Unsupported value: \"Maybe\":"
-                                + " supported values: \"NotRequired\", \"RestartContainer\"");
+                        "resizePolicy[1]: Duplicate value: \"cpu\"",
+                        "resizePolicy: Invalid value: \"RestartContainer\": must be 'NotRequired' when `restartPolicy` is 'Never'",
+                        "resizePolicy: Unsupported value: \"disk\": supported values: \"cpu\", \"memory\"");
     }
 }

@@ -3,6 +3,7 @@ package io.kvorum.kinds.pod;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.apimachinery.status.ApiStatus.Cause;
+import io.kvorum.apimachinery.validation.Field;
 import io.kvorum.apimachinery.validation.Place;
 import io.kvorum.apimachinery.validation.Problems;
 import java.util.List;
@@ -16,7 +17,7 @@ final class RestartPolicyRulesTest {
     private static List<String> problems(String container) {
         Problems problems = new Problems();
         RestartPolicyRules.check(
-                (ObjectNode) JSON.readTree(container.replace('\'', '"')), Place.of("container"), problems);
+                Field.of(JSON.readTree(container.replace('\'', '"')), Place.of("container"), problems));
         return problems.causes().stream().map(Cause::message).toList();
     }
 
