@@ -1,23 +1,10 @@
 package io.kvorum.apiserver.admission;
 
-import io.kvorum.apimachinery.tree.Tree;
-import io.kvorum.apiserver.admission.AdmissionRequest.Operation;
 import io.kvorum.apiserver.cluster.KnownResources;
-import io.kvorum.kinds.AddressNotation;
 import io.kvorum.kinds.ServedKinds;
 import io.kvorum.kinds.Validation;
-import io.kvorum.model.Quantity;
-import java.math.BigDecimal;
 import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
-import java.util.SortedMap;
-import java.util.TreeMap;
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ObjectNode;
 
 /** Returns the warnings that an object's kind has for it. Thread-safe. */
 final class CommonMistakes implements Plugin {
@@ -33,7 +20,8 @@ final class CommonMistakes implements Plugin {
         if (Subject.is(request, KnownResources.ENDPOINTS)) {
             warnings.add("v1 Endpoints is deprecated in v1.33+; use discovery.k8s.io/v1 EndpointSlice");
         }
-        warnings.addAll(Validation.warnings(kinds.now().of(request.type()), request.subresource(), Subject.object(request), request.old()));
+        warnings.addAll(Validation.warnings(
+                kinds.now().of(request.type()), request.subresource(), Subject.object(request), request.old()));
         return warnings;
     }
 }

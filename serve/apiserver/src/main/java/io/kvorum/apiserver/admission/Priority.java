@@ -79,10 +79,12 @@ final class Priority implements Plugin {
         }
         chosen.filter(each -> name.isEmpty()).ifPresent(each -> spec.put("priorityClassName", Fields.name(each)));
         spec.put("priority", value);
-        String policy = chosen.map(each -> each.path("preemptionPolicy").asString(PREEMPT)).orElse(PREEMPT);
+        String policy = chosen.map(each -> each.path("preemptionPolicy").asString(PREEMPT))
+                .orElse(PREEMPT);
         String wanted = spec.path("preemptionPolicy").stringValue(policy);
         if (!wanted.equals(policy)) {
-            throw Subject.forbidden(request,
+            throw Subject.forbidden(
+                    request,
                     "the string value of PreemptionPolicy (%s) must not be provided in pod spec; priority admission controller computed %s from the given PriorityClass name"
                             .formatted(wanted, policy));
         }

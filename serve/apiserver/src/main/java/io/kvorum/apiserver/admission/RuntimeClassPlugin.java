@@ -31,7 +31,8 @@ final class RuntimeClassPlugin implements Plugin {
         JsonNode overhead = runtimeClass.path("overhead").path("podFixed");
         if (!overhead.isEmpty()) {
             if (!spec.path("overhead").isEmpty() && !spec.path("overhead").equals(overhead)) {
-                throw Subject.forbidden(request, "pod rejected: Pod's Overhead doesn't match RuntimeClass's defined Overhead");
+                throw Subject.forbidden(
+                        request, "pod rejected: Pod's Overhead doesn't match RuntimeClass's defined Overhead");
             }
             spec.set("overhead", overhead.deepCopy());
         }
@@ -44,9 +45,13 @@ final class RuntimeClassPlugin implements Plugin {
             return;
         }
         String name = Tree.text(Subject.object(request), "spec", "runtimeClassName");
-        boolean isDefined = !name.isEmpty() && objects.find(KnownResources.RUNTIME_CLASSES, "", name).filter(found -> Tree.has(found, "overhead")).isPresent();
+        boolean isDefined = !name.isEmpty()
+                && objects.find(KnownResources.RUNTIME_CLASSES, "", name)
+                        .filter(found -> Tree.has(found, "overhead"))
+                        .isPresent();
         if (!isDefined) {
-            throw Subject.forbidden(request, "pod rejected: Pod Overhead set without corresponding RuntimeClass defined Overhead");
+            throw Subject.forbidden(
+                    request, "pod rejected: Pod Overhead set without corresponding RuntimeClass defined Overhead");
         }
     }
 

@@ -27,7 +27,9 @@ public final class ControllerRevision implements Kind {
             @Override
             public void checkNew(ObjectNode object, Problems problems) {
                 if (!Tree.at(object, "data").isObject()) {
-                    problems.required(Place.of("data"), Tree.has(object, "data") ? "data must be a valid JSON object" : "data is mandatory");
+                    problems.required(
+                            Place.of("data"),
+                            Tree.has(object, "data") ? "data must be a valid JSON object" : "data is mandatory");
                 }
             }
         };

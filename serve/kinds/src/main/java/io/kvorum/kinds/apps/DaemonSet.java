@@ -1,5 +1,8 @@
 package io.kvorum.kinds.apps;
 
+import static io.kvorum.apimachinery.tree.Tree.ensureObject;
+import static io.kvorum.apimachinery.tree.Tree.fill;
+
 import io.kvorum.apimachinery.status.ApiException;
 import io.kvorum.apimachinery.table.Column;
 import io.kvorum.apimachinery.table.Layout;
@@ -15,8 +18,6 @@ import io.kvorum.kinds.pod.PodSpecRules;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.Set;
-import static io.kvorum.apimachinery.tree.Tree.ensureObject;
-import static io.kvorum.apimachinery.tree.Tree.fill;
 import tools.jackson.databind.node.ObjectNode;
 
 /** DaemonSets. */
@@ -42,7 +43,9 @@ public final class DaemonSet implements Kind {
 
     @Override
     public void prepareCreate(ObjectNode daemonSet) {
-        long given = templateGeneration(daemonSet).orElseThrow(() -> ApiException.badRequest("the annotation " + TEMPLATE_GENERATION + " must be an integer"));
+        long given = templateGeneration(daemonSet)
+                .orElseThrow(
+                        () -> ApiException.badRequest("the annotation " + TEMPLATE_GENERATION + " must be an integer"));
         setTemplateGeneration(daemonSet, Math.max(1, given));
     }
 
@@ -63,7 +66,8 @@ public final class DaemonSet implements Kind {
     }
 
     private static void setTemplateGeneration(ObjectNode daemonSet, long generation) {
-        ensureObject(ensureObject(daemonSet, "metadata"), "annotations").put(TEMPLATE_GENERATION, Long.toString(generation));
+        ensureObject(ensureObject(daemonSet, "metadata"), "annotations")
+                .put(TEMPLATE_GENERATION, Long.toString(generation));
     }
 
     @Override

@@ -11,8 +11,17 @@ import tools.jackson.databind.node.ObjectNode;
 /** Validates DaemonSets. Stateless. */
 final class DaemonSetRules extends WorkloadRules {
     DaemonSetRules() {
-        super(List.of("currentNumberScheduled", "numberMisscheduled", "desiredNumberScheduled", "numberReady", "updatedNumberScheduled",
-                "numberAvailable", "numberUnavailable", "collisionCount"), List.of());
+        super(
+                List.of(
+                        "currentNumberScheduled",
+                        "numberMisscheduled",
+                        "desiredNumberScheduled",
+                        "numberReady",
+                        "updatedNumberScheduled",
+                        "numberAvailable",
+                        "numberUnavailable",
+                        "collisionCount"),
+                List.of());
     }
 
     @Override

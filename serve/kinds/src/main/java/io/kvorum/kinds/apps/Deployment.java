@@ -1,5 +1,8 @@
 package io.kvorum.kinds.apps;
 
+import static io.kvorum.apimachinery.tree.Tree.ensureObject;
+import static io.kvorum.apimachinery.tree.Tree.fill;
+
 import io.kvorum.apimachinery.table.Column;
 import io.kvorum.apimachinery.table.Layout;
 import io.kvorum.apimachinery.table.Row;
@@ -13,8 +16,6 @@ import io.kvorum.kinds.pod.PodDefaults;
 import io.kvorum.kinds.pod.PodSpecRules;
 import java.util.List;
 import java.util.Set;
-import static io.kvorum.apimachinery.tree.Tree.ensureObject;
-import static io.kvorum.apimachinery.tree.Tree.fill;
 import tools.jackson.databind.node.ObjectNode;
 
 /** Deployments. */

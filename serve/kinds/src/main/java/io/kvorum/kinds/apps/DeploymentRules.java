@@ -9,7 +9,9 @@ import tools.jackson.databind.node.ObjectNode;
 /** Validates Deployments. Stateless. */
 final class DeploymentRules extends WorkloadRules {
     DeploymentRules() {
-        super(List.of("replicas", "unavailableReplicas", "terminatingReplicas", "collisionCount"), List.of("updatedReplicas", "readyReplicas", "availableReplicas"));
+        super(
+                List.of("replicas", "unavailableReplicas", "terminatingReplicas", "collisionCount"),
+                List.of("updatedReplicas", "readyReplicas", "availableReplicas"));
     }
 
     @Override
@@ -21,7 +23,8 @@ final class DeploymentRules extends WorkloadRules {
             spec.get(field).notNegative();
         }
         Field deadline = spec.get("progressDeadlineSeconds");
-        if (deadline.isPresent() && deadline.number() <= spec.get("minReadySeconds").number()) {
+        if (deadline.isPresent()
+                && deadline.number() <= spec.get("minReadySeconds").number()) {
             deadline.invalid("must be greater than minReadySeconds");
         }
     }

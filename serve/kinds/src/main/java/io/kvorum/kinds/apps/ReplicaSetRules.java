@@ -8,7 +8,9 @@ import tools.jackson.databind.node.ObjectNode;
 /** Validates ReplicaSets. Stateless. */
 final class ReplicaSetRules extends WorkloadRules {
     ReplicaSetRules() {
-        super(List.of("replicas", "terminatingReplicas"), List.of("fullyLabeledReplicas", "readyReplicas", "availableReplicas"));
+        super(
+                List.of("replicas", "terminatingReplicas"),
+                List.of("fullyLabeledReplicas", "readyReplicas", "availableReplicas"));
     }
 
     @Override

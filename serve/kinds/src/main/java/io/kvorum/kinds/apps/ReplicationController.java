@@ -1,5 +1,8 @@
 package io.kvorum.kinds.apps;
 
+import static io.kvorum.apimachinery.tree.Tree.ensureObject;
+import static io.kvorum.apimachinery.tree.Tree.fill;
+
 import io.kvorum.apimachinery.selector.FieldLabels;
 import io.kvorum.apimachinery.table.Layout;
 import io.kvorum.apimachinery.tree.Tree;
@@ -11,8 +14,6 @@ import io.kvorum.kinds.pod.PodDefaults;
 import io.kvorum.kinds.pod.PodSpecRules;
 import java.util.List;
 import java.util.Set;
-import static io.kvorum.apimachinery.tree.Tree.ensureObject;
-import static io.kvorum.apimachinery.tree.Tree.fill;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -31,8 +32,8 @@ public final class ReplicationController implements Kind {
         PodDefaults.labelsFromTemplate(controller);
         fill(spec, "replicas", 1);
         if (Tree.has(spec, "template")) {
-PodDefaults.templateOf(spec);
-}
+            PodDefaults.templateOf(spec);
+        }
     }
 
     @Override

@@ -25,7 +25,9 @@ final class ReplicationControllerRules extends WorkloadRules {
             return;
         }
         Field labels = template.get("metadata", "labels");
-        if (!Tree.textMap(labels.value()).entrySet().containsAll(Tree.textMap(spec.value(), "selector").entrySet())) {
+        if (!Tree.textMap(labels.value())
+                .entrySet()
+                .containsAll(Tree.textMap(spec.value(), "selector").entrySet())) {
             labels.invalid("`selector` does not match template `labels`");
         }
         TemplateRules.longRunning(template, "ReplicationController");

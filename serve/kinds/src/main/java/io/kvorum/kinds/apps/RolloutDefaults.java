@@ -1,8 +1,9 @@
 package io.kvorum.kinds.apps;
 
+import static io.kvorum.apimachinery.tree.Tree.ensureObject;
+
 import io.kvorum.apimachinery.tree.Tree;
 import java.util.function.Consumer;
-import static io.kvorum.apimachinery.tree.Tree.ensureObject;
 import tools.jackson.databind.node.ObjectNode;
 
 /** How workloads bring a changed template to their pods unless they say otherwise: pod by pod, with ten revisions kept. */

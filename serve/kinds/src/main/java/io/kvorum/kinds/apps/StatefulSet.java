@@ -1,5 +1,9 @@
 package io.kvorum.kinds.apps;
 
+import static io.kvorum.apimachinery.tree.Tree.ensureObject;
+import static io.kvorum.apimachinery.tree.Tree.fill;
+import static io.kvorum.apimachinery.tree.Tree.objects;
+
 import io.kvorum.apimachinery.naming.Names;
 import io.kvorum.apimachinery.table.Column;
 import io.kvorum.apimachinery.table.Layout;
@@ -15,9 +19,6 @@ import io.kvorum.kinds.pod.PodDefaults;
 import io.kvorum.kinds.pod.PodSpecRules;
 import java.util.List;
 import java.util.Set;
-import static io.kvorum.apimachinery.tree.Tree.ensureObject;
-import static io.kvorum.apimachinery.tree.Tree.fill;
-import static io.kvorum.apimachinery.tree.Tree.objects;
 import tools.jackson.databind.node.ObjectNode;
 
 /** StatefulSets. */

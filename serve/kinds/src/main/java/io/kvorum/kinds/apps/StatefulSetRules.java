@@ -19,11 +19,19 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** Validates StatefulSets. Stateless. */
 final class StatefulSetRules extends WorkloadRules {
-    private static final List<String> MUTABLE = List.of("replicas", "ordinals", "template", "updateStrategy", "revisionHistoryLimit",
-            "persistentVolumeClaimRetentionPolicy", "minReadySeconds");
+    private static final List<String> MUTABLE = List.of(
+            "replicas",
+            "ordinals",
+            "template",
+            "updateStrategy",
+            "revisionHistoryLimit",
+            "persistentVolumeClaimRetentionPolicy",
+            "minReadySeconds");
 
     StatefulSetRules() {
-        super(List.of("replicas", "collisionCount"), List.of("readyReplicas", "currentReplicas", "updatedReplicas", "availableReplicas"));
+        super(
+                List.of("replicas", "collisionCount"),
+                List.of("readyReplicas", "currentReplicas", "updatedReplicas", "availableReplicas"));
     }
 
     @Override
@@ -40,7 +48,10 @@ final class StatefulSetRules extends WorkloadRules {
         for (String event : List.of("whenDeleted", "whenScaled")) {
             spec.get("persistentVolumeClaimRetentionPolicy", event).oneOf(List.of("Retain", "Delete"));
         }
-        selectorAndTemplate(spec, Field.of(effectiveTemplate(spec.value()), spec.get("template").place(), problems), "StatefulSet");
+        selectorAndTemplate(
+                spec,
+                Field.of(effectiveTemplate(spec.value()), spec.get("template").place(), problems),
+                "StatefulSet");
     }
 
     @Override
@@ -53,7 +64,8 @@ final class StatefulSetRules extends WorkloadRules {
     private static void strategy(Field strategy) {
         Field rolling = strategy.get("rollingUpdate");
         switch (strategy.get("type").text()) {
-            case "OnDelete" -> rolling.ifPresent(_ -> rolling.invalid("only allowed for updateStrategy 'RollingUpdate'"));
+            case "OnDelete" ->
+                rolling.ifPresent(_ -> rolling.invalid("only allowed for updateStrategy 'RollingUpdate'"));
             case "RollingUpdate" -> {
                 rolling.get("partition").notNegative();
                 Field unavailable = rolling.get("maxUnavailable");
@@ -78,17 +90,24 @@ final class StatefulSetRules extends WorkloadRules {
         for (JsonNode claim : Tree.list(spec, "volumeClaimTemplates")) {
             String name = Tree.text(claim, "metadata", "name");
             if (claims.add(name)) {
-                volumes.addObject().put("name", name).putObject("persistentVolumeClaim").put("claimName", name);
+                volumes.addObject()
+                        .put("name", name)
+                        .putObject("persistentVolumeClaim")
+                        .put("claimName", name);
             }
         }
-        Tree.list(spec, "template", "spec", "volumes").stream().filter(volume -> !claims.contains(Tree.text(volume, "name"))).forEach(volumes::add);
+        Tree.list(spec, "template", "spec", "volumes").stream()
+                .filter(volume -> !claims.contains(Tree.text(volume, "name")))
+                .forEach(volumes::add);
         return template;
     }
 
     @Override
     public void checkChange(ObjectNode object, ObjectNode before, Problems problems) {
         if (!immutablePart(object).equals(immutablePart(before))) {
-            problems.forbidden(Place.of("spec"), "updates to statefulset spec for fields other than 'replicas', 'ordinals', 'template',"
+            problems.forbidden(
+                    Place.of("spec"),
+                    "updates to statefulset spec for fields other than 'replicas', 'ordinals', 'template',"
                             + " 'updateStrategy', 'revisionHistoryLimit', 'persistentVolumeClaimRetentionPolicy' and"
                             + " 'minReadySeconds' are forbidden");
         }
@@ -104,9 +123,12 @@ final class StatefulSetRules extends WorkloadRules {
     public void warn(ObjectNode object, @Nullable ObjectNode before, List<String> warnings) {
         PodWarnings.template(object, before, warnings, "spec", "template");
         Field spec = Field.root(object, new Problems()).get("spec");
-        spec.get("volumeClaimTemplates").items().forEach(claim -> VolumeWarnings.claim(claim.get("spec").reportedAt(claim), warnings));
+        spec.get("volumeClaimTemplates")
+                .items()
+                .forEach(claim -> VolumeWarnings.claim(claim.get("spec").reportedAt(claim), warnings));
         if (spec.get("revisionHistoryLimit").number() < 0) {
-            warnings.add("spec.revisionHistoryLimit: a negative value retains all historical revisions; a value >= 0 is recommended");
+            warnings.add(
+                    "spec.revisionHistoryLimit: a negative value retains all historical revisions; a value >= 0 is recommended");
         }
     }
 }

@@ -41,7 +41,9 @@ abstract class WorkloadRules implements KindRules {
     }
 
     static void notEmpty(Field selector, String kind) {
-        if (selector.isPresent() && selector.get("matchLabels").isEmpty() && selector.get("matchExpressions").isEmpty()) {
+        if (selector.isPresent()
+                && selector.get("matchLabels").isEmpty()
+                && selector.get("matchExpressions").isEmpty()) {
             selector.invalid("empty selector is invalid for " + kind.toLowerCase(Locale.ROOT));
         }
     }

@@ -52,7 +52,8 @@ public record AutoscalerConversion() implements VersionConversion {
             }
         }
         annotate(stored, METRICS, others);
-        Tree.objectAt(spec, "behavior").ifPresent(behavior -> annotate(stored, BEHAVIOR, renamed("behavior", behavior, true)));
+        Tree.objectAt(spec, "behavior")
+                .ifPresent(behavior -> annotate(stored, BEHAVIOR, renamed("behavior", behavior, true)));
         spec.remove(List.of("metrics", "behavior"));
         Tree.objectAt(stored, "status").ifPresent(status -> servedStatus(stored, status));
         return stored;
@@ -78,7 +79,8 @@ public record AutoscalerConversion() implements VersionConversion {
         ObjectNode copy = served.deepCopy();
         copy.put("apiVersion", "autoscaling/v2");
         ObjectNode spec = Tree.ensureObject(copy, "spec");
-        Tree.objects(take(copy, METRICS)).forEach(metric -> spec.withArrayProperty("metrics").add(MetricConversion.SPEC.toV2(metric)));
+        Tree.objects(take(copy, METRICS))
+                .forEach(metric -> spec.withArrayProperty("metrics").add(MetricConversion.SPEC.toV2(metric)));
         JsonNode percent = spec.remove(TARGET_CPU);
         if (percent != null && percent.isNumber()) {
             addCpu(spec.withArrayProperty("metrics"), "target", percent).put("type", "Utilization");
@@ -108,7 +110,12 @@ public record AutoscalerConversion() implements VersionConversion {
     }
 
     private static ObjectNode addCpu(ArrayNode metrics, String values, JsonNode percent) {
-        return metrics.addObject().put("type", "Resource").putObject("resource").put("name", "cpu").putObject(values).set("averageUtilization", percent);
+        return metrics.addObject()
+                .put("type", "Resource")
+                .putObject("resource")
+                .put("name", "cpu")
+                .putObject(values)
+                .set("averageUtilization", percent);
     }
 
     /** Converts a part of a behavior to or from the annotation, which has every field and is read in either spelling. */
@@ -146,7 +153,8 @@ public record AutoscalerConversion() implements VersionConversion {
 
     private static void annotate(ObjectNode object, String annotation, JsonNode value) {
         if (!value.isEmpty()) {
-            Tree.ensureObject(Tree.ensureObject(object, "metadata"), "annotations").put(annotation, value.toString());
+            Tree.ensureObject(Tree.ensureObject(object, "metadata"), "annotations")
+                    .put(annotation, value.toString());
         }
     }
 

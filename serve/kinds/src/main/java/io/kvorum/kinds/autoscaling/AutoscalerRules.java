@@ -13,12 +13,16 @@ final class AutoscalerRules implements KindRules {
     private static final List<String> TYPES = List.of("ContainerResource", "External", "Object", "Pods", "Resource");
     /** In upstream's order: of several sources in one metric, only the first is validated. */
     private static final List<String> SOURCES = List.of("object", "external", "pods", "resource", "containerResource");
+
     private static final int MAX_STABILIZATION_SECONDS = 3600;
     private static final int MAX_PERIOD_SECONDS = 1800;
 
     @Override
     public void check(ObjectNode object, Problems problems) {
-        Field spec = Field.root(AutoscalerConversion.isV1(object) ? new AutoscalerConversion().stored(object) : object, problems).get("spec");
+        Field spec = Field.root(
+                        AutoscalerConversion.isV1(object) ? new AutoscalerConversion().stored(object) : object,
+                        problems)
+                .get("spec");
         Field min = spec.get("minReplicas");
         Field max = spec.get("maxReplicas");
         if (min.number() < 1) {
@@ -32,8 +36,13 @@ final class AutoscalerRules implements KindRules {
         reference(target, !target.get("kind").is("ReplicationController"));
         List<Field> metrics = spec.get("metrics").items();
         metrics.forEach(AutoscalerRules::metric);
-        if (min.number() == 0 && metrics.stream().noneMatch(metric -> metric.get("type").is("Object") || metric.get("type").is("External"))) {
-            spec.get("metrics").forbidden("must specify at least one Object or External metric to support scaling to zero replicas");
+        if (min.number() == 0
+                && metrics.stream()
+                        .noneMatch(metric -> metric.get("type").is("Object")
+                                || metric.get("type").is("External"))) {
+            spec.get("metrics")
+                    .forbidden(
+                            "must specify at least one Object or External metric to support scaling to zero replicas");
         }
         spec.get("behavior", "scaleUp").ifPresent(AutoscalerRules::behavior);
         spec.get("behavior", "scaleDown").ifPresent(AutoscalerRules::behavior);
@@ -64,16 +73,22 @@ final class AutoscalerRules implements KindRules {
             type.required("must specify a metric source type");
         }
         type.oneOf(TYPES);
-        List<String> present = SOURCES.stream().filter(source -> metric.get(source).isPresent()).toList();
+        List<String> present = SOURCES.stream()
+                .filter(source -> metric.get(source).isPresent())
+                .toList();
         if (!present.isEmpty()) {
             source(present.getFirst(), metric.get(present.getFirst()));
         }
-        String expected = TYPES.contains(type.text()) ? Character.toLowerCase(type.text().charAt(0)) + type.text().substring(1) : "";
+        String expected = TYPES.contains(type.text())
+                ? Character.toLowerCase(type.text().charAt(0)) + type.text().substring(1)
+                : "";
         if (!expected.isEmpty() && !present.contains(expected)) {
             metric.get(expected).required("must populate information for the given metric source");
         }
         if (present.size() > 1) {
-            present.stream().filter(source -> !source.equals(expected)).forEach(source -> metric.get(source).forbidden("must populate the given metric source only"));
+            present.stream()
+                    .filter(source -> !source.equals(expected))
+                    .forEach(source -> metric.get(source).forbidden("must populate the given metric source only"));
         }
     }
 

@@ -1,12 +1,13 @@
 package io.kvorum.kinds.autoscaling;
 
+import static io.kvorum.apimachinery.table.Row.UNKNOWN;
+
 import io.kvorum.apimachinery.table.Column;
 import io.kvorum.apimachinery.table.Layout;
 import io.kvorum.apimachinery.table.Row;
 import io.kvorum.apimachinery.tree.Tree;
 import java.util.ArrayList;
 import java.util.List;
-import static io.kvorum.apimachinery.table.Row.UNKNOWN;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 

@@ -1,5 +1,9 @@
 package io.kvorum.kinds.autoscaling;
 
+import static io.kvorum.apimachinery.tree.Tree.ensureObject;
+import static io.kvorum.apimachinery.tree.Tree.fill;
+import static io.kvorum.apimachinery.tree.Tree.objectAt;
+
 import io.kvorum.apimachinery.table.Layout;
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.type.ResourceType;
@@ -8,9 +12,6 @@ import io.kvorum.kinds.Kind;
 import io.kvorum.kinds.Trait;
 import io.kvorum.kinds.VersionConversion;
 import java.util.Set;
-import static io.kvorum.apimachinery.tree.Tree.ensureObject;
-import static io.kvorum.apimachinery.tree.Tree.fill;
-import static io.kvorum.apimachinery.tree.Tree.objectAt;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 

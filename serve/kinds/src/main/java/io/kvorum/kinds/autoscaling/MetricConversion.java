@@ -29,14 +29,27 @@ record MetricConversion(String values) {
         Mapping metricName = new Mapping("metricName", "metric.name", false);
         Mapping selector = new Mapping("selector", "metric.selector", false);
         Mapping value = new Mapping(values + "Value", values + ".value", source.equals("object") || isStatus);
-        Mapping average = new Mapping(values + "AverageValue", values + ".averageValue", source.equals("pods") || (isStatus && !source.equals("external")));
+        Mapping average = new Mapping(
+                values + "AverageValue",
+                values + ".averageValue",
+                source.equals("pods") || (isStatus && !source.equals("external")));
         return switch (source) {
-            case "object" -> List.of(new Mapping("target", "describedObject", false), metricName, value, selector,
-                    new Mapping("averageValue", values + ".averageValue", false));
+            case "object" ->
+                List.of(
+                        new Mapping("target", "describedObject", false),
+                        metricName,
+                        value,
+                        selector,
+                        new Mapping("averageValue", values + ".averageValue", false));
             case "pods" -> List.of(metricName, average, selector);
-            case "external" -> List.of(metricName, new Mapping("metricSelector", "metric.selector", false), value, average);
-            default -> List.of(new Mapping("name", "name", false), new Mapping(values + "AverageUtilization", values + ".averageUtilization", false),
-                    average, new Mapping("container", "container", false));
+            case "external" ->
+                List.of(metricName, new Mapping("metricSelector", "metric.selector", false), value, average);
+            default ->
+                List.of(
+                        new Mapping("name", "name", false),
+                        new Mapping(values + "AverageUtilization", values + ".averageUtilization", false),
+                        average,
+                        new Mapping("container", "container", false));
         };
     }
 
@@ -47,7 +60,10 @@ record MetricConversion(String values) {
             for (Mapping mapping : mappings(name)) {
                 JsonNode value = Tree.at(metric.path(name), mapping.v2().split("\\."));
                 if (!value.isMissingNode()) {
-                    source.set(mapping.v1(), AutoscalerConversion.ordered(value, "kind", "name", "apiVersion", "matchLabels", "matchExpressions"));
+                    source.set(
+                            mapping.v1(),
+                            AutoscalerConversion.ordered(
+                                    value, "kind", "name", "apiVersion", "matchLabels", "matchExpressions"));
                 } else if (mapping.isRequired()) {
                     source.put(mapping.v1(), "0");
                 }
@@ -63,13 +79,20 @@ record MetricConversion(String values) {
             for (Mapping mapping : mappings(name)) {
                 JsonNode value = Tree.at(metric, name, mapping.v1());
                 String[] path = mapping.v2().split("\\.");
-                if (!value.isMissingNode() && !(mapping.isRequired() && equals(SPEC) && Tree.scalar(value).equals("0"))) {
+                if (!value.isMissingNode()
+                        && !(mapping.isRequired()
+                                && equals(SPEC)
+                                && Tree.scalar(value).equals("0"))) {
                     (path.length == 1 ? source : Tree.ensureObject(source, path[0])).set(path[path.length - 1], value);
                 }
             }
             ObjectNode target = Tree.ensureObject(source, values);
             if (equals(SPEC)) {
-                target.put("type", target.has("averageUtilization") ? "Utilization" : target.has("averageValue") ? "AverageValue" : "Value");
+                target.put(
+                        "type",
+                        target.has("averageUtilization")
+                                ? "Utilization"
+                                : target.has("averageValue") ? "AverageValue" : "Value");
             }
         }
         return converted;

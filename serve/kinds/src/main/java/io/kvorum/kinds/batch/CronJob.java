@@ -1,5 +1,8 @@
 package io.kvorum.kinds.batch;
 
+import static io.kvorum.apimachinery.tree.Tree.ensureObject;
+import static io.kvorum.apimachinery.tree.Tree.fill;
+
 import io.kvorum.apimachinery.naming.Names;
 import io.kvorum.apimachinery.table.Column;
 import io.kvorum.apimachinery.table.Layout;
@@ -10,14 +13,10 @@ import io.kvorum.kinds.AddressField;
 import io.kvorum.kinds.Kind;
 import io.kvorum.kinds.Trait;
 import io.kvorum.kinds.pod.PodColumns;
-import io.kvorum.kinds.pod.PodDefaults;
 import io.kvorum.kinds.pod.PodSpecRules;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import static io.kvorum.apimachinery.tree.Tree.ensureObject;
-import static io.kvorum.apimachinery.tree.Tree.fill;
-import static io.kvorum.apimachinery.tree.Tree.objectAt;
 import tools.jackson.databind.node.ObjectNode;
 
 /** CronJobs. */

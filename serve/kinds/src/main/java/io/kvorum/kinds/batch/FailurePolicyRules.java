@@ -19,7 +19,9 @@ final class FailurePolicyRules {
         rules.maxItems(MAX_RULES);
         Set<String> containers = new HashSet<>();
         for (String list : List.of("containers", "initContainers")) {
-            spec.get("template", "spec", list).items().forEach(container -> containers.add(container.get("name").text()));
+            spec.get("template", "spec", list)
+                    .items()
+                    .forEach(container -> containers.add(container.get("name").text()));
         }
         rules.items().forEach(rule -> rule(rule, spec, containers));
     }

@@ -17,12 +17,15 @@ final class IndexRules {
     static void check(Field spec) {
         Field mode = spec.get("completionMode");
         mode.oneOfIfPresent(List.of("NonIndexed", "Indexed"));
-        if (spec.get("maxFailedIndexes").isPresent() && !spec.get("backoffLimitPerIndex").isPresent()) {
+        if (spec.get("maxFailedIndexes").isPresent()
+                && !spec.get("backoffLimitPerIndex").isPresent()) {
             spec.get("backoffLimitPerIndex").required("when maxFailedIndexes is specified");
         }
         if (mode.is("Indexed")) {
             limits(spec);
-            spec.get("successPolicy").ifPresent(policy -> successPolicy(policy.get("rules"), spec.get("completions").number()));
+            spec.get("successPolicy")
+                    .ifPresent(policy -> successPolicy(
+                            policy.get("rules"), spec.get("completions").number()));
             return;
         }
         spec.get("successPolicy").ifPresent(policy -> policy.invalid(NEEDS_INDEXES));
@@ -42,11 +45,13 @@ final class IndexRules {
         }
         atMost(spec.get("parallelism"), MAX_AT_ONCE, " when completion mode is Indexed");
         atMost(maxFailed, MAX_AT_ONCE, "");
-        if (completions.number() > MANY_COMPLETIONS && spec.get("backoffLimitPerIndex").isPresent()) {
+        if (completions.number() > MANY_COMPLETIONS
+                && spec.get("backoffLimitPerIndex").isPresent()) {
             if (!maxFailed.isPresent()) {
                 maxFailed.required("must be specified when completions is above " + MANY_COMPLETIONS);
             }
-            String when = " when completions are above %d and used with backoff limit per index".formatted(MANY_COMPLETIONS);
+            String when =
+                    " when completions are above %d and used with backoff limit per index".formatted(MANY_COMPLETIONS);
             atMost(spec.get("parallelism"), MAX_OF_MANY, when);
             atMost(maxFailed, MAX_OF_MANY, when);
         }
@@ -72,7 +77,10 @@ final class IndexRules {
             atMost(count, completions, " (the number of specified completions)");
             if (rule.get("succeededIndexes").isPresent()) {
                 rule.get("succeededIndexes").maxBytes(MAX_INDEXES_BYTES);
-                atMost(count, Indexes.check(rule, "succeededIndexes", completions).count(), " (the number of indexes in the specified succeededIndexes field)");
+                atMost(
+                        count,
+                        Indexes.check(rule, "succeededIndexes", completions).count(),
+                        " (the number of indexes in the specified succeededIndexes field)");
             }
         }
     }

@@ -23,7 +23,9 @@ record Indexes(List<Interval> intervals, String problem) {
         for (String fragment : text.isEmpty() ? new String[0] : text.split(",", -1)) {
             String[] ends = fragment.split("-", -1);
             if (ends.length > 2) {
-                return malformed("the fragment \"%s\" violates the requirement that an index interval can have at most two parts separated by '-'".formatted(fragment));
+                return malformed(
+                        "the fragment \"%s\" violates the requirement that an index interval can have at most two parts separated by '-'"
+                                .formatted(fragment));
             }
             for (String end : ends) {
                 if (!NUMBER.matcher(end).matches()) {

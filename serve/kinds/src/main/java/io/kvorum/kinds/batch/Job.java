@@ -1,5 +1,9 @@
 package io.kvorum.kinds.batch;
 
+import static io.kvorum.apimachinery.tree.Tree.ensureObject;
+import static io.kvorum.apimachinery.tree.Tree.fill;
+import static io.kvorum.apimachinery.tree.Tree.objects;
+
 import io.kvorum.apimachinery.selector.FieldLabels;
 import io.kvorum.apimachinery.table.Column;
 import io.kvorum.apimachinery.table.HumanDuration;
@@ -16,9 +20,6 @@ import io.kvorum.kinds.pod.PodSpecRules;
 import java.time.Instant;
 import java.util.List;
 import java.util.Set;
-import static io.kvorum.apimachinery.tree.Tree.ensureObject;
-import static io.kvorum.apimachinery.tree.Tree.fill;
-import static io.kvorum.apimachinery.tree.Tree.objects;
 import tools.jackson.databind.node.ObjectNode;
 
 /** Jobs. */
@@ -36,7 +37,9 @@ public final class Job implements Kind {
         spec.putIfAbsent("completionMode", spec.stringNode("NonIndexed"));
         fill(spec, "suspend", false);
         fill(spec, "manualSelector", false);
-        spec.putIfAbsent("podReplacementPolicy", spec.stringNode(Tree.has(spec, "podFailurePolicy") ? "Failed" : "TerminatingOrFailed"));
+        spec.putIfAbsent(
+                "podReplacementPolicy",
+                spec.stringNode(Tree.has(spec, "podFailurePolicy") ? "Failed" : "TerminatingOrFailed"));
         // A new Job gets its labels in prepareCreate, together with the generated ones.
         if (Tree.has(spec, "selector")) {
             PodDefaults.labelsFromTemplate(job);

@@ -15,10 +15,16 @@ import tools.jackson.databind.node.ObjectNode;
 /** Validates Jobs, and the job templates of CronJobs. Stateless. */
 final class JobRules implements KindRules {
     private static final int MAX_MANAGER_BYTES = 63;
-    private static final List<String> COUNTS = List.of("parallelism", "completions", "activeDeadlineSeconds", "backoffLimit",
-            "backoffLimitPerIndex", "maxFailedIndexes", "ttlSecondsAfterFinished");
-    private static final List<String> IMMUTABLE =
-            List.of("selector", "completionMode", "podFailurePolicy", "backoffLimitPerIndex", "successPolicy", "managedBy");
+    private static final List<String> COUNTS = List.of(
+            "parallelism",
+            "completions",
+            "activeDeadlineSeconds",
+            "backoffLimit",
+            "backoffLimitPerIndex",
+            "maxFailedIndexes",
+            "ttlSecondsAfterFinished");
+    private static final List<String> IMMUTABLE = List.of(
+            "selector", "completionMode", "podFailurePolicy", "backoffLimitPerIndex", "successPolicy", "managedBy");
 
     @Override
     public void check(ObjectNode object, Problems problems) {
@@ -40,7 +46,8 @@ final class JobRules implements KindRules {
         if (job.get("spec", "completionMode").is("Indexed") && completions > 0) {
             String lastHostname = job.get("metadata", "name").text() + "-" + (completions - 1);
             if (!Names.dns1123Label(lastHostname).isEmpty()) {
-                job.get("metadata", "name").invalid("will not able to create pod with invalid DNS label: " + lastHostname);
+                job.get("metadata", "name")
+                        .invalid("will not able to create pod with invalid DNS label: " + lastHostname);
             }
         }
     }
@@ -57,7 +64,8 @@ final class JobRules implements KindRules {
         if (hasFailurePolicy) {
             FailurePolicyRules.check(spec);
         }
-        spec.get("podReplacementPolicy").oneOfIfPresent(hasFailurePolicy ? List.of("Failed") : List.of("Failed", "TerminatingOrFailed"));
+        spec.get("podReplacementPolicy")
+                .oneOfIfPresent(hasFailurePolicy ? List.of("Failed") : List.of("Failed", "TerminatingOrFailed"));
         TemplateRules.template(spec.get("template"));
         Field restart = spec.get("template", "spec", "restartPolicy");
         if (restart.is("Always")) {
@@ -76,7 +84,8 @@ final class JobRules implements KindRules {
         Field completions = spec.get("completions");
         if (!spec.get("completionMode").is("Indexed")) {
             completions.unchanged(Tree.at(old, "completions"));
-        } else if (completions.isPresent() && !completions.value().equals(Tree.at(old, "completions"))
+        } else if (completions.isPresent()
+                && !completions.value().equals(Tree.at(old, "completions"))
                 && completions.number() != spec.get("parallelism").number()) {
             completions.invalid("can only be modified in tandem with spec.parallelism");
         }
@@ -90,9 +99,11 @@ final class JobRules implements KindRules {
 
     /** Returns the template without the fields that a queue controller may change before the Job starts. */
     private static JsonNode withoutScheduling(JsonNode jobSpec) {
-        ObjectNode template = Tree.objectAt(jobSpec, "template").map(ObjectNode::deepCopy).orElseGet(Tree::object);
+        ObjectNode template =
+                Tree.objectAt(jobSpec, "template").map(ObjectNode::deepCopy).orElseGet(Tree::object);
         Tree.ensureObject(template, "metadata").remove(List.of("labels", "annotations"));
-        ObjectNode spec = Tree.ensureObject(template, "spec").remove(List.of("nodeSelector", "tolerations", "schedulingGates"));
+        ObjectNode spec =
+                Tree.ensureObject(template, "spec").remove(List.of("nodeSelector", "tolerations", "schedulingGates"));
         Tree.ensureObject(spec, "affinity").remove("nodeAffinity");
         for (String list : List.of("initContainers", "containers")) {
             Tree.objects(spec, list).forEach(container -> container.remove("resources"));
@@ -119,9 +130,11 @@ final class JobRules implements KindRules {
     static void warn(ObjectNode object, @Nullable ObjectNode before, List<String> warnings, String path) {
         PodWarnings.workloadName(object, before, warnings);
         JsonNode spec = Tree.at(object, path.split("\\."));
-        if (Tree.text(spec, "completionMode").equals("Indexed") && Tree.number(spec, "completions") > IndexRules.MANY_COMPLETIONS
+        if (Tree.text(spec, "completionMode").equals("Indexed")
+                && Tree.number(spec, "completions") > IndexRules.MANY_COMPLETIONS
                 && Tree.number(spec, "parallelism") > IndexRules.MAX_OF_MANY) {
-            warnings.add(path + ": In Indexed Jobs with a number of completions higher than 10^5 and a parallelism higher than 10^4,"
+            warnings.add(path
+                    + ": In Indexed Jobs with a number of completions higher than 10^5 and a parallelism higher than 10^4,"
                     + " Kubernetes might not be able to track completedIndexes when a big number of indexes fail");
         }
         PodWarnings.template(object, before, warnings, (path + ".template").split("\\."));

@@ -1,5 +1,7 @@
 package io.kvorum.kinds.batch;
 
+import static io.kvorum.apimachinery.tree.Tree.ensureObject;
+
 import io.kvorum.apimachinery.selector.LabelSelector;
 import io.kvorum.apimachinery.selector.MalformedSelector;
 import io.kvorum.apimachinery.tree.Tree;
@@ -7,7 +9,6 @@ import io.kvorum.apimachinery.validation.Field;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import static io.kvorum.apimachinery.tree.Tree.ensureObject;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -25,7 +26,10 @@ public final class JobSelector {
         }
         ObjectNode labels = ensureObject(ensureObject(ensureObject(spec, "template"), "metadata"), "labels");
         labels(job).forEach((label, value) -> Tree.fill(labels, label, value));
-        Tree.fill(ensureObject(ensureObject(spec, "selector"), "matchLabels"), CONTROLLER_UID, Tree.text(job, "metadata", "uid"));
+        Tree.fill(
+                ensureObject(ensureObject(spec, "selector"), "matchLabels"),
+                CONTROLLER_UID,
+                Tree.text(job, "metadata", "uid"));
     }
 
     static void check(Field job) {
@@ -55,6 +59,7 @@ public final class JobSelector {
     private static SortedMap<String, String> labels(JsonNode job) {
         String uid = Tree.text(job, "metadata", "uid");
         String name = Tree.text(job, "metadata", "name");
-        return new TreeMap<>(Map.of("controller-uid", uid, CONTROLLER_UID, uid, "job-name", name, "batch.kubernetes.io/job-name", name));
+        return new TreeMap<>(Map.of(
+                "controller-uid", uid, CONTROLLER_UID, uid, "job-name", name, "batch.kubernetes.io/job-name", name));
     }
 }

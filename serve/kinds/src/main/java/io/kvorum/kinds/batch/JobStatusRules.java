@@ -22,7 +22,8 @@ final class JobStatusRules {
         for (String count : List.of("active", "succeeded", "failed", "ready", "terminating")) {
             status.get(count).notNegative();
         }
-        if (status.get("ready").isPresent() && status.get("ready").number() > status.get("active").number()) {
+        if (status.get("ready").isPresent()
+                && status.get("ready").number() > status.get("active").number()) {
             status.get("ready").invalid("cannot set more ready pods than active");
         }
         uncounted(status.get("uncountedTerminatedPods"));
@@ -51,8 +52,10 @@ final class JobStatusRules {
     private static void indexes(Field status, Field spec) {
         Field failedIndexes = status.get("failedIndexes");
         boolean limitsPerIndex = spec.get("backoffLimitPerIndex").isPresent();
-        if (!status.get("completedIndexes").isEmpty() && !spec.get("completionMode").is("Indexed")) {
-            status.get("completedIndexes").invalid("cannot set non-empty completedIndexes when non-indexed completion mode");
+        if (!status.get("completedIndexes").isEmpty()
+                && !spec.get("completionMode").is("Indexed")) {
+            status.get("completedIndexes")
+                    .invalid("cannot set non-empty completedIndexes when non-indexed completion mode");
         }
         if (failedIndexes.isPresent() && !limitsPerIndex) {
             failedIndexes.invalid("cannot set non-null failedIndexes when backoffLimitPerIndex is null");
@@ -61,8 +64,10 @@ final class JobStatusRules {
             long completions = spec.get("completions").number();
             Indexes completed = Indexes.check(status, "completedIndexes", completions);
             if (limitsPerIndex) {
-                completed.overlap(Indexes.check(status, "failedIndexes", completions))
-                        .ifPresent(index -> failedIndexes.invalid("failedIndexes and completedIndexes overlap at index: " + index));
+                completed
+                        .overlap(Indexes.check(status, "failedIndexes", completions))
+                        .ifPresent(index ->
+                                failedIndexes.invalid("failedIndexes and completedIndexes overlap at index: " + index));
             }
         }
     }
@@ -102,7 +107,8 @@ final class JobStatusRules {
                 status.get(count).invalid(count + ">0 is invalid for finished job");
             }
         }
-        boolean neverStarts = spec.get("suspend").flag() && spec.get("completions").is("0");
+        boolean neverStarts =
+                spec.get("suspend").flag() && spec.get("completions").is("0");
         if (status.get("startTime").isEmpty() && !neverStarts) {
             status.get("startTime").required("startTime is required for finished job");
         }
@@ -123,17 +129,26 @@ final class JobStatusRules {
             }
         }
         // Scaling down an elastic Indexed Job removes succeeded indexes.
-        boolean isElastic = spec.get("completionMode").is("Indexed") && spec.get("completions").value().equals(spec.get("parallelism").value());
+        boolean isElastic = spec.get("completionMode").is("Indexed")
+                && spec.get("completions")
+                        .value()
+                        .equals(spec.get("parallelism").value());
         for (String count : isElastic ? List.of("failed") : List.of("failed", "succeeded")) {
             if (status.get(count).number() < Tree.number(old, count)) {
-                status.problems().invalid(status.get(count).place(), status.get(count).number(), "cannot decrease the " + count + " counter");
+                status.problems()
+                        .invalid(
+                                status.get(count).place(),
+                                status.get(count).number(),
+                                "cannot decrease the " + count + " counter");
             }
         }
         if (Tree.has(old, "completionTime") && status.get("completionTime").isPresent()) {
             status.get("completionTime").unchanged(Tree.at(old, "completionTime"));
         }
         boolean isSuspended = spec.get("suspend").flag() || before.contains("Suspended");
-        if (Tree.has(old, "startTime") && !isSuspended && !status.get("startTime").is(Tree.text(old, "startTime"))) {
+        if (Tree.has(old, "startTime")
+                && !isSuspended
+                && !status.get("startTime").is(Tree.text(old, "startTime"))) {
             status.get("startTime").required("startTime cannot be removed for unsuspended job");
         }
     }

@@ -32,9 +32,14 @@ public final class Pod implements Kind {
                     "status.podIP",
                     "status.podIPs",
                     "status.nominatedNodeName")
-            .withAbsent("false", "spec.hostNetwork").from("spec.host", "", "spec.nodeName");
-    private static final List<AddressField> ADDRESSES = Stream.concat(PodSpecRules.addressFields("spec").stream(),
-            Stream.of(AddressField.address("status.podIPs[].ip").judgedByRules(), AddressField.address("status.hostIPs[].ip").judgedByRules())).toList();
+            .withAbsent("false", "spec.hostNetwork")
+            .from("spec.host", "", "spec.nodeName");
+    private static final List<AddressField> ADDRESSES = Stream.concat(
+                    PodSpecRules.addressFields("spec").stream(),
+                    Stream.of(
+                            AddressField.address("status.podIPs[].ip").judgedByRules(),
+                            AddressField.address("status.hostIPs[].ip").judgedByRules()))
+            .toList();
     private static final long STANDARD_GRACE_SECONDS = 30;
 
     @Override
@@ -86,7 +91,8 @@ public final class Pod implements Kind {
         keep("qosClass", status, before);
         keep("observedGeneration", status, before);
         Map<String, JsonNode> conditions = new HashMap<>();
-        Tree.list(before, "conditions").forEach(condition -> conditions.putIfAbsent(Tree.text(condition, "type"), condition));
+        Tree.list(before, "conditions")
+                .forEach(condition -> conditions.putIfAbsent(Tree.text(condition, "type"), condition));
         for (ObjectNode condition : Tree.objects(status, "conditions")) {
             keep("observedGeneration", condition, conditions.getOrDefault(Tree.text(condition, "type"), condition));
         }

@@ -55,8 +55,12 @@ final class PodRules implements KindRules {
         for (String key : keys) {
             boolean isMirror = key.equals(PodAnnotations.MIRROR);
             if (isMirror || key.startsWith(PodAnnotations.APPARMOR_PREFIX)) {
-                annotations.key(key).forbidden("may not %s %s".formatted(
-                        old.has(key) ? "remove or update" : "add", isMirror ? "mirror pod annotation" : "AppArmor annotations"));
+                annotations
+                        .key(key)
+                        .forbidden("may not %s %s"
+                                .formatted(
+                                        old.has(key) ? "remove or update" : "add",
+                                        isMirror ? "mirror pod annotation" : "AppArmor annotations"));
             }
             annotations.key(key).ifPresent(value -> changed.set(key, value.value()));
         }
@@ -75,7 +79,8 @@ final class PodRules implements KindRules {
                 if (Tree.has(object, "metadata", "annotations", PodAnnotations.MIRROR)) {
                     problems.forbidden(Place.ROOT, "static pods do not support ephemeral containers");
                 }
-                PodUpdateRules.ephemeralContainers(Field.root(object, problems).get("spec", EPHEMERAL), Tree.at(before, "spec", EPHEMERAL));
+                PodUpdateRules.ephemeralContainers(
+                        Field.root(object, problems).get("spec", EPHEMERAL), Tree.at(before, "spec", EPHEMERAL));
             }
             case "resize" -> ResizeRules.check(object, before, problems);
             default -> throw new IllegalArgumentException("pods have no part of the spec at " + subresource);

@@ -14,7 +14,8 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** Validates the status of a Pod. Stateless. */
 final class PodStatusRules {
-    private static final List<String> CONTAINER_LISTS = List.of("containerStatuses", "initContainerStatuses", "ephemeralContainerStatuses");
+    private static final List<String> CONTAINER_LISTS =
+            List.of("containerStatuses", "initContainerStatuses", "ephemeralContainerStatuses");
 
     private PodStatusRules() {}
 
@@ -29,12 +30,17 @@ final class PodStatusRules {
         addresses(status.get("podIPs"));
         addresses(status.get("hostIPs"));
         Field firstHostIp = status.get("hostIPs").item(0).get("ip");
-        if (!status.get("hostIPs").isEmpty() && !firstHostIp.is(status.get("hostIP").text())) {
+        if (!status.get("hostIPs").isEmpty()
+                && !firstHostIp.is(status.get("hostIP").text())) {
             firstHostIp.invalid("must be equal to `hostIP`");
         }
         claims(status.get("resourceClaimStatuses"), pod.get("spec", "resourceClaims"));
         for (String list : CONTAINER_LISTS) {
-            status.get(list).items().forEach(container -> user(container.get("user", "linux"), pod.get("spec", "os", "name").is("windows")));
+            status.get(list)
+                    .items()
+                    .forEach(container -> user(
+                            container.get("user", "linux"),
+                            pod.get("spec", "os", "name").is("windows")));
         }
     }
 
@@ -47,8 +53,10 @@ final class PodStatusRules {
     private static void addresses(Field list) {
         Set<Boolean> families = new HashSet<>();
         for (Field item : list.items()) {
-            IpNetwork.address(item.get("ip").text()).ifPresentOrElse(
-                    address -> families.add(address.isIpv4()), () -> item.get("ip").reportedAt(item).invalid(IpNetwork.NO_ADDRESS));
+            IpNetwork.address(item.get("ip").text())
+                    .ifPresentOrElse(
+                            address -> families.add(address.isIpv4()),
+                            () -> item.get("ip").reportedAt(item).invalid(IpNetwork.NO_ADDRESS));
         }
         if (list.size() > 1 && families.size() < list.size()) {
             list.invalid("may specify no more than one IP for each IP family");
@@ -87,11 +95,14 @@ final class PodStatusRules {
         }
         for (String list : CONTAINER_LISTS) {
             Map<String, JsonNode> terminated = new HashMap<>();
-            Tree.list(before, "status", list).forEach(old -> terminated.put(Tree.text(old, "name"), Tree.at(old, "state", "terminated")));
+            Tree.list(before, "status", list)
+                    .forEach(old -> terminated.put(Tree.text(old, "name"), Tree.at(old, "state", "terminated")));
             for (Field container : status.get(list).items()) {
                 String name = container.get("name").text();
                 JsonNode old = terminated.get(name);
-                if (old != null && !old.isMissingNode() && !container.get("state", "terminated").isPresent()
+                if (old != null
+                        && !old.isMissingNode()
+                        && !container.get("state", "terminated").isPresent()
                         && !mayRestart(pod.get("spec"), list, name, Tree.number(old, "exitCode"))) {
                     container.get("state").forbidden("may not be transitioned to non-terminated state");
                 }
@@ -108,7 +119,9 @@ final class PodStatusRules {
             if (container.get("name").is(name) && container.get("restartPolicy").isPresent()) {
                 // An init container runs again when the sandbox of a pod that always restarts is replaced.
                 boolean isRerun = policy.equals("Always") && statusList.equals("initContainerStatuses");
-                policy = isRerun || !container.get("restartPolicyRules").isEmpty() ? "Always" : container.get("restartPolicy").text();
+                policy = isRerun || !container.get("restartPolicyRules").isEmpty()
+                        ? "Always"
+                        : container.get("restartPolicy").text();
             }
         }
         return policy.equals("Always") || (policy.equals("OnFailure") && exitCode != 0);

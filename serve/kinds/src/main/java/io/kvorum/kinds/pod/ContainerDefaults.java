@@ -1,27 +1,28 @@
 package io.kvorum.kinds.pod;
 
-import io.kvorum.apimachinery.tree.Tree;
-import java.util.List;
-import java.util.regex.Pattern;
 import static io.kvorum.apimachinery.tree.Tree.ensureObject;
 import static io.kvorum.apimachinery.tree.Tree.fill;
 import static io.kvorum.apimachinery.tree.Tree.objectAt;
 import static io.kvorum.apimachinery.tree.Tree.objects;
+
+import io.kvorum.apimachinery.tree.Tree;
+import java.util.List;
+import java.util.regex.Pattern;
 import tools.jackson.databind.node.ObjectNode;
 
 /** Containers of all three kinds: init, plain and ephemeral. */
 public final class ContainerDefaults {
     private static final String COMPONENT = "[a-z0-9]++(([._]|__|-++)[a-z0-9]++)*+";
-    private static final Pattern REPOSITORY =
-            Pattern.compile("(([A-Za-z0-9][-A-Za-z0-9.]*+|\\[[0-9A-Fa-f:]++])(:[0-9]++)?/)?" + COMPONENT + "(/" + COMPONENT + ")*+");
+    private static final Pattern REPOSITORY = Pattern.compile(
+            "(([A-Za-z0-9][-A-Za-z0-9.]*+|\\[[0-9A-Fa-f:]++])(:[0-9]++)?/)?" + COMPONENT + "(/" + COMPONENT + ")*+");
     private static final int MAX_REPOSITORY_CHARS = 255;
 
     private ContainerDefaults() {}
 
     public static void container(ObjectNode container) {
         if (Tree.text(container, "imagePullPolicy").isEmpty()) {
-container.put("imagePullPolicy", pullPolicy(Tree.text(container, "image")));
-}
+            container.put("imagePullPolicy", pullPolicy(Tree.text(container, "image")));
+        }
         fill(container, "terminationMessagePath", "/dev/termination-log");
         fill(container, "terminationMessagePolicy", "File");
         ensureObject(container, "resources");
@@ -48,7 +49,8 @@ container.put("imagePullPolicy", pullPolicy(Tree.text(container, "image")));
         int colon = named.indexOf(':', named.lastIndexOf('/') + 1);
         String tag = colon >= 0 ? named.substring(colon + 1) : digest < 0 ? "latest" : "";
         String repository = colon >= 0 ? named.substring(0, colon) : named;
-        boolean isWellFormed = repository.length() <= MAX_REPOSITORY_CHARS && REPOSITORY.matcher(repository).matches();
+        boolean isWellFormed = repository.length() <= MAX_REPOSITORY_CHARS
+                && REPOSITORY.matcher(repository).matches();
         return tag.equals("latest") && isWellFormed ? "Always" : "IfNotPresent";
     }
 

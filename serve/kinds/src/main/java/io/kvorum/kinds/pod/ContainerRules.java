@@ -10,8 +10,10 @@ import java.util.stream.Stream;
 
 /** Validates the containers of one pod spec. Used once, by one thread. */
 final class ContainerRules {
-    private static final List<String> HOOKS_AND_PROBES = List.of("lifecycle", "livenessProbe", "readinessProbe", "startupProbe");
-    private static final List<String> NOT_EPHEMERAL = List.of("ports", "resources", "resizePolicy", "restartPolicy", "restartPolicyRules");
+    private static final List<String> HOOKS_AND_PROBES =
+            List.of("lifecycle", "livenessProbe", "readinessProbe", "startupProbe");
+    private static final List<String> NOT_EPHEMERAL =
+            List.of("ports", "resources", "resizePolicy", "restartPolicy", "restartPolicyRules");
     private static final String EPHEMERAL = "cannot be set for an Ephemeral Container";
 
     private final Field spec;
@@ -58,10 +60,18 @@ final class ContainerRules {
         if (!target.isEmpty() && !targets.contains(target.text())) {
             target.problems().notFound(target.place(), target.text());
         }
-        forbid(container, NOT_EPHEMERAL.stream().filter(name -> !container.get(name).isEmpty()).toList(), EPHEMERAL);
+        forbid(
+                container,
+                NOT_EPHEMERAL.stream()
+                        .filter(name -> !container.get(name).isEmpty())
+                        .toList(),
+                EPHEMERAL);
         forbid(container, HOOKS_AND_PROBES, EPHEMERAL);
         for (Field mount : container.get("volumeMounts").items()) {
-            Stream.of("subPath", "subPathExpr").map(mount::get).filter(path -> !path.isEmpty()).forEach(path -> path.forbidden(EPHEMERAL));
+            Stream.of("subPath", "subPathExpr")
+                    .map(mount::get)
+                    .filter(path -> !path.isEmpty())
+                    .forEach(path -> path.forbidden(EPHEMERAL));
         }
     }
 
@@ -83,7 +93,8 @@ final class ContainerRules {
         container.get("imagePullPolicy").requireOneOf(List.of("Always", "IfNotPresent", "Never"));
         ResourceRules.check(container.get("resources"), ResourceRules::containerName);
         DeviceClaimRules.references(container.get("resources", "claims"), claims);
-        ResizeRules.policies(container.get("resizePolicy"), spec.get("restartPolicy").text());
+        ResizeRules.policies(
+                container.get("resizePolicy"), spec.get("restartPolicy").text());
         RestartPolicyRules.check(container);
         container.get("securityContext").ifPresent(context -> SecurityContextRules.container(context, spec));
     }
@@ -93,7 +104,9 @@ final class ContainerRules {
         for (Field port : ports.items()) {
             Field name = port.get("name");
             name.checkUnlessEmpty(Names::portName);
-            if (!name.isEmpty() && !portNames.add(name.text()) && Names.portName(name.text()).isEmpty()) {
+            if (!name.isEmpty()
+                    && !portNames.add(name.text())
+                    && Names.portName(name.text()).isEmpty()) {
                 name.duplicate();
             }
             if (port.get("containerPort").number() == 0) {
@@ -113,7 +126,8 @@ final class ContainerRules {
         for (Field port : container.get("ports").items()) {
             Field hostPort = port.get("hostPort");
             if (hostPort.number() != 0) {
-                String key = port.get("protocol").text() + "/" + port.get("hostIP").text() + "/" + hostPort.number();
+                String key =
+                        port.get("protocol").text() + "/" + port.get("hostIP").text() + "/" + hostPort.number();
                 if (!taken.add(key)) {
                     hostPort.problems().duplicate(hostPort.place(), key);
                 }
@@ -127,7 +141,8 @@ final class ContainerRules {
         }
         for (Field port : container.get("ports").items()) {
             Field hostPort = port.get("hostPort");
-            if (hostPort.number() != 0 && hostPort.number() != port.get("containerPort").number()) {
+            if (hostPort.number() != 0
+                    && hostPort.number() != port.get("containerPort").number()) {
                 hostPort.invalid("must match `containerPort` when `hostNetwork` is true");
             }
         }

@@ -31,7 +31,9 @@ final class EnvironmentRules {
         from.get("secretKeyRef").ifPresent(EnvironmentRules::key);
         from.get("fileKeyRef").ifPresent(reference -> fileKey(reference, volumes));
         if (from.isEmpty()) {
-            reject(from, "must specify one of: `fieldRef`, `resourceFieldRef`, `configMapKeyRef`, `secretKeyRef` or `fileKeyRef`");
+            reject(
+                    from,
+                    "must specify one of: `fieldRef`, `resourceFieldRef`, `configMapKeyRef`, `secretKeyRef` or `fileKeyRef`");
         } else if (!value.isEmpty()) {
             reject(from, "may not be specified when `value` is not empty");
         } else if (from.size() > 1) {
@@ -59,9 +61,14 @@ final class EnvironmentRules {
 
     private static void envFrom(Field source, Field list) {
         source.get("prefix").checkUnlessEmpty(Names::envVar);
-        List<Field> references = Stream.of("configMapRef", "secretRef").map(source::get).filter(Field::isPresent).toList();
+        List<Field> references = Stream.of("configMapRef", "secretRef")
+                .map(source::get)
+                .filter(Field::isPresent)
+                .toList();
         // Upstream validates these names as prefixes, which may end with a hyphen.
-        references.forEach(reference -> reference.get("name").requireAndCheck(name -> Names.dns1123Subdomain(name.replaceFirst("(?<=.)-$", "a"))));
+        references.forEach(reference -> reference
+                .get("name")
+                .requireAndCheck(name -> Names.dns1123Subdomain(name.replaceFirst("(?<=.)-$", "a"))));
         if (references.size() != 1) {
             reject(list, references.isEmpty() ? "must specify one of: `configMapRef` or `secretRef`" : ONLY_ONE);
         }

@@ -37,7 +37,9 @@ final class MountRules {
             if (!mount.get("subPathExpr").isEmpty() && !mount.get("subPath").isEmpty()) {
                 mount.get("subPathExpr").invalid("subPathExpr and subPath are mutually exclusive");
             }
-            options(mount.reportedAt(mounts), container.get("securityContext", "privileged").flag());
+            options(
+                    mount.reportedAt(mounts),
+                    container.get("securityContext", "privileged").flag());
         }
     }
 
@@ -72,8 +74,11 @@ final class MountRules {
         for (Field device : container.get("volumeDevices").items()) {
             Field name = device.get("name");
             Field path = device.get("devicePath");
-            volume(name, volumes).filter(volume -> !volume.get("persistentVolumeClaim").isPresent() && !volume.get("ephemeral").isPresent())
-                    .ifPresent(_ -> name.invalid("can only use volume source type of PersistentVolumeClaim or Ephemeral for block mode"));
+            volume(name, volumes)
+                    .filter(volume -> !volume.get("persistentVolumeClaim").isPresent()
+                            && !volume.get("ephemeral").isPresent())
+                    .ifPresent(_ -> name.invalid(
+                            "can only use volume source type of PersistentVolumeClaim or Ephemeral for block mode"));
             if (!names.add(name.text())) {
                 name.invalid("must be unique");
             }

@@ -9,10 +9,29 @@ import java.util.stream.Stream;
 
 /** Validates {@code spec.os}, the fields that depend on it, and Windows options. Stateless. */
 final class OsRules {
-    private static final List<String> LINUX_POD_SECURITY = List.of("appArmorProfile", "seLinuxOptions", "seccompProfile", "fsGroup",
-            "fsGroupChangePolicy", "sysctls", "runAsUser", "runAsGroup", "supplementalGroups", "supplementalGroupsPolicy", "seLinuxChangePolicy");
-    private static final List<String> LINUX_CONTAINER_SECURITY = List.of("appArmorProfile", "seLinuxOptions", "seccompProfile", "capabilities",
-            "readOnlyRootFilesystem", "privileged", "allowPrivilegeEscalation", "procMount", "runAsUser", "runAsGroup");
+    private static final List<String> LINUX_POD_SECURITY = List.of(
+            "appArmorProfile",
+            "seLinuxOptions",
+            "seccompProfile",
+            "fsGroup",
+            "fsGroupChangePolicy",
+            "sysctls",
+            "runAsUser",
+            "runAsGroup",
+            "supplementalGroups",
+            "supplementalGroupsPolicy",
+            "seLinuxChangePolicy");
+    private static final List<String> LINUX_CONTAINER_SECURITY = List.of(
+            "appArmorProfile",
+            "seLinuxOptions",
+            "seccompProfile",
+            "capabilities",
+            "readOnlyRootFilesystem",
+            "privileged",
+            "allowPrivilegeEscalation",
+            "procMount",
+            "runAsUser",
+            "runAsGroup");
     private static final Pattern CONTROL_CHARACTER = Pattern.compile("\\p{Cntrl}");
     private static final Pattern NETBIOS_DOMAIN = Pattern.compile("[^\\\\/:*?\"<>|.][^\\\\/:*?\"<>|]{0,14}");
     private static final String DNS_LABEL = "[a-zA-Z0-9]([-a-zA-Z0-9]{0,61}[a-zA-Z0-9])?";
@@ -32,10 +51,17 @@ final class OsRules {
         }
         os.get("name").reportedAt(os).oneOf(List.of("linux", "windows"));
         if (os.get("name").is("linux")) {
-            forbid(spec, List.of("windowsOptions"), List.of("windowsOptions"), "windows options cannot be set for a linux pod");
+            forbid(
+                    spec,
+                    List.of("windowsOptions"),
+                    List.of("windowsOptions"),
+                    "windows options cannot be set for a linux pod");
         } else if (os.get("name").is("windows")) {
             String why = "cannot be set for a windows pod";
-            Stream.of("hostUsers", "shareProcessNamespace").map(spec::get).filter(Field::isPresent).forEach(field -> field.forbidden(why));
+            Stream.of("hostUsers", "shareProcessNamespace")
+                    .map(spec::get)
+                    .filter(Field::isPresent)
+                    .forEach(field -> field.forbidden(why));
             Stream.of("hostPID", "hostIPC").map(spec::get).filter(Field::flag).forEach(field -> field.forbidden(why));
             forbid(spec, LINUX_POD_SECURITY, LINUX_CONTAINER_SECURITY, why);
         }
@@ -44,7 +70,8 @@ final class OsRules {
     private static void forbid(Field spec, List<String> ofPod, List<String> ofContainers, String why) {
         ofPod.forEach(name -> spec.get("securityContext", name).ifPresent(field -> field.forbidden(why)));
         for (Field container : Containers.all(spec)) {
-            ofContainers.forEach(name -> container.get("securityContext", name).ifPresent(field -> field.forbidden(why)));
+            ofContainers.forEach(
+                    name -> container.get("securityContext", name).ifPresent(field -> field.forbidden(why)));
         }
     }
 
@@ -60,7 +87,11 @@ final class OsRules {
             hostProcesses += (own.isPresent() ? own : ofPod).flag() ? 1 : 0;
         }
         if (hostProcesses > 0 && hostProcesses < containers.size()) {
-            spec.problems().invalid(spec.place(), "", "If pod contains any hostProcess containers then all containers must be HostProcess containers");
+            spec.problems()
+                    .invalid(
+                            spec.place(),
+                            "",
+                            "If pod contains any hostProcess containers then all containers must be HostProcess containers");
         }
         if (hostProcesses > 0 && !spec.get("hostNetwork").flag()) {
             spec.get("hostNetwork").invalid("hostNetwork must be true if pod contains any hostProcess containers");
@@ -90,7 +121,9 @@ final class OsRules {
         List<String> complaints = new ArrayList<>();
         if (parts.length == 2 && parts[0].length() > MAX_DOMAIN_CHARS) {
             complaints.add("runAsUserName's Domain length must be under 256 characters");
-        } else if (parts.length == 2 && !NETBIOS_DOMAIN.matcher(parts[0]).matches() && !DNS_DOMAIN.matcher(parts[0]).matches()) {
+        } else if (parts.length == 2
+                && !NETBIOS_DOMAIN.matcher(parts[0]).matches()
+                && !DNS_DOMAIN.matcher(parts[0]).matches()) {
             complaints.add("runAsUserName's Domain doesn't match the NetBios nor the DNS format");
         }
         String user = parts[parts.length - 1];

@@ -3,6 +3,8 @@ package io.kvorum.kinds.pod;
 import io.kvorum.apimachinery.naming.Names;
 import io.kvorum.apimachinery.validation.Field;
 import io.kvorum.apimachinery.validation.MetadataRules;
+import io.kvorum.apimachinery.validation.Place;
+import io.kvorum.apimachinery.validation.Problems;
 import io.kvorum.apimachinery.validation.SelectorRules;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -10,9 +12,10 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import tools.jackson.databind.JsonNode;
 
 /** Validates affinities, topology spread constraints and tolerations. Stateless. */
-final class PlacementRules {
+public final class PlacementRules {
     static final String REQUIRED = "requiredDuringSchedulingIgnoredDuringExecution";
     static final String PREFERRED = "preferredDuringSchedulingIgnoredDuringExecution";
     private static final List<String> INCLUSION_POLICIES = List.of("Honor", "Ignore");
@@ -40,7 +43,9 @@ final class PlacementRules {
         List<Field> terms = new ArrayList<>();
         for (String kind : List.of("podAffinity", "podAntiAffinity")) {
             terms.addAll(spec.get("affinity", kind, REQUIRED).items());
-            spec.get("affinity", kind, PREFERRED).items().forEach(preferred -> terms.add(preferred.get("podAffinityTerm")));
+            spec.get("affinity", kind, PREFERRED)
+                    .items()
+                    .forEach(preferred -> terms.add(preferred.get("podAffinityTerm")));
         }
         return terms;
     }
@@ -54,7 +59,9 @@ final class PlacementRules {
     private static void podAffinityTerm(Field term) {
         SelectorRules.labels(term.get("labelSelector"));
         SelectorRules.labels(term.get("namespaceSelector"));
-        term.get("namespaces").items().forEach(name -> name.reportedAt(term.get("namespace")).check(Names::dns1123Label));
+        term.get("namespaces")
+                .items()
+                .forEach(name -> name.reportedAt(term.get("namespace")).check(Names::dns1123Label));
         labelKeys(term);
         Field key = term.get("topologyKey");
         if (key.isEmpty()) {
@@ -129,12 +136,17 @@ final class PlacementRules {
         }
     }
 
-    static void toleration(Field toleration) {
+    public static void tolerations(JsonNode list, Place at, Problems problems) {
+        Field.of(list, at, problems).items().forEach(PlacementRules::toleration);
+    }
+
+    private static void toleration(Field toleration) {
         Field operator = toleration.get("operator");
         Field effect = toleration.get("effect");
         toleration.get("key").checkUnlessEmpty(Names::qualified);
         if (toleration.get("key").isEmpty() && !operator.is("Exists")) {
-            operator.invalid("operator must be Exists when `key` is empty, which means \"match all values and all keys\"");
+            operator.invalid(
+                    "operator must be Exists when `key` is empty, which means \"match all values and all keys\"");
         }
         if (toleration.get("tolerationSeconds").isPresent() && !effect.is("NoExecute")) {
             effect.invalid("effect must be 'NoExecute' when `tolerationSeconds` is set");

@@ -54,7 +54,7 @@ public final class PodAnnotations {
             if (!list.isArray() && !list.isNull()) {
                 value.problems().invalid(annotations.place(), TOLERATIONS, "must be a JSON list of tolerations");
             }
-            Field.of(list, value.place(), value.problems()).items().forEach(PlacementRules::toleration);
+            PlacementRules.tolerations(list, value.place(), value.problems());
         } catch (JacksonException e) {
             value.problems().invalid(annotations.place(), TOLERATIONS, "must be a JSON list of tolerations");
         }
@@ -86,10 +86,18 @@ public final class PodAnnotations {
         agrees(annotations.key(POD_SECCOMP), spec.get("securityContext", "seccompProfile"), "seccomp");
         for (Field container : Containers.all(spec)) {
             String name = container.get("name").text();
-            agrees(annotations.key(SECCOMP_PREFIX + name), container.get("securityContext", "seccompProfile"), "seccomp");
+            agrees(
+                    annotations.key(SECCOMP_PREFIX + name),
+                    container.get("securityContext", "seccompProfile"),
+                    "seccomp");
             if (!spec.get("os", "name").is("windows")) {
                 Field own = container.get("securityContext", "appArmorProfile");
-                agrees(annotations.key(APPARMOR_PREFIX + name), own.isPresent() ? own : spec.get("securityContext", "appArmorProfile").reportedAt(own), "apparmor");
+                agrees(
+                        annotations.key(APPARMOR_PREFIX + name),
+                        own.isPresent()
+                                ? own
+                                : spec.get("securityContext", "appArmorProfile").reportedAt(own),
+                        "apparmor");
             }
         }
     }
@@ -99,7 +107,8 @@ public final class PodAnnotations {
             return;
         }
         boolean isDockerDefault = what.equals("seccomp") && annotation.is("docker/default");
-        JsonNode wanted = profile(isDockerDefault ? "runtime/default" : annotation.text()).orElseGet(Tree::object);
+        JsonNode wanted =
+                profile(isDockerDefault ? "runtime/default" : annotation.text()).orElseGet(Tree::object);
         if (!field.get("type").is(Tree.text(wanted, "type"))) {
             field.get("type").forbidden(what + " type in annotation and field must match");
         } else if (!field.get("localhostProfile").is(Tree.text(wanted, "localhostProfile"))) {
@@ -118,7 +127,8 @@ public final class PodAnnotations {
             for (ObjectNode container : Tree.objects(pod, "spec", list)) {
                 profile(Tree.text(annotations, APPARMOR_PREFIX + Tree.text(container, "name")))
                         .filter(profile -> !profile.equals(ofPod) && isUsable(profile))
-                        .ifPresent(profile -> Tree.ensureObject(container, "securityContext").putIfAbsent("appArmorProfile", profile));
+                        .ifPresent(profile -> Tree.ensureObject(container, "securityContext")
+                                .putIfAbsent("appArmorProfile", profile));
             }
         }
     }
@@ -131,7 +141,9 @@ public final class PodAnnotations {
     /** Converts the value of an annotation to the value of the field. */
     static Optional<ObjectNode> profile(String annotation) {
         if (annotation.startsWith(LOCALHOST)) {
-            return Optional.of(Tree.object().put("type", "Localhost").put("localhostProfile", annotation.substring(LOCALHOST.length())));
+            return Optional.of(Tree.object()
+                    .put("type", "Localhost")
+                    .put("localhostProfile", annotation.substring(LOCALHOST.length())));
         }
         return switch (annotation) {
             case "runtime/default" -> Optional.of(Tree.object().put("type", "RuntimeDefault"));

@@ -1,14 +1,15 @@
 package io.kvorum.kinds.pod;
 
+import static io.kvorum.apimachinery.tree.Tree.ensureObject;
+import static io.kvorum.apimachinery.tree.Tree.fill;
+import static io.kvorum.apimachinery.tree.Tree.objectAt;
+import static io.kvorum.apimachinery.tree.Tree.objects;
+
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.validation.Field;
 import io.kvorum.apimachinery.validation.Problems;
 import java.util.List;
 import java.util.function.Predicate;
-import static io.kvorum.apimachinery.tree.Tree.ensureObject;
-import static io.kvorum.apimachinery.tree.Tree.fill;
-import static io.kvorum.apimachinery.tree.Tree.objectAt;
-import static io.kvorum.apimachinery.tree.Tree.objects;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -65,8 +66,14 @@ public final class PodDefaults {
     }
 
     private static void require(ObjectNode selector, List<String> keys, String operator, JsonNode labels) {
-        keys.stream().filter(labels::has).forEach(key -> selector.withArrayProperty("matchExpressions").addObject()
-                .put("key", key).put("operator", operator).putArray("values").add(Tree.text(labels, key)));
+        keys.stream()
+                .filter(labels::has)
+                .forEach(key -> selector.withArrayProperty("matchExpressions")
+                        .addObject()
+                        .put("key", key)
+                        .put("operator", operator)
+                        .putArray("values")
+                        .add(Tree.text(labels, key)));
     }
 
     /** Fills in the field {@code template} of a workload's spec or of a PodTemplate. */

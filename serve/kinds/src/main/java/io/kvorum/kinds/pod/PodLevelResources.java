@@ -17,7 +17,8 @@ final class PodLevelResources {
     /** Fills in huge page limits from the containers, then missing requests from the containers if the pod has limits. */
     static void fill(ObjectNode spec) {
         if (!(spec.get("resources") instanceof ObjectNode resources)
-                || (Tree.at(resources, "limits").isEmpty() && Tree.at(resources, "requests").isEmpty())) {
+                || (Tree.at(resources, "limits").isEmpty()
+                        && Tree.at(resources, "requests").isEmpty())) {
             return;
         }
         PodResources.ofContainers(spec, "limits").forEach((name, amount) -> {
@@ -67,7 +68,10 @@ final class PodLevelResources {
         SortedMap<String, Quantity> own = PodResources.of(spec.value(), kind);
         PodResources.ofContainers(spec.value(), kind).forEach((name, total) -> {
             if (names.test(name) && own.getOrDefault(name, total).compareTo(total) < 0) {
-                spec.get("resources", kind).key(name).invalid("must be greater than or equal to aggregate container %s of %s".formatted(kind, total));
+                spec.get("resources", kind)
+                        .key(name)
+                        .invalid(
+                                "must be greater than or equal to aggregate container %s of %s".formatted(kind, total));
             }
         });
     }
@@ -79,7 +83,11 @@ final class PodLevelResources {
             Place at = spec.get("resources", "containers").item(i).place();
             PodResources.of(containers.get(i).value(), "limits").forEach((name, limit) -> {
                 if (own.getOrDefault(name, limit).compareTo(limit) < 0) {
-                    spec.problems().invalid(at.key(name).field("limits"), limit.toString(), "must be less than or equal to pod limits of " + own.get(name));
+                    spec.problems()
+                            .invalid(
+                                    at.key(name).field("limits"),
+                                    limit.toString(),
+                                    "must be less than or equal to pod limits of " + own.get(name));
                 }
             });
         }

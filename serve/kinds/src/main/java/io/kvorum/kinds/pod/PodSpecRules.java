@@ -70,7 +70,8 @@ public final class PodSpecRules {
         spec.get("hostname").checkUnlessEmpty(Names::dns1123Label);
         spec.get("subdomain").checkUnlessEmpty(Names::dns1123Label);
         spec.get("hostnameOverride").ifPresent(override -> {
-            Stream.of("setHostnameAsFQDN", "hostNetwork").filter(name -> spec.get(name).flag())
+            Stream.of("setHostnameAsFQDN", "hostNetwork")
+                    .filter(name -> spec.get(name).flag())
                     .forEach(name -> override.forbidden("may not be specified when " + name + " is true"));
             override.maxBytes(MAX_HOSTNAME_BYTES);
             override.check(Names::dns1123Subdomain);
@@ -98,7 +99,9 @@ public final class PodSpecRules {
         }
         servers.items().forEach(PodSpecRules::address);
         searches(config.get("searches"));
-        config.get("options").items().stream().filter(option -> option.get("name").isEmpty()).forEach(option -> option.required("must not be empty"));
+        config.get("options").items().stream()
+                .filter(option -> option.get("name").isEmpty())
+                .forEach(option -> option.required("must not be empty"));
     }
 
     private static void searches(Field searches) {
@@ -106,12 +109,14 @@ public final class PodSpecRules {
             searches.invalid("must not have more than " + MAX_SEARCHES + " search paths");
         }
         if (String.join(" ", searches.texts()).length() > MAX_SEARCH_CHARS) {
-            searches.invalid("must not have more than " + MAX_SEARCH_CHARS + " characters (including spaces) in the search list");
+            searches.invalid("must not have more than " + MAX_SEARCH_CHARS
+                    + " characters (including spaces) in the search list");
         }
         for (Field search : searches.items()) {
             // A search domain may be the root, end with a dot, and have underscores anywhere but at the end of a label.
             if (!search.is(".")) {
-                search.check(name -> Names.dns1123Subdomain(name.replaceFirst("\\.$", "").replaceAll("_(?=[^.])", "a")));
+                search.check(name ->
+                        Names.dns1123Subdomain(name.replaceFirst("\\.$", "").replaceAll("_(?=[^.])", "a")));
             }
         }
     }
@@ -123,7 +128,9 @@ public final class PodSpecRules {
     }
 
     private static void gates(Field spec) {
-        spec.get("readinessGates").items().forEach(gate -> gate.get("conditionType").check(Names::qualified));
+        spec.get("readinessGates")
+                .items()
+                .forEach(gate -> gate.get("conditionType").check(Names::qualified));
         Set<String> names = new HashSet<>();
         for (Field gate : spec.get("schedulingGates").items()) {
             Field name = gate.get("name").reportedAt(gate);

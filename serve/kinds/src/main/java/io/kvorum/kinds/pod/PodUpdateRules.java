@@ -38,7 +38,9 @@ public final class PodUpdateRules {
         Set<JsonNode> gates = new HashSet<>(Tree.list(old, "schedulingGates"));
         for (Field gate : spec.get("schedulingGates").items()) {
             if (!gates.contains(gate.value())) {
-                gate.get("name").forbidden("only deletion is allowed, but found new scheduling gate '%s'".formatted(gate.get("name").text()));
+                gate.get("name")
+                        .forbidden("only deletion is allowed, but found new scheduling gate '%s'"
+                                .formatted(gate.get("name").text()));
             }
         }
         if (!gates.isEmpty()) {
@@ -58,7 +60,9 @@ public final class PodUpdateRules {
             return true;
         }
         if (!deadline.isPresent()) {
-            deadline.problems().invalid(deadline.place(), deadline.value(), "must not update from a positive integer to nil value");
+            deadline.problems()
+                    .invalid(
+                            deadline.place(), deadline.value(), "must not update from a positive integer to nil value");
         } else if (deadline.number() > Tree.number(old)) {
             deadline.invalid("must be less than or equal to previous value");
             return false;
@@ -77,7 +81,9 @@ public final class PodUpdateRules {
     /** While a pod has scheduling gates, its node selector and required node affinity may gain requirements. */
     private static void onlyNarrowsPlacement(Field spec, JsonNode old) {
         Field selector = spec.get("nodeSelector");
-        if (!Tree.textMap(selector.value()).entrySet().containsAll(Tree.textMap(old, "nodeSelector").entrySet())) {
+        if (!Tree.textMap(selector.value())
+                .entrySet()
+                .containsAll(Tree.textMap(old, "nodeSelector").entrySet())) {
             selector.invalid("only additions to spec.nodeSelector are allowed (no mutations or deletions)");
         }
         String[] path = {"affinity", "nodeAffinity", PlacementRules.REQUIRED, "nodeSelectorTerms"};
@@ -96,11 +102,13 @@ public final class PodUpdateRules {
 
     /** An empty term selects no node, so it must stay empty. */
     private static boolean extendsTerm(JsonNode term, JsonNode old) {
-        return term.isEmpty() == old.isEmpty() && Stream.of("matchExpressions", "matchFields").allMatch(name -> {
-            List<JsonNode> now = Tree.list(term, name);
-            List<JsonNode> before = Tree.list(old, name);
-            return now.size() >= before.size() && now.subList(0, before.size()).equals(before);
-        });
+        return term.isEmpty() == old.isEmpty()
+                && Stream.of("matchExpressions", "matchFields").allMatch(name -> {
+                    List<JsonNode> now = Tree.list(term, name);
+                    List<JsonNode> before = Tree.list(old, name);
+                    return now.size() >= before.size()
+                            && now.subList(0, before.size()).equals(before);
+                });
     }
 
     private static ObjectNode immutablePart(JsonNode spec, boolean isGated) {
@@ -112,7 +120,9 @@ public final class PodUpdateRules {
         }
         if (isGated) {
             part.remove("nodeSelector");
-            if (part.get("affinity") instanceof ObjectNode affinity && affinity.remove("nodeAffinity") != null && affinity.isEmpty()) {
+            if (part.get("affinity") instanceof ObjectNode affinity
+                    && affinity.remove("nodeAffinity") != null
+                    && affinity.isEmpty()) {
                 part.remove("affinity");
             }
         }
@@ -126,7 +136,8 @@ public final class PodUpdateRules {
         for (JsonNode container : old) {
             String name = Tree.text(container, "name");
             if (!container.equals(byName.get(name))) {
-                containers.forbidden("existing ephemeral containers \"%s\" may not be %s".formatted(name, byName.containsKey(name) ? "changed" : "removed"));
+                containers.forbidden("existing ephemeral containers \"%s\" may not be %s"
+                        .formatted(name, byName.containsKey(name) ? "changed" : "removed"));
             }
         }
     }

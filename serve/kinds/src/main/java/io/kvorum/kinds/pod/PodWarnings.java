@@ -21,14 +21,19 @@ public final class PodWarnings {
     private static final Map<String, String> DEPRECATED_NODE_LABELS = Map.of(
             "beta.kubernetes.io/arch", "deprecated since v1.14; use \"kubernetes.io/arch\" instead",
             "beta.kubernetes.io/os", "deprecated since v1.14; use \"kubernetes.io/os\" instead",
-            "beta.kubernetes.io/instance-type", "deprecated since v1.17; use \"node.kubernetes.io/instance-type\" instead",
-            "failure-domain.beta.kubernetes.io/region", "deprecated since v1.17; use \"topology.kubernetes.io/region\" instead",
-            "failure-domain.beta.kubernetes.io/zone", "deprecated since v1.17; use \"topology.kubernetes.io/zone\" instead",
+            "beta.kubernetes.io/instance-type",
+                    "deprecated since v1.17; use \"node.kubernetes.io/instance-type\" instead",
+            "failure-domain.beta.kubernetes.io/region",
+                    "deprecated since v1.17; use \"topology.kubernetes.io/region\" instead",
+            "failure-domain.beta.kubernetes.io/zone",
+                    "deprecated since v1.17; use \"topology.kubernetes.io/zone\" instead",
             "node-role.kubernetes.io/master", "use \"node-role.kubernetes.io/control-plane\" instead");
     private static final Map<String, String> DEPRECATED_ANNOTATIONS = Map.of(
-            "scheduler.alpha.kubernetes.io/critical-pod", "non-functional in v1.16+; use the \"priorityClassName\" field instead",
+            "scheduler.alpha.kubernetes.io/critical-pod",
+                    "non-functional in v1.16+; use the \"priorityClassName\" field instead",
             "security.alpha.kubernetes.io/sysctls", "non-functional in v1.11+; use the \"sysctls\" field instead",
-            "security.alpha.kubernetes.io/unsafe-sysctls", "non-functional in v1.11+; use the \"sysctls\" field instead");
+            "security.alpha.kubernetes.io/unsafe-sysctls",
+                    "non-functional in v1.11+; use the \"sysctls\" field instead");
     private static final String SECCOMP = "non-functional in v1.27+; use the \"seccompProfile\" field instead";
     private static final String NO_SELECTOR = "a null labelSelector results in matching no pod";
     /** Each port is compared with at most this many earlier ones of the same number. */
@@ -53,8 +58,10 @@ public final class PodWarnings {
      *
      * @param path of the template
      */
-    public static void template(ObjectNode workload, @Nullable ObjectNode before, List<String> warnings, String... path) {
-        if (before == null || Tree.number(workload, "metadata", "generation") != Tree.number(before, "metadata", "generation")) {
+    public static void template(
+            ObjectNode workload, @Nullable ObjectNode before, List<String> warnings, String... path) {
+        if (before == null
+                || Tree.number(workload, "metadata", "generation") != Tree.number(before, "metadata", "generation")) {
             new PodWarnings(warnings).add(Field.root(workload, new Problems()).get(path), false);
         }
     }
@@ -70,8 +77,9 @@ public final class PodWarnings {
         String name = Tree.text(object, "metadata", "name");
         List<String> complaints = Names.dns1123Label(name);
         if (!complaints.isEmpty()) {
-            warnings.add("metadata.name: this is used in %s, which can result in surprising behavior; a DNS label is recommended: [%s]"
-                    .formatted(use, String.join(" ", complaints)));
+            warnings.add(
+                    "metadata.name: this is used in %s, which can result in surprising behavior; a DNS label is recommended: [%s]"
+                            .formatted(use, String.join(" ", complaints)));
         }
     }
 
@@ -95,7 +103,9 @@ public final class PodWarnings {
             container.get("ports").items().forEach(this::port);
         }
         if (spec.get("terminationGracePeriodSeconds").number() < 0) {
-            warn(spec.get("terminationGracePeriodSeconds"), "must be >= 0; negative values are invalid and will be treated as 1");
+            warn(
+                    spec.get("terminationGracePeriodSeconds"),
+                    "must be >= 0; negative values are invalid and will be treated as 1");
         }
     }
 
@@ -113,7 +123,10 @@ public final class PodWarnings {
             nodeLabel(constraint.get("topologyKey"));
             selecting.add(constraint);
         }
-        selecting.stream().map(term -> term.get("labelSelector")).filter(selector -> !selector.isPresent()).forEach(selector -> warn(selector, NO_SELECTOR));
+        selecting.stream()
+                .map(term -> term.get("labelSelector"))
+                .filter(selector -> !selector.isPresent())
+                .forEach(selector -> warn(selector, NO_SELECTOR));
     }
 
     private void nodeTerm(Field term) {
@@ -147,13 +160,20 @@ public final class PodWarnings {
         for (Field container : Containers.all(spec)) {
             String name = container.get("name").text();
             if (!container.get("securityContext", "seccompProfile").isPresent()) {
-                annotations.key(PodAnnotations.SECCOMP_PREFIX + name).ifPresent(annotation -> warn(annotation, SECCOMP));
+                annotations
+                        .key(PodAnnotations.SECCOMP_PREFIX + name)
+                        .ifPresent(annotation -> warn(annotation, SECCOMP));
             }
             // A pod's field has been filled in from the annotation.
-            boolean hasField = !isPod && container.get("securityContext", "appArmorProfile").isPresent();
+            boolean hasField = !isPod
+                    && container.get("securityContext", "appArmorProfile").isPresent();
             Field appArmor = annotations.key(PodAnnotations.APPARMOR_PREFIX + name);
-            if (appArmor.isPresent() && !hasField && !spec.get("os", "name").is("windows")
-                    && PodAnnotations.profile(appArmor.text()).filter(podProfile::equals).isEmpty()) {
+            if (appArmor.isPresent()
+                    && !hasField
+                    && !spec.get("os", "name").is("windows")
+                    && PodAnnotations.profile(appArmor.text())
+                            .filter(podProfile::equals)
+                            .isEmpty()) {
                 warn(appArmor, "deprecated since v1.30; use the \"appArmorProfile\" field instead");
             }
         }
@@ -163,7 +183,9 @@ public final class PodWarnings {
         Set<String> seen = new HashSet<>();
         for (Field item : list.items()) {
             if (!seen.add(item.get(key).text())) {
-                warn(item.get(key), "duplicate %s \"%s\"".formatted(key, item.get(key).text()));
+                warn(
+                        item.get(key),
+                        "duplicate %s \"%s\"".formatted(key, item.get(key).text()));
             }
         }
     }
@@ -180,7 +202,9 @@ public final class PodWarnings {
             String value = variable.get("value").text();
             String reference = "$(" + name + ")";
             if (!names.add(name) && (value.equals(reference) || !value.contains(reference))) {
-                warn(variable, "hides previous definition of \"%s\", which may be dropped when using apply".formatted(name));
+                warn(
+                        variable,
+                        "hides previous definition of \"%s\", which may be dropped when using apply".formatted(name));
             }
         }
     }
@@ -190,31 +214,41 @@ public final class PodWarnings {
         String number = port.get("containerPort").text();
         String protocol = port.get("protocol").text();
         if (!port.get("hostIP").isEmpty() && port.get("hostPort").number() == 0) {
-            warn(port, "hostIP set without hostPort: {Name:%s HostPort:0 ContainerPort:%s Protocol:%s HostIP:%s}"
-                    .formatted(name, number, protocol, port.get("hostIP").text()));
+            warn(
+                    port,
+                    "hostIP set without hostPort: {Name:%s HostPort:0 ContainerPort:%s Protocol:%s HostIP:%s}"
+                            .formatted(
+                                    name, number, protocol, port.get("hostIP").text()));
         }
         List<Field> earlier = portsByNumber.computeIfAbsent(number + "/" + protocol, _ -> new ArrayList<>());
-        earlier.forEach(other -> conflict(port, other).ifPresent(how -> warn(port, how + " port definition with " + other.place().path())));
+        earlier.forEach(other -> conflict(port, other)
+                .ifPresent(how -> warn(
+                        port, how + " port definition with " + other.place().path())));
         if (earlier.size() < MAX_COMPARED_PORTS) {
             earlier.add(port);
         }
         Field first = name.isEmpty() ? null : portsByName.putIfAbsent(name, port);
         if (first != null) {
             String path = first.place().path();
-            warn(port, "duplicate port name \"%s\" with %s, services and probes that select ports by name will use %s".formatted(name, path, path));
+            warn(
+                    port,
+                    "duplicate port name \"%s\" with %s, services and probes that select ports by name will use %s"
+                            .formatted(name, path, path));
         }
     }
 
     private static Optional<String> conflict(Field port, Field other) {
         long hostPort = port.get("hostPort").number();
         long otherHostPort = other.get("hostPort").number();
-        if (hostPort == otherHostPort && port.get("hostIP").is(other.get("hostIP").text())) {
+        if (hostPort == otherHostPort
+                && port.get("hostIP").is(other.get("hostIP").text())) {
             return Optional.of("duplicate");
         }
         if (hostPort == 0 || otherHostPort == 0) {
             return Optional.of("overlapping");
         }
-        boolean isAmbiguous = hostPort == otherHostPort && (port.get("hostIP").isEmpty() || other.get("hostIP").isEmpty());
+        boolean isAmbiguous = hostPort == otherHostPort
+                && (port.get("hostIP").isEmpty() || other.get("hostIP").isEmpty());
         return isAmbiguous ? Optional.of("dangerously ambiguous") : Optional.empty();
     }
 

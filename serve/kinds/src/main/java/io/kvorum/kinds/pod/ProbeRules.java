@@ -42,7 +42,8 @@ public final class ProbeRules {
     }
 
     private static void handler(Field holder, long graceSeconds) {
-        List<String> present = HANDLERS.stream().filter(name -> holder.get(name).isPresent()).toList();
+        List<String> present =
+                HANDLERS.stream().filter(name -> holder.get(name).isPresent()).toList();
         if (present.isEmpty()) {
             holder.required("must specify a handler type");
             return;
@@ -54,7 +55,9 @@ public final class ProbeRules {
             case "sleep" -> sleep(action.get("seconds").reportedAt(action), graceSeconds);
             default -> port(action.get("port"));
         }
-        present.stream().skip(1).forEach(name -> holder.get(name).forbidden("may not specify more than 1 handler type"));
+        present.stream()
+                .skip(1)
+                .forEach(name -> holder.get(name).forbidden("may not specify more than 1 handler type"));
     }
 
     private static void http(Field action) {
@@ -63,15 +66,18 @@ public final class ProbeRules {
         Field headers = action.get("httpHeaders");
         for (Field header : headers.items()) {
             if (!HEADER_NAME.matcher(header.get("name").text()).matches()) {
-                header.get("name").reportedAt(headers).invalid("a valid HTTP header must consist of alphanumeric characters or '-' (e.g."
-                        + " 'X-Header-Name', regex used for validation is '" + HEADER_NAME + "')");
+                header.get("name")
+                        .reportedAt(headers)
+                        .invalid("a valid HTTP header must consist of alphanumeric characters or '-' (e.g."
+                                + " 'X-Header-Name', regex used for validation is '" + HEADER_NAME + "')");
             }
         }
     }
 
     private static void sleep(Field seconds, long graceSeconds) {
         if (seconds.number() < 0 || seconds.number() > graceSeconds) {
-            seconds.invalid("must be non-negative and less than terminationGracePeriodSeconds (%d)".formatted(graceSeconds));
+            seconds.invalid(
+                    "must be non-negative and less than terminationGracePeriodSeconds (%d)".formatted(graceSeconds));
         }
     }
 

@@ -49,7 +49,9 @@ public final class ResizeRules {
             return;
         }
         if (!spec.get("resources").value().equals(Tree.at(old, "resources"))) {
-            spec.get("resources").forbidden("the resources of a pod as a whole cannot be resized; resize its containers or replace the pod");
+            spec.get("resources")
+                    .forbidden(
+                            "the resources of a pod as a whole cannot be resized; resize its containers or replace the pod");
         }
         if (!QosClass.of(spec.value()).equals(QosClass.of(old))) {
             problems.invalid(spec.place(), QosClass.of(old), "Pod QOS Class may not change as a result of resizing");
@@ -91,7 +93,8 @@ public final class ResizeRules {
             return;
         }
         for (String kind : KINDS) {
-            if (Tree.at(old, kind).propertyNames().stream().anyMatch(name -> !resources.get(kind, name).isPresent())) {
+            if (Tree.at(old, kind).propertyNames().stream()
+                    .anyMatch(name -> !resources.get(kind, name).isPresent())) {
                 resources.get(kind).forbidden("resource " + kind + " cannot be removed");
             }
         }

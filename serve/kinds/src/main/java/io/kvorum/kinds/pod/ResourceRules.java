@@ -17,10 +17,25 @@ import tools.jackson.databind.JsonNode;
 public final class ResourceRules {
     static final String HUGE_PAGES = "hugepages-";
     private static final Set<String> OF_CONTAINERS = Set.of("cpu", "memory", "ephemeral-storage");
-    private static final Set<String> OBJECT_COUNTS = Set.of("pods", "resourcequotas", "services", "replicationcontrollers", "secrets",
-            "configmaps", "persistentvolumeclaims", "services.nodeports", "services.loadbalancers");
-    private static final Set<String> OTHER_STANDARD = Set.of("storage", "requests.cpu", "requests.memory", "requests.ephemeral-storage",
-            "requests.storage", "limits.cpu", "limits.memory", "limits.ephemeral-storage");
+    private static final Set<String> OBJECT_COUNTS = Set.of(
+            "pods",
+            "resourcequotas",
+            "services",
+            "replicationcontrollers",
+            "secrets",
+            "configmaps",
+            "persistentvolumeclaims",
+            "services.nodeports",
+            "services.loadbalancers");
+    private static final Set<String> OTHER_STANDARD = Set.of(
+            "storage",
+            "requests.cpu",
+            "requests.memory",
+            "requests.ephemeral-storage",
+            "requests.storage",
+            "limits.cpu",
+            "limits.memory",
+            "limits.ephemeral-storage");
 
     private ResourceRules() {}
 
@@ -51,8 +66,11 @@ public final class ResourceRules {
     public static void name(Field at, String name) {
         List<String> complaints = Names.qualified(name);
         complaints.forEach(complaint -> at.problems().invalid(at.place(), name, complaint));
-        boolean isStandard = OF_CONTAINERS.contains(name) || OBJECT_COUNTS.contains(name) || OTHER_STANDARD.contains(name)
-                || name.startsWith(HUGE_PAGES) || name.startsWith("requests." + HUGE_PAGES);
+        boolean isStandard = OF_CONTAINERS.contains(name)
+                || OBJECT_COUNTS.contains(name)
+                || OTHER_STANDARD.contains(name)
+                || name.startsWith(HUGE_PAGES)
+                || name.startsWith("requests." + HUGE_PAGES);
         if (complaints.isEmpty() && !name.contains("/") && !isStandard) {
             at.problems().invalid(at.place(), name, "must be a standard resource type or fully qualified");
         }
@@ -76,7 +94,9 @@ public final class ResourceRules {
     }
 
     private static boolean isExtended(String name) {
-        return !isNative(name) && !name.startsWith("requests.") && Names.qualified("requests." + name).isEmpty();
+        return !isNative(name)
+                && !name.startsWith("requests.")
+                && Names.qualified("requests." + name).isEmpty();
     }
 
     private static void amount(Field field, String name) {
@@ -84,7 +104,8 @@ public final class ResourceRules {
         if (amount.signum() < 0) {
             field.invalid(Problems.NOT_NEGATIVE);
         }
-        if ((OBJECT_COUNTS.contains(name) || isExtended(name)) && amount.stripTrailingZeros().scale() > 0) {
+        if ((OBJECT_COUNTS.contains(name) || isExtended(name))
+                && amount.stripTrailingZeros().scale() > 0) {
             field.invalid("must be an integer");
         }
         if (name.startsWith(HUGE_PAGES) && !isWholePages(amount, name.substring(HUGE_PAGES.length()))) {
@@ -93,9 +114,11 @@ public final class ResourceRules {
     }
 
     private static boolean isWholePages(BigDecimal amount, String pageSize) {
-        return quantity(pageSize).map(Quantity::amount)
+        return quantity(pageSize)
+                .map(Quantity::amount)
                 .filter(size -> size.signum() > 0 && size.stripTrailingZeros().scale() <= 0)
-                .filter(size -> amount.setScale(0, RoundingMode.UP).remainder(size).signum() == 0)
+                .filter(size ->
+                        amount.setScale(0, RoundingMode.UP).remainder(size).signum() == 0)
                 .isPresent();
     }
 

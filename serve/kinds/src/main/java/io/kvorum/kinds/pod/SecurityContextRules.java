@@ -9,9 +9,10 @@ import java.util.regex.Pattern;
 
 /** Validates the security contexts of a pod and its containers, and the namespaces that it shares with the host. Stateless. */
 final class SecurityContextRules {
-    private static final Pattern SYSCTL = Pattern.compile("([a-z0-9]([-_a-z0-9]*[a-z0-9])?[./])*[a-z0-9]([-_a-z0-9]*[a-z0-9])?");
-    private static final Pattern IPC_SYSCTL =
-            Pattern.compile("kernel\\.(sem|shm|shmall|shmmax|shmmni|shm_rmid_forced|msg|msgmax|msgmnb|msgmni)|fs\\.mqueue\\..*");
+    private static final Pattern SYSCTL =
+            Pattern.compile("([a-z0-9]([-_a-z0-9]*[a-z0-9])?[./])*[a-z0-9]([-_a-z0-9]*[a-z0-9])?");
+    private static final Pattern IPC_SYSCTL = Pattern.compile(
+            "kernel\\.(sem|shm|shmall|shmmax|shmmni|shm_rmid_forced|msg|msgmax|msgmnb|msgmni)|fs\\.mqueue\\..*");
     private static final int MAX_SYSCTL_CHARS = 253;
     private static final int MAX_APPARMOR_PROFILE_BYTES = 4095;
     private static final List<String> PROFILE_TYPES = List.of("Localhost", "RuntimeDefault", "Unconfined");
@@ -29,7 +30,8 @@ final class SecurityContextRules {
         context.get("seLinuxChangePolicy").oneOfIfPresent(List.of("Recursive"));
         Field sharing = spec.get("shareProcessNamespace");
         if (sharing.flag() && spec.get("hostPID").flag()) {
-            sharing.reportedAt(context.get("shareProcessNamespace")).invalid("ShareProcessNamespace and HostPID cannot both be enabled");
+            sharing.reportedAt(context.get("shareProcessNamespace"))
+                    .invalid("ShareProcessNamespace and HostPID cannot both be enabled");
         }
         if (hasUserNamespace(spec)) {
             userNamespace(spec);
@@ -75,10 +77,13 @@ final class SecurityContextRules {
         String why = "when `hostUsers` is false";
         for (String name : List.of("hostNetwork", "hostPID", "hostIPC")) {
             if (spec.get(name).flag()) {
-                spec.get(name.equals("hostNetwork") ? name : "H" + name.substring(1)).forbidden(why);
+                spec.get(name.equals("hostNetwork") ? name : "H" + name.substring(1))
+                        .forbidden(why);
             }
         }
-        Containers.all(spec).stream().map(container -> container.get("volumeDevices")).filter(devices -> !devices.isEmpty())
+        Containers.all(spec).stream()
+                .map(container -> container.get("volumeDevices"))
+                .filter(devices -> !devices.isEmpty())
                 .forEach(devices -> devices.forbidden(why));
     }
 
@@ -89,8 +94,10 @@ final class SecurityContextRules {
             if (!name.require()) {
                 continue;
             }
-            if (name.text().length() > MAX_SYSCTL_CHARS || !SYSCTL.matcher(name.text()).matches()) {
-                name.invalid("must have at most %d characters and match regex ^%s$".formatted(MAX_SYSCTL_CHARS, SYSCTL));
+            if (name.text().length() > MAX_SYSCTL_CHARS
+                    || !SYSCTL.matcher(name.text()).matches()) {
+                name.invalid(
+                        "must have at most %d characters and match regex ^%s$".formatted(MAX_SYSCTL_CHARS, SYSCTL));
             } else if (!names.add(name.text())) {
                 name.duplicate();
             }

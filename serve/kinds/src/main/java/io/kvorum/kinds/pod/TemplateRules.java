@@ -12,7 +12,8 @@ import java.util.regex.Pattern;
 /** Validates what all workloads share: a pod template, a selector, and counts that may be percentages. Stateless. */
 public final class TemplateRules {
     private static final Pattern PERCENT = Pattern.compile("[0-9]+%");
-    private static final Pattern ABOVE_100_PERCENT = Pattern.compile("0*([1-9][0-9]{3,}|[2-9][0-9]{2}|1(0[1-9]|[1-9][0-9]))%");
+    private static final Pattern ABOVE_100_PERCENT =
+            Pattern.compile("0*([1-9][0-9]{3,}|[2-9][0-9]{2}|1(0[1-9]|[1-9][0-9]))%");
 
     private TemplateRules() {}
 
@@ -34,7 +35,8 @@ public final class TemplateRules {
     public static void longRunning(Field template, String kind) {
         template(template);
         template.get("spec", "restartPolicy").oneOf(List.of("Always"));
-        template.get("spec", "activeDeadlineSeconds").ifPresent(deadline -> deadline.forbidden("activeDeadlineSeconds in " + kind + " is not Supported"));
+        template.get("spec", "activeDeadlineSeconds")
+                .ifPresent(deadline -> deadline.forbidden("activeDeadlineSeconds in " + kind + " is not Supported"));
     }
 
     /**
@@ -48,7 +50,8 @@ public final class TemplateRules {
         Field labels = spec.get("template", "metadata", "labels");
         try {
             if (!selector.isPresent() || !LabelSelector.of(selector.value()).matches(Tree.textMap(labels.value()))) {
-                labels.problems().invalid(labels.place(), labels.value(), "`selector` does not match template `labels`");
+                labels.problems()
+                        .invalid(labels.place(), labels.value(), "`selector` does not match template `labels`");
             }
             return true;
         } catch (MalformedSelector e) {
@@ -58,8 +61,9 @@ public final class TemplateRules {
 
     public static void countOrPercent(Field value) {
         if (value.value().isString() && !PERCENT.matcher(value.text()).matches()) {
-            value.invalid("a valid percent string must be a numeric string followed by an ending '%' (e.g. '1%',  or '93%',"
-                    + " regex used for validation is '[0-9]+%')");
+            value.invalid(
+                    "a valid percent string must be a numeric string followed by an ending '%' (e.g. '1%',  or '93%',"
+                            + " regex used for validation is '[0-9]+%')");
         }
         value.notNegative();
     }

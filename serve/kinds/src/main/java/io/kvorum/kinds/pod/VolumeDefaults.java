@@ -1,10 +1,11 @@
 package io.kvorum.kinds.pod;
 
-import io.kvorum.apimachinery.tree.Tree;
-import java.util.List;
 import static io.kvorum.apimachinery.tree.Tree.fill;
 import static io.kvorum.apimachinery.tree.Tree.objectAt;
 import static io.kvorum.apimachinery.tree.Tree.objects;
+
+import io.kvorum.apimachinery.tree.Tree;
+import java.util.List;
 import tools.jackson.databind.node.ObjectNode;
 
 /** Volumes of a pod, and those sources that persistent volumes have as well. */
@@ -26,7 +27,8 @@ public final class VolumeDefaults {
         objectAt(volume, "downwardAPI").ifPresent(VolumeDefaults::downwardApi);
         objectAt(volume, "projected").ifPresent(VolumeDefaults::projected);
         objectAt(volume, "ephemeral", "volumeClaimTemplate", "spec")
-                .filter(spec -> !Tree.has(spec, "volumeMode")).ifPresent(spec -> spec.put("volumeMode", "Filesystem"));
+                .filter(spec -> !Tree.has(spec, "volumeMode"))
+                .ifPresent(spec -> spec.put("volumeMode", "Filesystem"));
         objectAt(volume, "image")
                 .ifPresent(image ->
                         fill(image, "pullPolicy", ContainerDefaults.pullPolicy(Tree.text(image, "reference"))));

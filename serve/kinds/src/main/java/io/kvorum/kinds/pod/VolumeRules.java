@@ -28,8 +28,10 @@ public final class VolumeRules {
                 name.duplicate();
             }
             String portal = volume.get("iscsi", "targetPortal").text();
-            if (volume.get("iscsi", "initiatorName").isPresent() && name.text().length() + 1 + portal.length() > MAX_ISCSI_INTERFACE_CHARS) {
-                name.invalid("Total length of <volume name>:<iscsi.targetPortal> must be under 64 characters if iscsi.initiatorName is specified.");
+            if (volume.get("iscsi", "initiatorName").isPresent()
+                    && name.text().length() + 1 + portal.length() > MAX_ISCSI_INTERFACE_CHARS) {
+                name.invalid(
+                        "Total length of <volume name>:<iscsi.targetPortal> must be under 64 characters if iscsi.initiatorName is specified.");
             }
             if (volume.problems().count() == known) {
                 names.add(name.text());
@@ -44,10 +46,13 @@ public final class VolumeRules {
         Set<String> createdClaims = new HashSet<>();
         for (Field volume : volumes.items()) {
             volume.get("image").ifPresent(image -> image.get("reference").require());
-            if (volume.get("ephemeral").isPresent() && !podName.isEmpty() && !volume.get("name").isEmpty()) {
+            if (volume.get("ephemeral").isPresent()
+                    && !podName.isEmpty()
+                    && !volume.get("name").isEmpty()) {
                 String claim = podName + "-" + volume.get("name").text();
                 createdClaims.add(claim);
-                Names.dns1123Subdomain(claim).forEach(why -> volume.get("name").invalid("PVC name \"%s\": %s".formatted(claim, why)));
+                Names.dns1123Subdomain(claim)
+                        .forEach(why -> volume.get("name").invalid("PVC name \"%s\": %s".formatted(claim, why)));
             }
         }
         for (Field volume : volumes.items()) {

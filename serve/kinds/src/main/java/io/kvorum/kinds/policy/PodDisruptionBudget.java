@@ -6,15 +6,10 @@ import io.kvorum.apimachinery.table.Layout;
 import io.kvorum.apimachinery.table.Row;
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.validation.KindRules;
-import io.kvorum.apimachinery.validation.Place;
-import io.kvorum.apimachinery.validation.Problems;
-import io.kvorum.apimachinery.validation.SelectorRules;
 import io.kvorum.kinds.Kind;
 import io.kvorum.kinds.Trait;
-import io.kvorum.kinds.pod.TemplateRules;
 import java.util.List;
 import java.util.Set;
-import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /** PodDisruptionBudgets. */

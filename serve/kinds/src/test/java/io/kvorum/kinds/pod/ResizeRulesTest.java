@@ -3,7 +3,6 @@ package io.kvorum.kinds.pod;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.apimachinery.validation.Field;
-import io.kvorum.apimachinery.validation.Place;
 import io.kvorum.apimachinery.validation.Problems;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -9,7 +9,6 @@ import io.kvorum.apimachinery.validation.Problems;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.ObjectMapper;
-import tools.jackson.databind.node.ObjectNode;
 
 final class RestartPolicyRulesTest {
     private static final ObjectMapper JSON = new ObjectMapper();

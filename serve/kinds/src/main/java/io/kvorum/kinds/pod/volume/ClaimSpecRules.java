@@ -11,14 +11,16 @@ import java.util.stream.Stream;
 
 /** Validates the spec of a PersistentVolumeClaim, also in ephemeral volumes and StatefulSets. Stateless. */
 public final class ClaimSpecRules {
-    private static final List<String> ACCESS_MODES = List.of("ReadOnlyMany", "ReadWriteMany", "ReadWriteOnce", "ReadWriteOncePod");
+    private static final List<String> ACCESS_MODES =
+            List.of("ReadOnlyMany", "ReadWriteMany", "ReadWriteOnce", "ReadWriteOncePod");
 
     private ClaimSpecRules() {}
 
     public static void check(Field spec) {
         accessModes(spec.get("accessModes"));
         SelectorRules.labels(spec.get("selector"));
-        Field storage = spec.get("resources", "requests", "storage").reportedAt(spec.get("resources").key("storage"));
+        Field storage = spec.get("resources", "requests", "storage")
+                .reportedAt(spec.get("resources").key("storage"));
         if (storage.require() && Quantity.parse(storage.text()).amount().signum() <= 0) {
             storage.invalid("must be greater than zero");
         }
@@ -34,7 +36,8 @@ public final class ClaimSpecRules {
         }
         modes.items().forEach(mode -> mode.reportedAt(modes).oneOf(ACCESS_MODES));
         List<String> given = modes.texts();
-        if (given.contains("ReadWriteOncePod") && ACCESS_MODES.stream().filter(given::contains).count() > 1) {
+        if (given.contains("ReadWriteOncePod")
+                && ACCESS_MODES.stream().filter(given::contains).count() > 1) {
             modes.forbidden("may not use ReadWriteOncePod with other access modes");
         }
     }
@@ -49,7 +52,9 @@ public final class ClaimSpecRules {
         }
         if (!reference.get("namespace").isEmpty()) {
             source.reportedAt(spec).invalid("may not be specified when dataSourceRef.namespace is specified");
-        } else if (Stream.of("apiGroup", "kind", "name").anyMatch(each -> !source.get(each).value().equals(reference.get(each).value()))) {
+        } else if (Stream.of("apiGroup", "kind", "name")
+                .anyMatch(each ->
+                        !source.get(each).value().equals(reference.get(each).value()))) {
             source.reportedAt(spec).invalid("must match dataSourceRef");
         }
     }
@@ -60,7 +65,9 @@ public final class ClaimSpecRules {
         source.get("apiGroup").checkUnlessEmpty(Names::dns1123Subdomain);
         source.get("namespace").checkUnlessEmpty(Names::dns1123Label);
         if (source.get("apiGroup").isEmpty() && !source.get("kind").is("PersistentVolumeClaim")) {
-            source.get("kind").reportedAt(source).invalid("must be 'PersistentVolumeClaim' when referencing the default apiGroup");
+            source.get("kind")
+                    .reportedAt(source)
+                    .invalid("must be 'PersistentVolumeClaim' when referencing the default apiGroup");
         }
     }
 
@@ -71,7 +78,9 @@ public final class ClaimSpecRules {
         Field annotations = metadata.get("annotations");
         MetadataRules.annotations(annotations.place(), Tree.textMap(annotations.value()), template.problems());
         for (String name : metadata.value().propertyNames()) {
-            if (!name.equals("labels") && !name.equals("annotations") && metadata.get(name).isPresent()) {
+            if (!name.equals("labels")
+                    && !name.equals("annotations")
+                    && metadata.get(name).isPresent()) {
                 metadata.get(name.equals("uid") ? "uID" : name).forbidden("cannot be set");
             }
         }

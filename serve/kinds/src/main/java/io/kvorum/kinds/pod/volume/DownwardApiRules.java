@@ -9,16 +9,32 @@ import java.util.regex.Pattern;
 
 /** Validates references to a pod's own fields and resources, in environment variables and in volumes. Stateless. */
 public final class DownwardApiRules {
-    private static final List<String> IN_ENVIRONMENT = List.of("metadata.name", "metadata.namespace", "metadata.uid", "spec.nodeName",
-            "spec.serviceAccountName", "status.hostIP", "status.hostIPs", "status.podIP", "status.podIPs");
+    private static final List<String> IN_ENVIRONMENT = List.of(
+            "metadata.name",
+            "metadata.namespace",
+            "metadata.uid",
+            "spec.nodeName",
+            "spec.serviceAccountName",
+            "status.hostIP",
+            "status.hostIPs",
+            "status.podIP",
+            "status.podIPs");
     private static final List<String> IN_VOLUMES =
             List.of("metadata.annotations", "metadata.labels", "metadata.name", "metadata.namespace", "metadata.uid");
     /** Field labels of pods that neither use supports. */
-    private static final List<String> OTHER_LABELS = List.of("spec.restartPolicy", "spec.schedulerName", "status.phase");
+    private static final List<String> OTHER_LABELS =
+            List.of("spec.restartPolicy", "spec.schedulerName", "status.phase");
+
     private static final Pattern SUBSCRIPT = Pattern.compile("(.+?)\\['(.*)']");
-    private static final List<String> RESOURCES = List.of("limits.cpu", "limits.ephemeral-storage", "limits.memory", "requests.cpu",
-            "requests.ephemeral-storage", "requests.memory");
-    private static final List<String> BYTE_DIVISORS = List.of("1", "1k", "1M", "1G", "1T", "1P", "1E", "1Ki", "1Mi", "1Gi", "1Ti", "1Pi", "1Ei");
+    private static final List<String> RESOURCES = List.of(
+            "limits.cpu",
+            "limits.ephemeral-storage",
+            "limits.memory",
+            "requests.cpu",
+            "requests.ephemeral-storage",
+            "requests.memory");
+    private static final List<String> BYTE_DIVISORS =
+            List.of("1", "1k", "1M", "1G", "1T", "1P", "1E", "1Ki", "1Mi", "1Gi", "1Ti", "1Pi", "1Ei");
 
     private DownwardApiRules() {}
 
@@ -55,7 +71,8 @@ public final class DownwardApiRules {
             case "metadata.labels" -> reference.problems().invalid(reference.place(), key, Names.qualified(key));
             case "metadata.annotations" ->
                 reference.problems().invalid(reference.place(), key, Names.qualified(key.toLowerCase(Locale.ROOT)));
-            default -> path.invalid("error converting fieldPath: field label does not support subscript: " + path.text());
+            default ->
+                path.invalid("error converting fieldPath: field label does not support subscript: " + path.text());
         }
     }
 
@@ -73,12 +90,14 @@ public final class DownwardApiRules {
         }
         if (name.equals("cpu")) {
             if (!divisor.is("1m") && !divisor.is("1")) {
-                resource.reportedAt(divisor).invalid("only divisor's values 1m and 1 are supported with the cpu resource");
+                resource.reportedAt(divisor)
+                        .invalid("only divisor's values 1m and 1 are supported with the cpu resource");
             }
         } else if (!BYTE_DIVISORS.contains(divisor.text())) {
             String what = isHugePages ? "hugepages" : name.equals("memory") ? name : "local ephemeral storage";
-            resource.reportedAt(divisor).invalid(
-                    "only divisor's values %s are supported with the %s resource".formatted(String.join(", ", BYTE_DIVISORS), what));
+            resource.reportedAt(divisor)
+                    .invalid("only divisor's values %s are supported with the %s resource"
+                            .formatted(String.join(", ", BYTE_DIVISORS), what));
         }
     }
 }

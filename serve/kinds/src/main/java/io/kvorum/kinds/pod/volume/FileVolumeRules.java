@@ -33,7 +33,11 @@ final class FileVolumeRules {
             if (item.get("fieldRef").isPresent()) {
                 DownwardApiRules.volumeField(item.get("fieldRef"));
                 if (resource.isPresent()) {
-                    item.problems().invalid(item.place(), "resource", "fieldRef and resourceFieldRef can not be specified simultaneously");
+                    item.problems()
+                            .invalid(
+                                    item.place(),
+                                    "resource",
+                                    "fieldRef and resourceFieldRef can not be specified simultaneously");
                 }
             } else if (resource.isPresent()) {
                 DownwardApiRules.resource(resource, true);

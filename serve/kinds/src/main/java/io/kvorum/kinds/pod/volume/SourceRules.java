@@ -53,11 +53,15 @@ public final class SourceRules {
             new Source("scaleIO", "gateway", "system", "volumeName"),
             new Source("csi", List.of("driver"), SourceRules::csi),
             new Source("ephemeral", List.of(), SourceRules::ephemeral),
-            new Source("image", List.of(), source -> source.get("pullPolicy").oneOf(List.of("Always", "IfNotPresent", "Never"))));
+            new Source(
+                    "image",
+                    List.of(),
+                    source -> source.get("pullPolicy").oneOf(List.of("Always", "IfNotPresent", "Never"))));
     /** The paths that upstream reports for a surplus source, where they are not the field's name. */
     private static final Map<String, String> SURPLUS_PATHS = Map.of("cephfs", "cephFS", "downwardAPI", "downwarAPI");
-    private static final List<String> HOST_PATH_TYPES =
-            List.of("", "BlockDevice", "CharDevice", "Directory", "DirectoryOrCreate", "File", "FileOrCreate", "Socket");
+
+    private static final List<String> HOST_PATH_TYPES = List.of(
+            "", "BlockDevice", "CharDevice", "Directory", "DirectoryOrCreate", "File", "FileOrCreate", "Socket");
     private static final Map<String, Pattern> ISCSI_NAMES = Map.of(
             "iqn", Pattern.compile("iqn\\.\\d{4}-\\d{2}\\.[A-Za-z0-9.-]+:[^,;*&$|\\s]+"),
             "eui", Pattern.compile("eui.[A-Za-z0-9]{16}"),
@@ -78,9 +82,14 @@ public final class SourceRules {
             }
             Field source = volume.get(type.name());
             if (hasSource) {
-                volume.get(SURPLUS_PATHS.getOrDefault(type.name(), type.name())).forbidden("may not specify more than 1 volume type");
+                volume.get(SURPLUS_PATHS.getOrDefault(type.name(), type.name()))
+                        .forbidden("may not specify more than 1 volume type");
             } else {
-                check(type, type.name().equals("gcePersistentDisk") ? source.reportedAt(volume.get("persistentDisk")) : source);
+                check(
+                        type,
+                        type.name().equals("gcePersistentDisk")
+                                ? source.reportedAt(volume.get("persistentDisk"))
+                                : source);
             }
             hasSource = true;
         }
@@ -127,7 +136,8 @@ public final class SourceRules {
     private static void iscsi(Field source) {
         source.get("iqn").requireAndCheck(SourceRules::iscsiName);
         source.get("lun").between(0, MAX_UNIT);
-        boolean usesChap = source.get("chapAuthDiscovery").flag() || source.get("chapAuthSession").flag();
+        boolean usesChap = source.get("chapAuthDiscovery").flag()
+                || source.get("chapAuthSession").flag();
         if (usesChap && !source.get("secretRef").isPresent()) {
             source.get("secretRef").required("");
         }
@@ -147,7 +157,11 @@ public final class SourceRules {
         if (name.isEmpty() && source.get("datasetUUID").isEmpty()) {
             source.required("one of datasetName and datasetUUID is required");
         } else if (!name.isEmpty() && !source.get("datasetUUID").isEmpty()) {
-            source.problems().invalid(source.place(), "resource", "datasetName and datasetUUID can not be specified simultaneously");
+            source.problems()
+                    .invalid(
+                            source.place(),
+                            "resource",
+                            "datasetName and datasetUUID can not be specified simultaneously");
         }
         if (name.text().contains("/")) {
             name.invalid("must not contain '/'");
@@ -202,9 +216,10 @@ public final class SourceRules {
         boolean isManaged = source.get("kind").is("Managed");
         Field uri = source.get("diskURI");
         if (!uri.text().startsWith(isManaged ? "/subscriptions/" : "https://")) {
-            uri.oneOf(List.of(isManaged
-                    ? "/subscriptions/{sub-id}/resourcegroups/{group-name}/providers/microsoft.compute/disks/{disk-id}"
-                    : "https://{account-name}.blob.core.windows.net/{container-name}/{disk-name}.vhd"));
+            uri.oneOf(List.of(
+                    isManaged
+                            ? "/subscriptions/{sub-id}/resourcegroups/{group-name}/providers/microsoft.compute/disks/{disk-id}"
+                            : "https://{account-name}.blob.core.windows.net/{container-name}/{disk-name}.vhd"));
         }
     }
 

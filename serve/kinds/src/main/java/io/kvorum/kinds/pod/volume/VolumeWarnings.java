@@ -35,10 +35,13 @@ public final class VolumeWarnings {
         for (String type : volume.value().propertyNames()) {
             Field source = volume.get(type);
             if (RETIRED.containsKey(type)) {
-                warnings.add(volume.get(type.equals("storageos") ? "storageOS" : type).place().path() + ": " + RETIRED.get(type));
+                warnings.add(volume.get(type.equals("storageos") ? "storageOS" : type)
+                                .place()
+                                .path() + ": " + RETIRED.get(type));
             }
             switch (type) {
-                case "configMap", "secret", "downwardAPI" -> overlaps(name + origin(type, source), files(source, ""), warnings);
+                case "configMap", "secret", "downwardAPI" ->
+                    overlaps(name + origin(type, source), files(source, ""), warnings);
                 case "projected" -> projected(name + " (Projected)", source, warnings);
                 case "ephemeral" -> claim(source.get("volumeClaimTemplate", "spec"), warnings);
                 default -> {}
@@ -54,8 +57,10 @@ public final class VolumeWarnings {
 
     /** {@code 512m} is half a byte, and usually a mistake for {@code 512Mi}. */
     public static void fractionalBytes(Field quantity, List<String> warnings) {
-        if (!quantity.isEmpty() && Quantity.parse(quantity.text()).amount().stripTrailingZeros().scale() > 0) {
-            warnings.add("%s: fractional byte value \"%s\" is invalid, must be an integer".formatted(quantity.place().path(), quantity.text()));
+        if (!quantity.isEmpty()
+                && Quantity.parse(quantity.text()).amount().stripTrailingZeros().scale() > 0) {
+            warnings.add("%s: fractional byte value \"%s\" is invalid, must be an integer"
+                    .formatted(quantity.place().path(), quantity.text()));
         }
     }
 
@@ -65,28 +70,34 @@ public final class VolumeWarnings {
             if (source.isEmpty()) {
                 warnings.add(volume + " has no sources provided");
             }
-            source.value().propertyNames().forEach(type -> files.addAll(files(source.get(type), origin(type, source.get(type)))));
+            source.value()
+                    .propertyNames()
+                    .forEach(type -> files.addAll(files(source.get(type), origin(type, source.get(type)))));
         }
         overlaps(volume, files, warnings);
     }
 
     private static String origin(String type, Field source) {
         String name = source.get("name").text() + source.get("secretName").text();
-        return " (" + Character.toUpperCase(type.charAt(0)) + type.substring(1) + (name.isEmpty() ? "" : " \"" + name + "\"") + ")";
+        return " (" + Character.toUpperCase(type.charAt(0)) + type.substring(1)
+                + (name.isEmpty() ? "" : " \"" + name + "\"") + ")";
     }
 
     private static List<File> files(Field source, String origin) {
-        return (source.get("path").isEmpty() ? source.get("items").items() : List.of(source)).stream()
-                .map(item -> item.get("path").text())
-                .map(path -> new File(path.endsWith("/") ? path.substring(0, path.length() - 1) : path, origin))
-                .toList();
+        return (source.get("path").isEmpty() ? source.get("items").items() : List.of(source))
+                .stream()
+                        .map(item -> item.get("path").text())
+                        .map(path -> new File(path.endsWith("/") ? path.substring(0, path.length() - 1) : path, origin))
+                        .toList();
     }
 
     private static void overlaps(String volume, List<File> files, List<String> warnings) {
         for (int i = 0; i < Math.min(files.size(), MAX_COMPARED_PATHS); i++) {
             File file = files.get(i);
-            files.subList(0, i).stream().filter(file::overlaps).forEach(earlier -> warnings.add(
-                    "%s: overlapping paths: \"%s\"%s with \"%s\"%s".formatted(volume, file.path(), file.origin(), earlier.path(), earlier.origin())));
+            files.subList(0, i).stream()
+                    .filter(file::overlaps)
+                    .forEach(earlier -> warnings.add("%s: overlapping paths: \"%s\"%s with \"%s\"%s"
+                            .formatted(volume, file.path(), file.origin(), earlier.path(), earlier.origin())));
         }
     }
 }
