@@ -27,7 +27,7 @@ final class KindRulesTest {
         return "{'metadata':{'name':'a'%s},%s}".formatted(isNamespaced ? ",'namespace':'n'" : "", rest);
     }
 
-    private static final String TARGET = "'scaleTargetRef':{'kind':'Deployment','name':'web'}";
+    private static final String TARGET = "'scaleTargetRef':{'apiVersion':'apps/v1','kind':'Deployment','name':'web'}";
     private static final String BACKEND = "{'service':{'name':'s','port':{'number':80}}}";
     private static final String DAEMON = "'spec':{'selector':{'matchLabels':{'a':'b'}},"
             + "'template':{'metadata':{'labels':{'a':'b'}},'spec':{'containers':[{'name':'a','image':'i'}]}}";
@@ -78,7 +78,8 @@ final class KindRulesTest {
             delimiter = '|',
             quoteCharacter = '~',
             value = {
-                "autoscaling/v2/horizontalpodautoscalers|'spec':{" + TARGET + "}|spec.maxReplicas: Required value",
+                "autoscaling/v2/horizontalpodautoscalers|'spec':{" + TARGET
+                        + "}|spec.maxReplicas: Invalid value: 0: must be greater than 0",
                 "autoscaling/v2/horizontalpodautoscalers|'spec':{" + TARGET
                         + ",'minReplicas':3,'maxReplicas':2}|spec.maxReplicas: Invalid value: 2: must be greater than or equal to `minReplicas`",
                 "autoscaling/v2/horizontalpodautoscalers|'spec':{'maxReplicas':2}|spec.scaleTargetRef.kind: Required value",
@@ -243,7 +244,7 @@ final class KindRulesTest {
             delimiter = '|',
             quoteCharacter = '~',
             value = {
-                "'affinity':{'podAntiAffinity':{'requiredDuringSchedulingIgnoredDuringExecution':[{}]}}|spec.affinity.podAntiAffinity.requiredDuringSchedulingIgnoredDuringExecution[0].topologyKey: Required value: can not be empty",
+                "'affinity':{'podAntiAffinity':{'requiredDuringSchedulingIgnoredDuringExecution':[{'topologyKey':'/a'}]}}|spec.affinity.podAntiAffinity.requiredDuringSchedulingIgnoredDuringExecution[0].topologyKey: Invalid value: \"/a\": prefix part must be non-empty",
                 "'affinity':{'nodeAffinity':{'requiredDuringSchedulingIgnoredDuringExecution':{'nodeSelectorTerms':[]}}}|spec.affinity.nodeAffinity.requiredDuringSchedulingIgnoredDuringExecution.nodeSelectorTerms: Required value: must have at least one node selector term",
                 "'topologySpreadConstraints':[{'topologyKey':'zone','whenUnsatisfiable':'ScheduleAnyway'}]|spec.topologySpreadConstraints[0].maxSkew: Invalid value: 0: must be greater than zero",
                 "'securityContext':{'runAsUser':-1}|spec.securityContext.runAsUser: Invalid value: -1: must be between 0 and 2147483647, inclusive",
@@ -262,6 +263,7 @@ final class KindRulesTest {
              'volumeDevices':[{'name':'v','devicePath':'/dev/a'},{'name':'w','devicePath':'/dev/b'}]}]}\
             """)))
                 .containsExactly(
+                        "spec.containers[0].volumeMounts[0].name: Invalid value: \"v\": must not already exist in volumeDevices",
                         "spec.containers[0].volumeDevices[0].name: Invalid value: \"v\": must not already exist in"
                                 + " volumeMounts",
                         "spec.containers[0].volumeDevices[1].name: Not found: \"w\"");

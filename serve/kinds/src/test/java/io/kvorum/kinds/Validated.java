@@ -32,6 +32,9 @@ final class Validated {
                         FieldValidation.STRICT)
                 .object();
         Defaults.apply(type, KINDS.of(type), object);
+        if (type.kind().equals("Job")) {
+            KINDS.of(type).prepareCreate(object); // generates the selector
+        }
         return object;
     }
 

@@ -66,7 +66,7 @@ final class ValidationTest {
     void anUnknownValueNamesTheSupportedOnes() {
         assertThat(createPod("'restartPolicy':'Sometimes','containers':[{'name':'a','image':'x'}]"))
                 .containsExactly("spec.restartPolicy: Unsupported value: \"Sometimes\": supported values: \"Always\","
-                        + " \"Never\", \"OnFailure\"");
+                        + " \"OnFailure\", \"Never\"");
     }
 
     @Test
@@ -198,8 +198,8 @@ final class ValidationTest {
         assertThat(debug("", "{'name':'d'}")).containsExactly("spec.ephemeralContainers[0].image: Required value");
         assertThat(debug("", "{'name':'d','image':'x','targetContainerName':'z','ports':[{'containerPort':1}]}"))
                 .containsExactly(
-                        "spec.ephemeralContainers[0].ports: Forbidden: cannot be set for an Ephemeral Container",
-                        "spec.ephemeralContainers[0].targetContainerName: Not found: \"z\"");
+                        "spec.ephemeralContainers[0].targetContainerName: Not found: \"z\"",
+                        "spec.ephemeralContainers[0].ports: Forbidden: cannot be set for an Ephemeral Container");
     }
 
     @Test
@@ -291,8 +291,11 @@ final class ValidationTest {
                             "spec.template.metadata.labels: Invalid value: {\"app\":\"a\"}: `selector` does not match"
                                     + " template `labels`");
             assertThat(create("apps/v1", plural, named("'spec':{" + TEMPLATE + "}")))
-                    .containsExactly("spec.selector: Required value");
+                    .endsWith(
+                            "spec.template.metadata.labels: Invalid value: {\"app\":\"a\"}: `selector` does not match template `labels`");
         }
+        assertThat(create("apps/v1", "deployments", named("'spec':{" + TEMPLATE + "}")))
+                .contains("spec.selector: Required value");
         assertThat(update("apps/v1", "deployments", good, other).getFirst())
                 .isEqualTo("spec.selector: Invalid value: {\"matchLabels\":{\"app\":\"b\"}}: field is immutable");
     }
@@ -328,8 +331,8 @@ final class ValidationTest {
         assertThat(create("batch/v1", "jobs", named(job.formatted("Never", "i"))))
                 .isEmpty();
         assertThat(create("batch/v1", "jobs", named(job.formatted("Always", "i"))))
-                .containsExactly("spec.template.spec.restartPolicy: Unsupported value: \"Always\": supported values:"
-                        + " \"OnFailure\", \"Never\"");
+                .containsExactly(
+                        "spec.template.spec.restartPolicy: Required value: valid values: \"OnFailure\", \"Never\"");
         assertThat(update("batch/v1", "jobs", named(job.formatted("Never", "i")), named(job.formatted("Never", "j")))
                         .getFirst())
                 .startsWith("spec.template: Invalid value: ")

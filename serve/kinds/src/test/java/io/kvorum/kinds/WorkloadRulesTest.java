@@ -41,7 +41,7 @@ final class WorkloadRulesTest {
                 "'completionMode':'Indexed','completions':2,'maxFailedIndexes':1|spec.backoffLimitPerIndex: Required value: when maxFailedIndexes is specified",
                 "'completionMode':'Indexed','completions':2,'parallelism':100001|spec.parallelism: Invalid value: 100001: must be less than or equal to 100000 when completion mode is Indexed",
                 "'completionMode':'Indexed','completions':100001,'backoffLimitPerIndex':1|spec.maxFailedIndexes: Required value: must be specified when completions is above 100000",
-                "'completionMode':'Indexed','completions':9,'successPolicy':{'rules':[{'succeededIndexes':'3-2'}]}|spec.successPolicy.rules[0].succeededIndexes: Invalid value: \"3-2\": must be ascending indexes or ranges of them, such as 1,3-5, all below 9",
+                "'completionMode':'Indexed','completions':9,'successPolicy':{'rules':[{'succeededIndexes':'3-2'}]}|spec.successPolicy.rules[0].succeededIndexes: Invalid value: \"3-2\": error parsing succeededIndexes: non-increasing order, previous: 3, current: 2",
                 "'completionMode':'Indexed','completions':9,'successPolicy':{'rules':[{'succeededCount':10}]}|spec.successPolicy.rules[0].succeededCount: Invalid value: 10: must be less than or equal to 9 (the number of specified completions)",
                 "'podFailurePolicy':{'rules':[{'action':'FailIndex','onPodConditions':[{'type':'DisruptionTarget'}]}]}|spec.podFailurePolicy.rules[0].action: Invalid value: \"FailIndex\": requires the backoffLimitPerIndex to be set",
                 "'podFailurePolicy':{'rules':[{'action':'Count','onExitCodes':{'operator':'In','values':[0]}}]}|spec.podFailurePolicy.rules[0].onExitCodes.values[0]: Invalid value: 0: must not be 0 for the In operator",
@@ -69,7 +69,7 @@ final class WorkloadRulesTest {
             delimiter = '|',
             quoteCharacter = '~',
             value = {
-                "'hostPID':true,'shareProcessNamespace':true|spec.shareProcessNamespace: Invalid value: true: ShareProcessNamespace and HostPID cannot both be enabled",
+                "'hostPID':true,'shareProcessNamespace':true|spec.securityContext.shareProcessNamespace: Invalid value: true: ShareProcessNamespace and HostPID cannot both be enabled",
                 "'hostUsers':false,'hostNetwork':true|spec.hostNetwork: Forbidden: when `hostUsers` is false",
                 "'securityContext':{'appArmorProfile':{'type':'Localhost'}}|spec.securityContext.appArmorProfile.localhostProfile: Required value: must be set when AppArmor type is Localhost",
                 "'volumes':[{'name':'v','secret':{'secretName':'s','defaultMode':512}}]|spec.volumes[0].secret.defaultMode: Invalid value: 512: must be a number between 0 and 0777 (octal), both inclusive",
@@ -87,8 +87,8 @@ final class WorkloadRulesTest {
             quoteCharacter = '~',
             value = {
                 "'volumeMounts':[{'name':'v','mountPath':'/v','subPath':'a','subPathExpr':'b'}]|volumeMounts[0].subPathExpr: Invalid value: \"b\": subPathExpr and subPath are mutually exclusive",
-                "'volumeMounts':[{'name':'v','mountPath':'/v','mountPropagation':'Bidirectional'}]|volumeMounts[0].mountPropagation: Forbidden: Bidirectional mount propagation is available only to privileged containers",
-                "'volumeMounts':[{'name':'v','mountPath':'/v','recursiveReadOnly':'Enabled'}]|volumeMounts[0].recursiveReadOnly: Forbidden: may only be specified when readOnly is true",
+                "'volumeMounts':[{'name':'v','mountPath':'/v','mountPropagation':'Bidirectional'}]|volumeMounts.mountPropagation: Forbidden: Bidirectional mount propagation is available only to privileged containers",
+                "'volumeMounts':[{'name':'v','mountPath':'/v','recursiveReadOnly':'Enabled'}]|volumeMounts.recursiveReadOnly: Forbidden: may only be specified when readOnly is true",
                 "'readinessProbe':{'tcpSocket':{'port':1},'terminationGracePeriodSeconds':5}|readinessProbe.terminationGracePeriodSeconds: Invalid value: 5: must not be set for readinessProbes",
                 "'ports':[{'containerPort':1,'hostPort':80},{'containerPort':2,'hostPort':80}]|ports[1].hostPort: Duplicate value: \"TCP//80\""
             })

@@ -4,6 +4,7 @@ import static io.kvorum.apimachinery.tree.Tree.ensureObject;
 import static io.kvorum.apimachinery.tree.Tree.fill;
 import static io.kvorum.apimachinery.tree.Tree.objects;
 
+import io.kvorum.apimachinery.naming.Names;
 import io.kvorum.apimachinery.selector.FieldLabels;
 import io.kvorum.apimachinery.table.Column;
 import io.kvorum.apimachinery.table.HumanDuration;
@@ -78,7 +79,10 @@ public final class Job implements Kind {
     @Override
     public void prepareCreate(ObjectNode job) {
         JobSelector.generate(job);
-        PodDefaults.labelsFromTemplate(job);
+        // A name that is no label value is reported once, for the template.
+        if (Names.labelValue(Tree.text(job, "metadata", "name")).isEmpty()) {
+            PodDefaults.labelsFromTemplate(job);
+        }
     }
 
     @Override

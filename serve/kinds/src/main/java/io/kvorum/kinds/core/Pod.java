@@ -35,10 +35,7 @@ public final class Pod implements Kind {
             .withAbsent("false", "spec.hostNetwork")
             .from("spec.host", "", "spec.nodeName");
     private static final List<AddressField> ADDRESSES = Stream.concat(
-                    PodSpecRules.addressFields("spec").stream(),
-                    Stream.of(
-                            AddressField.address("status.podIPs[].ip").judgedByRules(),
-                            AddressField.address("status.hostIPs[].ip").judgedByRules()))
+                    PodSpecRules.addressFields("spec").stream(), PodRules.STATUS_ADDRESSES.stream())
             .toList();
     private static final long STANDARD_GRACE_SECONDS = 30;
 

@@ -5,6 +5,8 @@ import io.kvorum.apimachinery.validation.Field;
 import io.kvorum.apimachinery.validation.KindRules;
 import io.kvorum.apimachinery.validation.Place;
 import io.kvorum.apimachinery.validation.Problems;
+import io.kvorum.kinds.AddressField;
+import io.kvorum.kinds.AddressNotation;
 import io.kvorum.kinds.pod.PodAnnotations;
 import io.kvorum.kinds.pod.PodSpecRules;
 import io.kvorum.kinds.pod.PodUpdateRules;
@@ -19,6 +21,9 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** Validates Pods. Stateless. */
 final class PodRules implements KindRules {
+    static final List<AddressField> STATUS_ADDRESSES = List.of(
+            AddressField.address("status.podIPs[].ip").judgedByRules(),
+            AddressField.address("status.hostIPs[].ip").judgedByRules());
     private static final String EPHEMERAL = "ephemeralContainers";
 
     @Override
@@ -95,6 +100,11 @@ final class PodRules implements KindRules {
     @Override
     public void checkStatusChange(ObjectNode object, ObjectNode before, Problems problems) {
         PodStatusRules.checkChange(Field.root(object, problems), before);
+    }
+
+    @Override
+    public void warnOfStatus(ObjectNode object, ObjectNode before, List<String> warnings) {
+        warnings.addAll(AddressNotation.warnings(STATUS_ADDRESSES, object));
     }
 
     @Override

@@ -82,8 +82,8 @@ public final class PlacementRules {
         List<Field> keys = holder.get("matchLabelKeys").items();
         Set<String> repeated = repeatedKeys(selector);
         Set<String> mismatched = new HashSet<>(holder.get("mismatchLabelKeys").texts());
-        for (int i = 0; i < keys.size(); i++) {
-            if (repeated.contains(keys.get(i).text())) {
+        for (int i = keys.size() - 1; i >= 0; i--) {
+            if (repeated.remove(keys.get(i).text())) {
                 keys.get(i).reportedAt(holder.item(i)).invalid("exists in both matchLabelKeys and labelSelector");
             }
             if (mismatched.contains(keys.get(i).text())) {

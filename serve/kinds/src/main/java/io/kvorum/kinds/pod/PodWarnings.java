@@ -4,6 +4,7 @@ import io.kvorum.apimachinery.naming.Names;
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.validation.Field;
 import io.kvorum.apimachinery.validation.Problems;
+import io.kvorum.kinds.DeprecatedNodeLabels;
 import io.kvorum.kinds.pod.volume.VolumeWarnings;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -18,16 +19,6 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** Warns of pod specs that are valid but usually mistakes. Stateless. */
 public final class PodWarnings {
-    private static final Map<String, String> DEPRECATED_NODE_LABELS = Map.of(
-            "beta.kubernetes.io/arch", "deprecated since v1.14; use \"kubernetes.io/arch\" instead",
-            "beta.kubernetes.io/os", "deprecated since v1.14; use \"kubernetes.io/os\" instead",
-            "beta.kubernetes.io/instance-type",
-                    "deprecated since v1.17; use \"node.kubernetes.io/instance-type\" instead",
-            "failure-domain.beta.kubernetes.io/region",
-                    "deprecated since v1.17; use \"topology.kubernetes.io/region\" instead",
-            "failure-domain.beta.kubernetes.io/zone",
-                    "deprecated since v1.17; use \"topology.kubernetes.io/zone\" instead",
-            "node-role.kubernetes.io/master", "use \"node-role.kubernetes.io/control-plane\" instead");
     private static final Map<String, String> DEPRECATED_ANNOTATIONS = Map.of(
             "scheduler.alpha.kubernetes.io/critical-pod",
                     "non-functional in v1.16+; use the \"priorityClassName\" field instead",
@@ -110,17 +101,16 @@ public final class PodWarnings {
     }
 
     private void placement(Field spec) {
-        spec.get("nodeSelector").entries().forEach((key, label) -> {
-            if (DEPRECATED_NODE_LABELS.containsKey(key)) {
-                warn(label, DEPRECATED_NODE_LABELS.get(key));
-            }
-        });
+        spec.get("nodeSelector")
+                .entries()
+                .forEach((key, label) -> DeprecatedNodeLabels.warn(label.place(), key, warnings));
         Field nodes = spec.get("affinity", "nodeAffinity");
         nodes.get(PlacementRules.REQUIRED, "nodeSelectorTerms").items().forEach(this::nodeTerm);
         nodes.get(PlacementRules.PREFERRED).items().forEach(preferred -> nodeTerm(preferred.get("preference")));
         List<Field> selecting = PlacementRules.podAffinityTerms(spec);
         for (Field constraint : spec.get("topologySpreadConstraints").items()) {
-            nodeLabel(constraint.get("topologyKey"));
+            Field key = constraint.get("topologyKey");
+            DeprecatedNodeLabels.warn(key.place(), key.text(), warnings);
             selecting.add(constraint);
         }
         selecting.stream()
@@ -130,17 +120,11 @@ public final class PodWarnings {
     }
 
     private void nodeTerm(Field term) {
+        DeprecatedNodeLabels.warnOfTerm(term.value(), term.place(), warnings);
         for (Field expression : term.get("matchExpressions").items()) {
-            nodeLabel(expression.get("key"));
             for (Field value : expression.get("values").items()) {
                 Names.labelValue(value.text()).forEach(why -> warn(value, value.text() + " is invalid, " + why));
             }
-        }
-    }
-
-    private void nodeLabel(Field key) {
-        if (DEPRECATED_NODE_LABELS.containsKey(key.text())) {
-            warn(key, key.text() + " is " + DEPRECATED_NODE_LABELS.get(key.text()));
         }
     }
 

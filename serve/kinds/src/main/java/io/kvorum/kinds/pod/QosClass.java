@@ -13,18 +13,16 @@ public final class QosClass {
     private QosClass() {}
 
     /**
-     * BestEffort asks for nothing; Guaranteed limits cpu and memory to what it asks for: of the pod as a whole where that is said,
-     * otherwise of every container.
+     * BestEffort has no requests or limits; Guaranteed has CPU and memory limits that equal its requests. As upstream, only
+     * {@code spec.resources} counts if it is present, even if it is empty.
      */
     public static String of(JsonNode spec) {
-        Asked whole = Asked.of(spec);
-        if (whole.anything()) {
-            return whole.guaranteed() ? "Guaranteed" : "Burstable";
-        }
-        List<Asked> containers = Stream.of("initContainers", "containers")
-                .flatMap(list -> Tree.objects(spec, list).stream())
-                .map(Asked::of)
-                .toList();
+        List<Asked> containers = Tree.has(spec, "resources")
+                ? List.of(Asked.of(spec))
+                : Stream.of("initContainers", "containers")
+                        .flatMap(list -> Tree.objects(spec, list).stream())
+                        .map(Asked::of)
+                        .toList();
         if (containers.stream().noneMatch(Asked::anything)) {
             return "BestEffort";
         }

@@ -17,6 +17,9 @@ public final class ClaimSpecRules {
     private ClaimSpecRules() {}
 
     public static void check(Field spec) {
+        if (spec.get("accessModes").isEmpty()) {
+            spec.get("accessModes").required("at least 1 access mode is required");
+        }
         accessModes(spec.get("accessModes"));
         SelectorRules.labels(spec.get("selector"));
         Field storage = spec.get("resources", "requests", "storage")
@@ -30,10 +33,7 @@ public final class ClaimSpecRules {
         dataSources(spec);
     }
 
-    private static void accessModes(Field modes) {
-        if (modes.isEmpty()) {
-            modes.required("at least 1 access mode is required");
-        }
+    public static void accessModes(Field modes) {
         modes.items().forEach(mode -> mode.reportedAt(modes).oneOf(ACCESS_MODES));
         List<String> given = modes.texts();
         if (given.contains("ReadWriteOncePod")
