@@ -29,30 +29,45 @@ final class EndpointSliceRules implements KindRules {
         Field type = slice.get("addressType");
         type.requireOneOf(List.of("FQDN", "IPv4", "IPv6"));
         if (slice.get("endpoints").maxItems(MAX_ENDPOINTS)) {
-            slice.get("endpoints").items().forEach(endpoint -> endpoint(endpoint, type.text()));
+            slice.get("endpoints").items().forEach(EndpointSliceRules::endpoint);
         }
         if (slice.get("ports").maxItems(MAX_PORTS)) {
             ports(slice.get("ports"));
         }
     }
 
-    private static void endpoint(Field endpoint, String type) {
+    private static void endpoint(Field endpoint) {
         Field addresses = endpoint.get("addresses");
         if (addresses.isEmpty()) {
             addresses.required("must contain at least 1 address");
         }
         addresses.maxItems(MAX_ADDRESSES);
-        for (Field address : addresses.items()) {
-            switch (type) {
-                case "FQDN" -> address.requireAndCheck(Names::fullyQualifiedDomain);
-                case "IPv4", "IPv6" -> address(address, addresses, type);
-                default -> {}
-            }
-        }
         endpoint.get("nodeName").checkIfPresent(Names::dns1123Subdomain);
         endpoint.get("hostname").checkIfPresent(Names::dns1123Label);
         hints(endpoint.get("hints", "forZones"), Names::labelValue);
         hints(endpoint.get("hints", "forNodes"), Names::dns1123Subdomain);
+    }
+
+    @Override
+    public void checkNew(ObjectNode object, Problems problems) {
+        addresses(Field.root(object, problems), Set.of());
+    }
+
+    /** @param stored the addresses that were accepted earlier, which are not validated again */
+    private static void addresses(Field slice, Set<String> stored) {
+        String type = slice.get("addressType").text();
+        for (Field endpoint : slice.get("endpoints").items()) {
+            Field addresses = endpoint.get("addresses");
+            addresses.items().stream()
+                    .filter(address -> !stored.contains(address.text()))
+                    .forEach(address -> {
+                        switch (type) {
+                            case "FQDN" -> address.requireAndCheck(Names::fullyQualifiedDomain);
+                            case "IPv4", "IPv6" -> address(address, addresses, type);
+                            default -> {}
+                        }
+                    });
+        }
     }
 
     private static void address(Field address, Field addresses, String type) {
@@ -97,6 +112,9 @@ final class EndpointSliceRules implements KindRules {
     @Override
     public void checkChange(ObjectNode object, ObjectNode before, Problems problems) {
         problems.unchanged(Place.of("addressType"), Tree.at(object, "addressType"), Tree.at(before, "addressType"));
+        Set<String> stored = new HashSet<>();
+        Tree.objects(before, "endpoints").forEach(endpoint -> stored.addAll(Tree.texts(endpoint, "addresses")));
+        addresses(Field.root(object, problems), stored);
     }
 
     @Override
