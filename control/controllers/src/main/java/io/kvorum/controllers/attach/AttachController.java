@@ -136,11 +136,17 @@ public final class AttachController extends KeyedController {
                     nameOnNode(volume.get()).filter(news::contains).isPresent());
             return Result.done();
         }
-        if (attachment.isEmpty() || attachment.get().getMetadata().getDeletionTimestamp() != null) {
+        if (attachment.filter(AttachController::mayDetach).isEmpty()) {
             unwantedSinceNanos.remove(key);
             return Result.done();
         }
         return detach(key, attachment.get(), volume);
+    }
+
+    /** Attachments that a user created under another name are left alone. */
+    private static boolean mayDetach(VolumeAttachment attachment) {
+        return attachment.getMetadata().getName().startsWith("csi-")
+                && attachment.getMetadata().getDeletionTimestamp() == null;
     }
 
     private static Predicate<VolumeAttachment> isOf(String volume) {

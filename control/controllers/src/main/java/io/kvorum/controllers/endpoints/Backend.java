@@ -30,8 +30,8 @@ record Backend(Pod pod, List<Port> ports) {
                 && !pod.getStatus().getPodIP().isEmpty();
     }
 
-    /** Empty when the pod has none of the ports that the Service names. */
-    static Optional<Backend> of(Service service, Pod pod) {
+    /** Leaves out the named ports that the pod does not have. */
+    static Backend of(Service service, Pod pod) {
         List<Port> ports = new ArrayList<>();
         List<ServicePort> wanted = service.getSpec().getPorts();
         for (ServicePort port : wanted) {
@@ -43,7 +43,7 @@ record Backend(Pod pod, List<Port> ports) {
                             number,
                             Optional.ofNullable(port.getAppProtocol()))));
         }
-        return ports.isEmpty() && !wanted.isEmpty() ? Optional.empty() : Optional.of(new Backend(pod, ports));
+        return new Backend(pod, ports);
     }
 
     private static OptionalInt number(ServicePort port, String protocol, Pod pod) {

@@ -24,6 +24,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 
 /** Keeps the older Endpoints object of each Service with a selector. Reads Services and pods; writes those objects. */
 public final class EndpointsController extends KeyedController {
@@ -36,6 +37,8 @@ public final class EndpointsController extends KeyedController {
     private final Informer<Service> services;
     private final Informer<Pod> pods;
     private final Informer<Endpoints> endpoints;
+    /** UIDs of the Endpoints that existed when their Service was deleted, until they are deleted too. */
+    private final Map<ObjectKey, String> ofDeletedServices = new ConcurrentHashMap<>();
 
     public EndpointsController(ControllerContext context) {
         super("endpoints", 4);
@@ -43,7 +46,16 @@ public final class EndpointsController extends KeyedController {
         this.services = context.informers().of(Service.class);
         this.pods = context.informers().of(Pod.class);
         this.endpoints = context.informers().of(Endpoints.class);
-        follow(services);
+        services.onChange((before, after) -> {
+            ObjectKey key = ObjectKey.of(newest(before, after));
+            if (after == null) {
+                endpoints
+                        .find(key)
+                        .ifPresent(left ->
+                                ofDeletedServices.put(key, left.getMetadata().getUid()));
+            }
+            enqueue(key);
+        });
         ServicePods.follow(pods, services, this::enqueue);
         endpoints.onChange((before, after) -> {
             Endpoints changed = newest(before, after);
@@ -57,9 +69,14 @@ public final class EndpointsController extends KeyedController {
     protected Result reconcile(ObjectKey key) {
         Optional<Service> found = services.find(key);
         Optional<Endpoints> present = endpoints.find(key);
+        String deleted = ofDeletedServices.getOrDefault(key, "");
         if (found.isEmpty()) {
-            present.filter(EndpointsController::isOurs)
+            present.filter(orphan -> isOurs(orphan)
+                            || deleted.equals(orphan.getMetadata().getUid()))
                     .ifPresent(orphan -> context.api().delete(orphan, ObjectApi.Dependents.BACKGROUND));
+        }
+        ofDeletedServices.remove(key, deleted);
+        if (found.isEmpty()) {
             return Result.done();
         }
         Service service = found.get();
@@ -126,13 +143,15 @@ public final class EndpointsController extends KeyedController {
         boolean publishes = Values.isTrue(service.getSpec().getPublishNotReadyAddresses());
         Map<List<Backend.Port>, Addresses> groups = new LinkedHashMap<>();
         pods.stream().limit(MOST).forEach(pod -> {
-            Optional<Backend> backend = Backend.of(service, pod);
-            Optional<String> address = backend.flatMap(known -> known.address(family));
+            Backend backend = Backend.of(service, pod);
+            Optional<String> address = backend.address(family);
+            boolean hasPorts =
+                    !backend.ports().isEmpty() || service.getSpec().getPorts().isEmpty();
             boolean isReady = publishes || (PodState.isReady(pod) && !PodState.isDeleting(pod));
             boolean isListed = isReady || (!PodState.isDeleting(pod) && mayBecomeReady(pod));
-            if (address.isPresent() && isListed) {
+            if (address.isPresent() && hasPorts && isListed) {
                 Addresses group = groups.computeIfAbsent(
-                        backend.get().ports(), fresh -> new Addresses(new ArrayList<>(), new ArrayList<>()));
+                        backend.ports(), fresh -> new Addresses(new ArrayList<>(), new ArrayList<>()));
                 (isReady ? group.ready : group.notReady).add(address(service, pod, address.get()));
             }
         });

@@ -59,11 +59,11 @@ final class Slices {
         Map<Group, List<Endpoint>> groups = new LinkedHashMap<>();
         for (String family : families(service, pods)) {
             for (Pod pod : pods) {
-                Optional<Backend> backend = Backend.of(service, pod);
-                Optional<String> address = backend.flatMap(known -> known.address(family));
-                address.ifPresent(found -> groups.computeIfAbsent(
-                                new Group(family, backend.get().ports()), fresh -> new ArrayList<>())
-                        .add(endpoint(service, pod, found, zoneOf)));
+                Backend backend = Backend.of(service, pod);
+                backend.address(family)
+                        .ifPresent(found -> groups.computeIfAbsent(
+                                        new Group(family, backend.ports()), fresh -> new ArrayList<>())
+                                .add(endpoint(service, pod, found, zoneOf)));
             }
             boolean isEmpty = groups.keySet().stream().noneMatch(group -> group.family.equals(family));
             if (isEmpty) {

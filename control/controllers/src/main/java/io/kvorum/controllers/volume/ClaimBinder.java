@@ -17,6 +17,7 @@ import io.kvorum.client.VolumeMatch;
 import io.kvorum.controllers.ControllerContext;
 import io.kvorum.controllers.KeyedController;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -248,6 +249,8 @@ public final class ClaimBinder extends KeyedController {
                 live -> new PersistentVolumeClaimBuilder(live)
                         .editOrNewStatus()
                         .withPhase("Lost")
+                        .withAccessModes(List.of())
+                        .withCapacity(Map.of())
                         .endStatus()
                         .build());
         events().warning(claim, reason, message);

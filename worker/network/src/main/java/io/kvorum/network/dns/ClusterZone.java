@@ -187,7 +187,8 @@ final class ClusterZone {
 
     /** SRV records of the ports whose {@code name/_protocol} is wanted. */
     private ZoneAnswer srv(Question question, Service service, Predicate<String> wanted) {
-        List<Record> records = new ArrayList<>();
+        record Target(int port, Name name) {}
+        List<Target> targets = new ArrayList<>();
         List<Record> additional = new ArrayList<>();
         Name host = nameOf(service);
         if (isHeadless(service)) {
@@ -196,7 +197,7 @@ final class ClusterZone {
                         .filter(port -> wanted.test(port.name() + "/_" + port.protocol()))
                         .forEach(port -> {
                             Name target = below(host, endpoint.label());
-                            records.add(srv(question.name(), port.number(), target));
+                            targets.add(new Target(port.number(), target));
                             additional.add(address(target, TTL_SECONDS, endpoint.address()));
                         });
             }
@@ -204,16 +205,17 @@ final class ClusterZone {
             for (ServicePort port : service.getSpec().getPorts()) {
                 String name = Optional.ofNullable(port.getName()).orElse("");
                 if (wanted.test(name + "/_" + protocol(port.getProtocol()))) {
-                    records.add(srv(question.name(), port.getPort(), host));
+                    targets.add(new Target(port.getPort(), host));
                 }
             }
             service.getSpec().getClusterIPs().forEach(each -> additional.add(address(host, TTL_SECONDS, each)));
         }
+        int weight = Math.max(1, 100 / Math.max(1, targets.size())); // percent, as in CoreDNS
+        List<Record> records = targets.stream()
+                .<Record>map(target ->
+                        new SRVRecord(question.name(), DClass.IN, TTL_SECONDS, 0, weight, target.port(), target.name()))
+                .toList();
         return new Found(records, additional.stream().distinct().toList());
-    }
-
-    private static Record srv(Name name, int port, Name target) {
-        return new SRVRecord(name, DClass.IN, TTL_SECONDS, 0, 100, port, target);
     }
 
     private ZoneAnswer pods(Question question, List<String> path) {

@@ -43,6 +43,7 @@ final class EndpointNodes {
         int port = status.map(NodeStatus::getDaemonEndpoints)
                 .map(daemons -> daemons.getKubeletEndpoint())
                 .map(kubelet -> kubelet.getPort())
+                .filter(given -> given > 0)
                 .orElse(USUAL_KUBELET_PORT);
         return status.stream()
                 .flatMap(known -> known.getAddresses().stream())
