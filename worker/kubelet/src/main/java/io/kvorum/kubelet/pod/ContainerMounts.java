@@ -16,13 +16,19 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.function.BooleanSupplier;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Works out what is mounted into a container: volumes, /etc/hosts, the termination message file. One pod's thread. */
 final class ContainerMounts {
     private static final String REASON = "CreateContainerConfigError";
+    /** An escaped dollar sign, or a reference with the variable's name as group 1. */
+    private static final Pattern VARIABLE = Pattern.compile("\\$\\$|\\$\\(([^)]{0,1000})\\)");
 
     private final PodVolumes volumes;
     private final Path podFolder;
@@ -112,10 +118,29 @@ final class ContainerMounts {
     }
 
     private static String subPath(VolumeMount mount, Map<String, String> environment) {
-        if (mount.getSubPathExpr() != null && !mount.getSubPathExpr().isEmpty()) {
-            return VariableExpansion.expand(mount.getSubPathExpr(), environment);
+        String expression = Objects.requireNonNullElse(mount.getSubPathExpr(), "");
+        if (expression.isEmpty()) {
+            return Objects.requireNonNullElse(mount.getSubPath(), "");
         }
-        return Optional.ofNullable(mount.getSubPath()).orElse("");
+        // without this check, the container would get the whole volume or another pod's directory
+        String missing = VARIABLE.matcher(expression)
+                .results()
+                .flatMap(match -> Stream.ofNullable(match.group(1)))
+                .filter(name -> environment.getOrDefault(name, "").isEmpty())
+                .distinct()
+                .sorted()
+                .collect(Collectors.joining(", "));
+        if (!missing.isEmpty()) {
+            throw new SetupFailed(REASON, "missing value for " + missing);
+        }
+        String path = VariableExpansion.expand(expression, environment);
+        if (path.startsWith("/")) {
+            throw new SetupFailed(REASON, "error SubPath `%s` must not be an absolute path".formatted(path));
+        }
+        if (List.of(path.split("/")).contains("..")) {
+            throw new SetupFailed(REASON, "unable to provision SubPath `%s`: must not contain '..'".formatted(path));
+        }
+        return path;
     }
 
     private static MountPropagation propagation(VolumeMount mount) {

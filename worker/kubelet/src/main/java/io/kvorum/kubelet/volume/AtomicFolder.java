@@ -97,7 +97,7 @@ final class AtomicFolder {
         Path fresh = staging.resolve("..new");
         Folders.delete(fresh);
         Files.createDirectories(fresh);
-        permit(fresh, 0755);
+        permit(fresh, directoryMode());
         for (var file : files.entrySet()) {
             writeFile(fresh, file.getKey(), file.getValue());
         }
@@ -113,7 +113,7 @@ final class AtomicFolder {
             dated = dated.resolve(above);
             if (!above.toString().isEmpty() && !Files.isDirectory(dated)) {
                 Files.createDirectory(dated);
-                permit(dated, 0755);
+                permit(dated, directoryMode());
             }
         }
         Files.write(file, content.bytes().toByteArray());
@@ -121,6 +121,10 @@ final class AtomicFolder {
             Files.setAttribute(file, "unix:uid", content.owner().get().intValue());
         }
         permit(file, group.isPresent() ? content.mode() | 0440 : content.mode());
+    }
+
+    private int directoryMode() {
+        return group.isPresent() ? 02755 : 0755;
     }
 
     private void permit(Path file, int mode) throws IOException {

@@ -26,8 +26,9 @@ import java.util.stream.Stream;
 
 /** Folders that live as long as their pod, on the disk or in memory. Any thread, but one pod on one thread at a time. */
 final class EmptyDirs {
-    private static final int EVERYBODY = 0777;
-    private static final int GROUP_TOO = 02777;
+    static final int STICKY = 01000;
+    private static final int WORLD_WRITABLE = 0777;
+    private static final int SETGID = 02000;
     private static final String HUGE_PAGES = "HugePages";
     /** Nothing else may follow the size: it becomes one of the mount's options. */
     private static final Pattern HUGE_PAGES_OF_SIZE = Pattern.compile(HUGE_PAGES + "-([1-9][0-9]*[KMG]i)");
@@ -41,7 +42,7 @@ final class EmptyDirs {
     /** Makes it unless it is there; {@code staging} is a folder on the same file system that no container sees. */
     void prepare(EmptyDirVolumeSource source, PodFields fields, Path place, Path staging) throws IOException {
         Optional<Long> group = ClaimedVolumes.groupOf(fields.pod());
-        int mode = group.isPresent() ? GROUP_TOO : EVERYBODY;
+        int mode = mode(group);
         switch (Optional.ofNullable(source.getMedium()).orElse("")) {
             case "" -> {
                 if (!Files.isDirectory(place, LinkOption.NOFOLLOW_LINKS)) {
@@ -51,7 +52,7 @@ final class EmptyDirs {
             case "Memory" -> {
                 if (!mounts.isMounted(place)) {
                     Files.createDirectories(place);
-                    mounts.mountTmpfs(place, new Tmpfs(sizeInMemory(source, fields), mode, group, true));
+                    mounts.mountTmpfs(place, new Tmpfs(sizeInMemory(source, fields), mode | STICKY, group, true));
                 }
             }
             default -> {
@@ -66,6 +67,11 @@ final class EmptyDirs {
                 }
             }
         }
+    }
+
+    /** The mode of a volume's top directory. */
+    static int mode(Optional<Long> group) {
+        return group.isPresent() ? WORLD_WRITABLE | SETGID : WORLD_WRITABLE;
     }
 
     /** Of {@code HugePages-2Mi}, or the one that the pod's containers ask for. */
@@ -93,7 +99,7 @@ final class EmptyDirs {
     }
 
     /** At once with its owner and mode, which a container may change later and nobody sets again. */
-    private static void make(Path place, Path staging, int mode, Optional<Long> group) throws IOException {
+    static void make(Path place, Path staging, int mode, Optional<Long> group) throws IOException {
         Path fresh = staging.resolve("..empty");
         Folders.delete(fresh);
         Files.createDirectories(fresh);

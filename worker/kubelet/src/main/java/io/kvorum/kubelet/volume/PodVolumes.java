@@ -2,6 +2,7 @@ package io.kvorum.kubelet.volume;
 
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Volume;
+import io.fabric8.kubernetes.api.model.VolumeMount;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.kvorum.client.PodClaims;
 import io.kvorum.files.Folders;
@@ -32,6 +33,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The volumes of the pods on this node, below {@code /var/lib/kubelet/pods/UID/volumes}. Any thread, but one pod on one
@@ -117,7 +119,7 @@ public final class PodVolumes {
         SortedMap<String, PreparedVolume> before = known.getOrDefault(uid, Collections.emptySortedMap());
         SortedMap<String, PreparedVolume> places = new TreeMap<>();
         ProjectionBudget budget = new ProjectionBudget(largeVolumes);
-        for (Volume volume : fields.pod().getSpec().getVolumes()) {
+        for (Volume volume : needed(fields.pod())) {
             try {
                 places.put(volume.getName(), prepareOne(volume, fields, stage, budget));
             } catch (SetupFailed failure) {
@@ -136,6 +138,20 @@ public final class PodVolumes {
         known.put(uid, places);
         claimFolders.keep(fields.pod(), places);
         return places;
+    }
+
+    /** Storage is mounted even if unused, because it cannot be added for an ephemeral container once the pod runs. */
+    private static List<Volume> needed(Pod pod) {
+        Set<String> mounted = Stream.concat(
+                        ClaimUse.containers(pod).flatMap(container -> container.getVolumeMounts().stream()),
+                        pod.getSpec().getEphemeralContainers().stream()
+                                .flatMap(container -> container.getVolumeMounts().stream()))
+                .map(VolumeMount::getName)
+                .collect(Collectors.toSet());
+        return pod.getSpec().getVolumes().stream()
+                .filter(volume -> mounted.contains(volume.getName())
+                        || !(ProjectedFiles.isProjected(volume) || volume.getHostPath() != null))
+                .toList();
     }
 
     private static SetupFailed failed(Volume volume, String reason, String why) {
@@ -220,9 +236,12 @@ public final class PodVolumes {
     private Path fromApi(Volume volume, PodFields fields, Stage stage, ProjectionBudget budget) throws IOException {
         SortedMap<String, FileContent> files = projected.of(volume, fields, budget);
         Path place = place(paths, fields.pod(), volume);
-        boolean inMemory = volume.getConfigMap() == null && holdInMemory(place, stage);
-        new AtomicFolder(place, inMemory ? place : staging(fields.pod()), ClaimedVolumes.groupOf(fields.pod()))
-                .write(files, clock.instant());
+        Optional<Long> group = ClaimedVolumes.groupOf(fields.pod());
+        boolean inMemory = volume.getConfigMap() == null && holdInMemory(place, stage, group);
+        if (!Files.exists(place)) {
+            EmptyDirs.make(place, staging(fields.pod()), EmptyDirs.mode(group), group);
+        }
+        new AtomicFolder(place, inMemory ? place : staging(fields.pod()), group).write(files, clock.instant());
         return place;
     }
 
@@ -230,7 +249,7 @@ public final class PodVolumes {
      * Secrets never reach the disk. False for plain files of an earlier version that running containers still read: they
      * are kept fresh and go when the pod begins anew.
      */
-    private boolean holdInMemory(Path place, Stage stage) throws IOException {
+    private boolean holdInMemory(Path place, Stage stage, Optional<Long> group) throws IOException {
         if (mounts.isMounted(place)) {
             return true;
         }
@@ -239,7 +258,7 @@ public final class PodVolumes {
         }
         Folders.delete(place);
         Files.createDirectories(place);
-        mounts.mountTmpfs(place, new Tmpfs(0, 0755, Optional.empty(), false));
+        mounts.mountTmpfs(place, new Tmpfs(0, EmptyDirs.mode(group) | EmptyDirs.STICKY, group, false));
         return true;
     }
 

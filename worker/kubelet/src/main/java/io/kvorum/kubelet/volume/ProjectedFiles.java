@@ -118,13 +118,11 @@ final class ProjectedFiles {
         return new SetupFailed(REASON, "source " + source + " of a projected volume is not supported on this node");
     }
 
-    /** For the pod's group, else for the one user that all containers run as, else for everybody. */
+    /** Readable by the pod's group and by the one user that all containers run as; without either, by all users. */
     private static FileContent tokenFile(Bytes token, int mode, Pod pod) {
-        if (ClaimedVolumes.groupOf(pod).isPresent()) {
-            return new FileContent(token, ONLY_OWNER);
-        }
         Optional<Long> user = onlyUser(pod);
-        return new FileContent(token, user.isPresent() ? ONLY_OWNER : mode, user);
+        boolean isRestricted = user.isPresent() || ClaimedVolumes.groupOf(pod).isPresent();
+        return new FileContent(token, isRestricted ? ONLY_OWNER : mode, user);
     }
 
     private static Optional<Long> onlyUser(Pod pod) {
@@ -179,7 +177,13 @@ final class ProjectedFiles {
         found.map(ConfigMap::getData).ifPresent(texts -> texts.forEach((key, text) -> data.put(key, Bytes.utf8(text))));
         found.map(ConfigMap::getBinaryData)
                 .ifPresent(texts -> texts.forEach((key, text) -> data.put(key, decoded(text))));
-        addKeys("configmap", data, items, mode, Boolean.TRUE.equals(optional), files);
+        addKeys(
+                "configmap references non-existent config key: ",
+                data,
+                items,
+                mode,
+                Boolean.TRUE.equals(optional),
+                files);
     }
 
     private void addSecret(
@@ -195,11 +199,11 @@ final class ProjectedFiles {
         }
         SortedMap<String, Bytes> data = new TreeMap<>();
         found.map(Secret::getData).ifPresent(texts -> texts.forEach((key, text) -> data.put(key, decoded(text))));
-        addKeys("secret", data, items, mode, Boolean.TRUE.equals(optional), files);
+        addKeys("references non-existent secret key: ", data, items, mode, Boolean.TRUE.equals(optional), files);
     }
 
     private static void addKeys(
-            String kind,
+            String missingKey,
             SortedMap<String, Bytes> data,
             @Nullable List<KeyToPath> items,
             int mode,
@@ -214,7 +218,7 @@ final class ProjectedFiles {
             if (bytes != null) {
                 files.put(item.getPath(), new FileContent(bytes, requireNonNullElse(item.getMode(), mode)));
             } else if (!optional) {
-                throw new SetupFailed(REASON, kind + " references non-existent key: " + item.getKey());
+                throw new SetupFailed(REASON, missingKey + item.getKey());
             }
         }
     }
