@@ -1,5 +1,7 @@
 package io.kvorum.client;
 
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.Nulls;
 import io.fabric8.kubernetes.api.model.DefaultKubernetesResourceList;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.ListMeta;
@@ -8,6 +10,7 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.util.List;
 import tools.jackson.core.type.TypeReference;
 import tools.jackson.databind.JavaType;
 import tools.jackson.databind.JsonNode;
@@ -23,7 +26,13 @@ final class ModelSerialization extends KubernetesSerialization {
 
     /** With Jackson 2's defaults, as the library's own has it. To find the classes of all kinds by itself, it would load them. */
     ModelSerialization() {
-        super(JsonMapper.builderWithJackson2Defaults().build(), false);
+        super(
+                JsonMapper.builderWithJackson2Defaults()
+                        // the API writes some empty lists as null, and the getters must still return a list
+                        .withConfigOverride(
+                                List.class, list -> list.setNullHandling(JsonSetter.Value.forValueNulls(Nulls.SKIP)))
+                        .build(),
+                false);
     }
 
     @Override

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.DefaultKubernetesResourceList;
 import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSlice;
 import java.io.ByteArrayInputStream;
 import java.lang.reflect.Type;
 import java.nio.charset.StandardCharsets;
@@ -63,5 +64,13 @@ class ModelSerializationTest {
                         return type;
                     }
                 });
+    }
+
+    @Test
+    void aNullListIsReadAsEmpty() {
+        EndpointSlice slice = Json.read("{\"endpoints\": null, \"ports\": null}", EndpointSlice.class);
+
+        assertThat(slice.getEndpoints()).isEmpty();
+        assertThat(slice.getPorts()).isEmpty();
     }
 }

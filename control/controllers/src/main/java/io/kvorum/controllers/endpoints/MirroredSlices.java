@@ -11,6 +11,7 @@ import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSlice;
 import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSliceBuilder;
 import io.kvorum.controllers.Owners;
 import io.kvorum.controllers.Values;
+import io.kvorum.model.IpNetwork;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -67,7 +68,9 @@ final class MirroredSlices {
         List<Endpoint> group = groups.computeIfAbsent(new Group(family, ports), fresh -> new ArrayList<>());
         if (group.size() < MOST) {
             group.add(new EndpointBuilder()
-                    .withAddresses(address.getIp())
+                    .withAddresses(IpNetwork.address(address.getIp())
+                            .map(IpNetwork::addressText)
+                            .orElse(address.getIp()))
                     .withNewConditions()
                     .withReady(isReady)
                     .endConditions()

@@ -2,6 +2,7 @@ package io.kvorum.network.dns;
 
 import io.fabric8.kubernetes.api.model.discovery.v1.Endpoint;
 import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSlice;
+import io.kvorum.network.RuleValues;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -54,7 +55,7 @@ record NamedEndpoint(String label, String address, List<Port> ports) {
 
     private static List<Port> ports(EndpointSlice slice) {
         return Optional.ofNullable(slice.getPorts()).orElse(List.of()).stream()
-                .filter(port -> port.getPort() != null)
+                .filter(port -> RuleValues.isPort(port.getPort()))
                 .map(port -> new Port(
                         Optional.ofNullable(port.getName()).orElse(""),
                         Optional.ofNullable(port.getProtocol()).orElse("TCP").toLowerCase(Locale.ROOT),
