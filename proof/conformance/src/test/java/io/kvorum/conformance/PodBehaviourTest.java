@@ -126,19 +126,22 @@ class PodBehaviourTest {
 
     @Test
     void aPodDoesNotRunWithLessIsolationThanItWants() {
-        refused("own-users", "FailedCreatePodSandBox", "can't set `spec.hostUsers: false`");
-        refused("unsafe", "SysctlForbidden", "forbidden sysctl: \"net.core.somaxconn\"");
+        refused("own-users", "Pending", "FailedCreatePodSandBox", "can't set `spec.hostUsers: false`");
+        refused("unsafe", "Failed", "SysctlForbidden", "forbidden sysctl: \"net.core.somaxconn\"");
     }
 
-    private static void refused(String pod, String reason, String message) {
+    private static void refused(String pod, String phase, String reason, String message) {
         String events = "--field-selector=involvedObject.name=" + pod + ",reason=" + reason;
         Await.until(
                 "the refusal of " + pod,
                 SOON,
                 () -> server.kubectl("get", "events", events, "-o", "jsonpath={.items[*].message}")
                         .contains(message));
-        assertThat(server.kubectl("get", "pod", pod, "-o", "jsonpath={.status.phase}"))
-                .isEqualTo("Pending");
+        Await.until(
+                "the phase of " + pod,
+                SOON,
+                () -> server.kubectl("get", "pod", pod, "-o", "jsonpath={.status.phase}")
+                        .equals(phase));
     }
 
     @Test

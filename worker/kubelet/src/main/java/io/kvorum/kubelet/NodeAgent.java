@@ -125,6 +125,7 @@ public final class NodeAgent implements AutoCloseable {
     private final DevicePlugins devices;
     private volatile Supplier<List<Pod>> knownPods = List::of;
     private volatile Supplier<List<Node>> knownNodes = List::of;
+    private volatile Supplier<Optional<Node>> ownNode = Optional::empty;
     private volatile Supplier<SortedMap<ObjectKey, Path>> claimFolders = Collections::emptySortedMap;
     private volatile Supplier<SortedMap<String, Boolean>> answeringNodes = Collections::emptySortedMap;
     private volatile Runnable reportShutdown = () -> {};
@@ -208,8 +209,13 @@ public final class NodeAgent implements AutoCloseable {
         Housekeeping housekeeping = started(new Housekeeping(config, runtime, pressure, statistics, clock));
         EventRecorder events =
                 started(new EventRecorder(api, "kubelet", config.identity().name(), clock));
-        NodePresence presence =
-                started(new NodePresence(config, api, events, hostName, health::now, health::runtimeVersion, clock));
+        NodePresence presence = started(new NodePresence(
+                config,
+                api,
+                events,
+                hostName,
+                new NodePresence.Sources(health::now, health::runtimeVersion, () -> ownNode.get()),
+                clock));
         reportShutdown = () -> {
             health.shutDown();
             presence.reportSoon();
@@ -302,7 +308,12 @@ public final class NodeAgent implements AutoCloseable {
                 new ApiPodEvents(events),
                 probeResults,
                 new PodEnvironment.Machine(
-                        hostName, machine.processors() * 1000L, machine.memoryBytes(), machine.securityModules()),
+                        hostName,
+                        machine.processors() * 1000L,
+                        machine.memoryBytes(),
+                        machine.podDiskBytes(config.paths().kubelet()),
+                        machine.securityModules()),
+                () -> ownNode.get(),
                 clock);
         StaticPods fixed = new StaticPods(
                 config.paths().staticPods(), config.identity().name(), api, new ApiPodStatusSink(api), clock);
@@ -372,7 +383,9 @@ public final class NodeAgent implements AutoCloseable {
         ClusterDns dns = started(new ClusterDns(proxyInformers, proxyClient, dnsConfig(), clock, new SecureRandom()));
         Optional<NodeOverlay> overlay = overlayConfig().map(each -> new NodeOverlay(proxyInformers, api, each));
         overlay.ifPresent(this::started);
-        knownNodes = proxyInformers.of(Node.class)::all;
+        Informer<Node> nodes = proxyInformers.of(Node.class);
+        knownNodes = nodes::all;
+        ownNode = () -> nodes.find(ObjectKey.ofCluster(config.identity().name()));
         if (!awaitFirstLists(informers) || !awaitFirstLists(proxyInformers)) {
             return;
         }

@@ -27,7 +27,18 @@ public final class ApiPodEvents implements PodEvents {
 
     private static ObjectReference about(Pod pod, Optional<String> container) {
         ObjectReferenceBuilder reference = new ObjectReferenceBuilder(EventRecorder.reference(pod));
-        container.ifPresent(name -> reference.withFieldPath("spec.containers{" + name + "}"));
+        container.ifPresent(name -> reference.withFieldPath("spec.%s{%s}".formatted(listOf(pod, name), name)));
         return reference.build();
+    }
+
+    private static String listOf(Pod pod, String container) {
+        if (pod.getSpec().getInitContainers().stream()
+                .anyMatch(each -> each.getName().equals(container))) {
+            return "initContainers";
+        }
+        return pod.getSpec().getEphemeralContainers().stream()
+                        .anyMatch(each -> each.getName().equals(container))
+                ? "ephemeralContainers"
+                : "containers";
     }
 }

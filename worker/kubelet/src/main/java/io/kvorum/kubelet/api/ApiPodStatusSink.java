@@ -2,16 +2,22 @@ package io.kvorum.kubelet.api;
 
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodStatus;
+import io.fabric8.kubernetes.api.model.PodStatusBuilder;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.kvorum.client.ObjectApi;
 import io.kvorum.client.ObjectKey;
+import io.kvorum.kubelet.pod.PodConditions;
 import io.kvorum.kubelet.pod.PodStatusSink;
+import java.util.Objects;
 import java.util.Set;
 import tools.jackson.databind.ObjectMapper;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
-/** {@link PodStatusSink} by merge patches of the status that name the pod's uid, so that a namesake is never touched. */
+/**
+ * {@link PodStatusSink} by merge patches of the status. Each names the pod's resourceVersion, because it replaces the list of
+ * conditions, to which others write too.
+ */
 public final class ApiPodStatusSink implements PodStatusSink {
     private static final ObjectMapper JSON = new ObjectMapper();
     /** What others write into a pod's status, and the node never does. */
@@ -26,7 +32,36 @@ public final class ApiPodStatusSink implements PodStatusSink {
 
     @Override
     public void publish(Pod pod, PodStatus status) {
-        ObjectNode wanted = tree(status);
+        try {
+            patch(pod, status);
+        } catch (KubernetesClientException failure) {
+            // 409: the pod has changed. 422: it may have been replaced by one with another UID.
+            if (failure.getCode() != 409 && failure.getCode() != 422) {
+                throw failure;
+            }
+            api.find(Pod.class, ObjectKey.of(pod))
+                    .filter(stored -> stored.getMetadata()
+                            .getUid()
+                            .equals(pod.getMetadata().getUid()))
+                    .ifPresent(stored -> patchNewer(stored, status));
+        }
+    }
+
+    /** Somebody else may have ended the pod. The kubelet then computes a new status from that change. */
+    private void patchNewer(Pod stored, PodStatus status) {
+        PodStatus current = Objects.requireNonNullElseGet(stored.getStatus(), PodStatus::new);
+        boolean isOver = "Failed".equals(current.getPhase()) || "Succeeded".equals(current.getPhase());
+        if (!isOver || current.getPhase().equals(status.getPhase())) {
+            patch(
+                    stored,
+                    new PodStatusBuilder(status)
+                            .withConditions(PodConditions.merge(status.getConditions(), current.getConditions()))
+                            .build());
+        }
+    }
+
+    private void patch(Pod pod, PodStatus status) {
+        ObjectNode wanted = tree(status).remove(OF_OTHERS);
         if (pod.getStatus() != null) {
             ObjectNode before = tree(pod.getStatus());
             before.remove(OF_OTHERS);
@@ -37,16 +72,11 @@ public final class ApiPodStatusSink implements PodStatusSink {
             before.propertyNames().stream().filter(name -> !wanted.has(name)).forEach(wanted::putNull);
         }
         ObjectNode patch = JsonNodeFactory.instance.objectNode();
-        patch.putObject("metadata").put("uid", pod.getMetadata().getUid());
+        patch.putObject("metadata")
+                .put("uid", pod.getMetadata().getUid())
+                .put("resourceVersion", pod.getMetadata().getResourceVersion());
         patch.set("status", wanted);
-        try {
-            api.mergePatchStatus(Pod.class, ObjectKey.of(pod), JSON.writeValueAsString(patch));
-        } catch (KubernetesClientException failure) {
-            // 409: another pod has the name now; what this one was is of no interest any more.
-            if (failure.getCode() != 409) {
-                throw failure;
-            }
-        }
+        api.mergePatchStatus(Pod.class, ObjectKey.of(pod), JSON.writeValueAsString(patch));
     }
 
     private ObjectNode tree(PodStatus status) {

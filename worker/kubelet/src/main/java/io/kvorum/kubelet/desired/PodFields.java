@@ -10,14 +10,25 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The downward API: a pod's own fields and resources as text. Pure. */
 public record PodFields(
-        Pod pod, String nodeAddress, List<String> podAddresses, long nodeCpuMilli, long nodeMemoryBytes) {
+        Pod pod,
+        String nodeAddress,
+        List<String> podAddresses,
+        long nodeCpuMilli,
+        long nodeMemoryBytes,
+        long nodeStorageBytes) {
     public PodFields {
         podAddresses = List.copyOf(podAddresses);
+    }
+
+    /** For a node without allocatable ephemeral storage. */
+    public PodFields(Pod pod, String nodeAddress, List<String> podAddresses, long nodeCpuMilli, long nodeMemoryBytes) {
+        this(pod, nodeAddress, podAddresses, nodeCpuMilli, nodeMemoryBytes, 0);
     }
 
     /** Empty for a path that is not one of the downward API's. */
@@ -50,22 +61,38 @@ public record PodFields(
         return Optional.of(values == null ? "" : values.getOrDefault(key, ""));
     }
 
+    /** One line for each key, sorted, without a line break at the end. */
     private static String quotedPairs(@Nullable Map<String, String> values) {
-        StringBuilder out = new StringBuilder();
-        new TreeMap<>(values == null ? Map.<String, String>of() : values)
-                .forEach((key, value) ->
-                        out.append(key).append("=\"").append(escaped(value)).append("\"\n"));
-        return out.toString();
+        return new TreeMap<>(values == null ? Map.<String, String>of() : values)
+                .entrySet().stream()
+                        .map(each -> each.getKey() + "="
+                                + each.getValue()
+                                        .codePoints()
+                                        .mapToObj(PodFields::escaped)
+                                        .collect(Collectors.joining("", "\"", "\"")))
+                        .collect(Collectors.joining("\n"));
     }
 
-    private static String escaped(String value) {
-        return value.replace("\\", "\\\\")
-                .replace("\"", "\\\"")
-                .replace("\n", "\\n")
-                .replace("\t", "\\t");
+    /** As in a Go string literal. */
+    private static String escaped(int character) {
+        int named = "\\\"\007\b\f\n\r\t\013".indexOf(character);
+        if (named >= 0) {
+            return "\\" + "\\\"abfnrtv".charAt(named);
+        }
+        boolean isPrintable = switch (Character.getType(character)) {
+            case Character.CONTROL, Character.FORMAT, Character.PRIVATE_USE, Character.UNASSIGNED -> false;
+            default -> character == ' ' || !Character.isSpaceChar(character);
+        };
+        if (isPrintable) {
+            return Character.toString(character);
+        }
+        if (character < 0x80) {
+            return "\\x%02x".formatted(character);
+        }
+        return Character.isBmpCodePoint(character) ? "\\u%04x".formatted(character) : "\\U%08x".formatted(character);
     }
 
-    /** A container's request or limit divided by the divisor, rounded up; what the node has where no limit was set. */
+    /** A container's request or limit divided by the divisor, rounded up; a missing limit is the pod's, or else the node's allocatable amount. */
     public String resource(ResourceFieldSelector selector, Container own) {
         Container container = selector.getContainerName() == null
                 ? own
@@ -83,13 +110,17 @@ public record PodFields(
     }
 
     private BigDecimal amount(String resource, Container container) {
-        ResourceAmounts amounts = ResourceAmounts.of(container);
+        ResourceAmounts amounts = new PodResources(pod).of(container);
         return switch (resource) {
             case "limits.cpu" -> thousandths(amounts.cpuLimitMilli() > 0 ? amounts.cpuLimitMilli() : nodeCpuMilli);
-            case "requests.cpu" -> thousandths(amounts.cpuRequestMilli());
+            case "requests.cpu" -> thousandths(ResourceAmounts.of(container).cpuRequestMilli());
             case "limits.memory" ->
                 BigDecimal.valueOf(amounts.memoryLimit() > 0 ? amounts.memoryLimit() : nodeMemoryBytes);
             case "requests.memory" -> BigDecimal.valueOf(amounts.memoryRequest());
+            case "limits.ephemeral-storage" -> {
+                BigDecimal own = listed(resource, container);
+                yield own.signum() > 0 ? own : BigDecimal.valueOf(nodeStorageBytes);
+            }
             default -> listed(resource, container);
         };
     }

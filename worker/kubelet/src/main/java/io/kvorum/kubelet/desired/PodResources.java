@@ -48,10 +48,10 @@ public final class PodResources {
         boolean memoryBounded = true;
         for (Container init : inits) {
             ResourceAmounts amounts = ResourceAmounts.of(init);
+            cpuBounded &= amounts.cpuLimitMilli() > 0;
+            memoryBounded &= amounts.memoryLimit() > 0;
             if ("Always".equals(init.getRestartPolicy())) {
                 sidecars = sidecars.plus(amounts);
-                cpuBounded &= amounts.cpuLimitMilli() > 0;
-                memoryBounded &= amounts.memoryLimit() > 0;
                 largestInit = largestInit.max(sidecars);
             } else {
                 largestInit = largestInit.max(amounts.plus(sidecars));
@@ -70,8 +70,14 @@ public final class PodResources {
     /** A container without a limit has the pod's: runtimes such as Java's look for it in their own cgroup. */
     public ResourceAmounts of(Container container) {
         ResourceAmounts own = ResourceAmounts.of(container);
-        return own.withLimits(
-                own.cpuLimitMilli() > 0 ? own.cpuLimitMilli() : declared.cpuLimitMilli(),
+        long cpuLimit = own.cpuLimitMilli() > 0 ? own.cpuLimitMilli() : declared.cpuLimitMilli();
+        boolean requestsCpu = own.cpuRequestMilli() > 0
+                || (container.getResources() != null
+                        && container.getResources().getRequests().containsKey("cpu"));
+        return new ResourceAmounts(
+                requestsCpu ? own.cpuRequestMilli() : cpuLimit,
+                cpuLimit,
+                own.memoryRequest(),
                 own.memoryLimit() > 0 ? own.memoryLimit() : declared.memoryLimit());
     }
 

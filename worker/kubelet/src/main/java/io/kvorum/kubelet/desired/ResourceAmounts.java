@@ -88,7 +88,7 @@ public record ResourceAmounts(long cpuRequestMilli, long cpuLimitMilli, long mem
         return amounts == null ? null : amounts.get(name);
     }
 
-    static long milli(@Nullable Quantity quantity) {
+    public static long milli(@Nullable Quantity quantity) {
         return quantity == null
                 ? 0
                 : quantity.getNumericalAmount()

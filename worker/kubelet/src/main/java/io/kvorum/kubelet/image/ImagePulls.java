@@ -134,8 +134,8 @@ public final class ImagePulls {
         if (!ImageName.isValid(request.image())) {
             return new ImageAnswer.Missing(
                     "InvalidImageName",
-                    "Failed to apply default image tag \"%1$s\": couldn't parse image name \"%1$s\": invalid reference format"
-                            .formatted(request.image()),
+                    "Failed to apply default image tag \"%1$s\": couldn't parse image name \"%1$s\": %2$s"
+                            .formatted(request.image(), ImageName.problem(request.image())),
                     clock.instant().plus(FIRST_BACKOFF));
         }
         Optional<Image> present = cri.imageStatus(request.image());

@@ -137,6 +137,12 @@ public final class MachineFacts {
         return folder.toFile().getTotalSpace();
     }
 
+    /** The part of the file system that pods may use: all but the 5 % at which eviction begins. */
+    public long podDiskBytes(Path directory) {
+        long bytes = diskBytes(directory);
+        return bytes - bytes / 20;
+    }
+
     /** As {@link #diskBytes}, of what everybody may still write. */
     public long diskAvailableBytes(Path folder) {
         return folder.toFile().getUsableSpace();

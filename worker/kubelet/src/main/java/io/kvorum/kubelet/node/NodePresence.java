@@ -19,6 +19,7 @@ import java.time.InstantSource;
 import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
 import java.time.temporal.ChronoUnit;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.concurrent.CountDownLatch;
@@ -26,6 +27,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import tools.jackson.databind.ObjectMapper;
@@ -52,8 +54,7 @@ public final class NodePresence implements AutoCloseable {
     private final ObjectApi api;
     private final NodeView view;
     private final NodeEvents events;
-    private final Supplier<NodeHealth> health;
-    private final Supplier<String> runtimeVersion;
+    private final Sources sources;
     private final InstantSource clock;
     private final CountDownLatch closing = new CountDownLatch(1);
     private final Semaphore statusWanted = new Semaphore(0);
@@ -64,20 +65,22 @@ public final class NodePresence implements AutoCloseable {
     private boolean isTroubled = true;
     private volatile String nodeUid = "";
 
+    /** The inputs of the node's status. {@code cachedNode} is empty until the nodes have been listed. */
+    public record Sources(
+            Supplier<NodeHealth> health, Supplier<String> runtimeVersion, Supplier<Optional<Node>> cachedNode) {}
+
     public NodePresence(
             NodeAgentConfig config,
             ObjectApi api,
             EventRecorder recorder,
             String hostName,
-            Supplier<NodeHealth> health,
-            Supplier<String> runtimeVersion,
+            Sources sources,
             InstantSource clock) {
         this.config = config;
         this.api = api;
         this.view = new NodeView(config, new MachineFacts(), hostName);
         this.events = NodeEvents.to(recorder, config.identity().name());
-        this.health = health;
-        this.runtimeVersion = runtimeVersion;
+        this.sources = sources;
         this.clock = clock;
         this.silence = new Silence(clock.instant());
     }
@@ -149,10 +152,13 @@ public final class NodePresence implements AutoCloseable {
     /** Reports what changed; on the status thread only, after registration. */
     private void report() {
         Instant now = clock.instant();
-        NodeHealth found = health.get();
+        NodeHealth found = sources.health().get();
         isTroubled = found.trouble().isPresent();
-        NodeStatus status = view.status(found, runtimeVersion.get(), reported, now);
+        NodeStatus status = view.status(found, sources.runtimeVersion().get(), reported, now);
+        NodeStatus stored = sources.cachedNode().get().map(Node::getStatus).orElse(reported);
+        Map<String, @Nullable String> extended = ExtendedResources.allocatableChanges(stored, status);
         if (!NodeView.differ(status, reported)
+                && extended.isEmpty()
                 && !silence.isOver()
                 && reportedAt.plus(REPORT).isAfter(now)) {
             return;
@@ -162,6 +168,7 @@ public final class NodePresence implements AutoCloseable {
         ObjectNode changed = patch.putObject("status").putNull("volumesInUse");
         changed.setAll((ObjectNode)
                 JSON.readTree(api.client().getKubernetesSerialization().asJson(status)));
+        extended.forEach(changed.withObjectProperty("allocatable")::put);
         if (config.identity().awaitsCloud() && hasAddresses(reported)) {
             changed.remove("addresses"); // the cloud's controller knows more of them
         }

@@ -104,8 +104,10 @@ final class NodeView {
         Map<String, Quantity> allocatable = new TreeMap<>(capacity);
         long setAside = hugePages.values().stream().mapToLong(Long::longValue).sum();
         allocatable.put("memory", new Quantity((machine.memoryBytes() >> 10) - setAside + "Ki"));
-        long disk = machine.diskBytes(config.paths().kubelet());
-        allocatable.put("ephemeral-storage", new Quantity(Long.toString(disk - disk / 20)));
+
+        allocatable.put(
+                "ephemeral-storage",
+                new Quantity(Long.toString(machine.podDiskBytes(config.paths().kubelet()))));
         allocatable.replaceAll(config.limits().reserved()::leftOf);
         health.devices().forEach((resource, count) -> {
             capacity.put(resource, new Quantity(Integer.toString(count.all())));
@@ -141,7 +143,7 @@ final class NodeView {
         addresses.add(new NodeAddress(config.identity().address(), "InternalIP"));
         config.identity().externalAddresses().forEach(each -> addresses.add(new NodeAddress(each, "ExternalIP")));
         addresses.add(new NodeAddress(config.identity().name(), "Hostname"));
-        return addresses;
+        return addresses.stream().distinct().toList();
     }
 
     private Map<String, Quantity> capacity(SortedMap<String, Long> hugePages) {

@@ -65,6 +65,11 @@ record ContainerNote(
         return isAbout(container) ? failure : Optional.empty();
     }
 
+    /** True if a liveness or startup probe failed, as opposed to the postStart hook. */
+    boolean hasFailedProbe(ObservedContainer container) {
+        return failureOf(container).isPresent() && !beginning;
+    }
+
     /** Whether it was stopped only to be started anew, which its restart policy has no say in. */
     boolean isReplaced(ObservedContainer container) {
         return replaced.filter(container.id()::equals).isPresent();

@@ -199,15 +199,22 @@ final class ContainerSpec {
         Optional<Long> user = runAsUser(ofPod);
         if (user.isPresent()) {
             if (user.get() == 0) {
-                throw new SetupFailed(REASON, "container's runAsUser breaks non-root policy");
+                throw runsAsRoot("container's runAsUser breaks non-root policy");
             }
         } else if (!image.getUsername().isEmpty() && !image.getUsername().matches("[0-9]+")) {
-            throw new SetupFailed(
-                    REASON,
+            throw runsAsRoot(
                     "container has runAsNonRoot and image has non-numeric user (%s), cannot verify user is non-root"
                             .formatted(image.getUsername()));
         } else if (image.getUid().getValue() == 0) {
-            throw new SetupFailed(REASON, "container has runAsNonRoot and image will run as root");
+            throw runsAsRoot("container has runAsNonRoot and image will run as root");
         }
+    }
+
+    private SetupFailed runsAsRoot(String message) {
+        PodRef ref = PodRef.of(pod);
+        return new SetupFailed(
+                REASON,
+                "%s (pod: \"%s_%s(%s)\", container: %s)"
+                        .formatted(message, ref.name(), ref.namespace(), ref.uid(), container.getName()));
     }
 }

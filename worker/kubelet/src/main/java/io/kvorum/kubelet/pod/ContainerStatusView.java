@@ -5,33 +5,105 @@ import io.fabric8.kubernetes.api.model.ContainerState;
 import io.fabric8.kubernetes.api.model.ContainerStateBuilder;
 import io.fabric8.kubernetes.api.model.ContainerStatus;
 import io.fabric8.kubernetes.api.model.ContainerStatusBuilder;
+import io.fabric8.kubernetes.api.model.PodStatus;
 import io.fabric8.kubernetes.api.model.Quantity;
+import io.fabric8.kubernetes.api.model.VolumeMount;
+import io.fabric8.kubernetes.api.model.VolumeMountStatus;
 import io.kvorum.kubelet.desired.PodRef;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 
 /** One container's status as kubectl expects it. Pure. */
 final class ContainerStatusView {
+    /** The termination messages of a pod's containers share this size. */
+    private static final int MAX_POD_MESSAGE_CHARS = 12 << 10;
+
     private final PodPlan.Situation situation;
     private final boolean initialized;
-    private final List<ContainerStatus> published;
+    private final boolean isPodOver;
+    private final BooleanSupplier supportsRecursiveReadOnly;
 
-    /** {@code published} is what the API says now; it fills in what the runtime has forgotten. */
-    ContainerStatusView(PodPlan.Situation situation, boolean initialized, List<ContainerStatus> published) {
+    ContainerStatusView(
+            PodPlan.Situation situation,
+            boolean initialized,
+            boolean isPodOver,
+            BooleanSupplier supportsRecursiveReadOnly) {
         this.situation = situation;
         this.initialized = initialized;
-        this.published = published;
+        this.isPodOver = isPodOver;
+        this.supportsRecursiveReadOnly = supportsRecursiveReadOnly;
     }
 
-    ContainerStatus of(Container container, boolean init) {
+    /** In the order of the spec. {@code before} is the stored status, which fills in what the runtime has removed. */
+    List<ContainerStatus> initContainers(PodStatus before) {
+        return situation.pod().getSpec().getInitContainers().stream()
+                .map(container -> of(container, true, before.getInitContainerStatuses()))
+                .toList();
+    }
+
+    /** Sorted by name. */
+    List<ContainerStatus> containers(PodStatus before) {
+        List<ContainerStatus> statuses =
+                sorted(situation.pod().getSpec().getContainers(), before.getContainerStatuses());
+        if (isPodOver && initialized) {
+            statuses.stream()
+                    .filter(status -> status.getState().getWaiting() != null)
+                    .forEach(status -> status.setState(unknown()));
+        }
+        return statuses;
+    }
+
+    /** Sorted by name. They have no probes, so they are never ready and report no start. */
+    List<ContainerStatus> ephemeralContainers(PodStatus before) {
+        List<ContainerStatus> statuses =
+                sorted(EphemeralContainers.of(situation.pod()), before.getEphemeralContainerStatuses());
+        for (ContainerStatus status : statuses) {
+            status.setReady(false);
+            status.setStarted(null);
+        }
+        return statuses;
+    }
+
+    private List<ContainerStatus> sorted(List<Container> containers, List<ContainerStatus> published) {
+        return containers.stream()
+                .map(container -> of(container, false, published))
+                .sorted(Comparator.comparing(ContainerStatus::getName))
+                .toList();
+    }
+
+    /** The API rejects a status in which a container that cannot restart runs again, as an init container does after a reboot. */
+    private ContainerStatus of(Container container, boolean init, List<ContainerStatus> published) {
+        Optional<ContainerStatus> before = published.stream()
+                .filter(status -> status.getName().equals(container.getName()))
+                .findFirst();
+        ContainerStatus current = current(container, init, before);
+        return before.filter(old -> current.getState().getTerminated() == null && isFinal(container, old))
+                .map(old -> new ContainerStatusBuilder(old).build())
+                .orElse(current);
+    }
+
+    private boolean isFinal(Container container, ContainerStatus status) {
+        return status.getState() != null
+                && status.getState().getTerminated() != null
+                && !RestartRules.apiAllowsRestart(
+                        situation.pod(),
+                        container,
+                        Objects.requireNonNullElse(
+                                status.getState().getTerminated().getExitCode(), 0));
+    }
+
+    private ContainerStatus current(Container container, boolean init, Optional<ContainerStatus> before) {
         List<ObservedContainer> history = situation.observed().of(container.getName());
         ContainerNote note = situation.note(container.getName());
-        if (history.isEmpty()) {
-            return untouched(container, note, init);
+        if (history.isEmpty() || (history.getFirst().attempt() == 0 && situation.isCreating(history.getFirst()))) {
+            return notCreated(container, note, init, before);
         }
         ObservedContainer latest = history.getFirst();
         ContainerStatusBuilder status = new ContainerStatusBuilder()
@@ -45,25 +117,27 @@ final class ContainerStatusView {
                 .withState(state(container, latest, note))
                 .withLastState(new ContainerState())
                 .withAllocatedResources(allocated(container))
-                .withResources(situation.resize().resourcesOf(container, Optional.of(latest)));
+                .withResources(situation.resize().resourcesOf(container, Optional.of(latest)))
+                .withVolumeMounts(mounts(container));
         if (isWaiting(container, latest)) {
             status.withLastState(terminated(latest));
-        } else if (history.size() > 1 && history.get(1).isExited()) {
+        } else if (!isPodOver && history.size() > 1 && history.get(1).isExited()) {
             status.withLastState(terminated(history.get(1)));
         }
         return status.build();
     }
 
-    private ContainerStatus untouched(Container container, ContainerNote note, boolean init) {
-        Optional<ContainerStatus> before = published.stream()
-                .filter(status -> status.getName().equals(container.getName()))
-                .findFirst();
+    private ContainerStatus notCreated(
+            Container container, ContainerNote note, boolean init, Optional<ContainerStatus> before) {
         boolean concluded = before.map(ContainerStatus::getState)
                 .filter(state -> state.getTerminated() != null)
                 .isPresent();
         if (concluded && ((init && initialized) || !(situation.intent() instanceof Intent.Run))) {
-            return before.get();
+            return new ContainerStatusBuilder(before.get()).build();
         }
+        boolean wasRunning = before.map(ContainerStatus::getState)
+                .filter(state -> state.getRunning() != null)
+                .isPresent();
         return new ContainerStatusBuilder()
                 .withName(container.getName())
                 .withImage(container.getImage())
@@ -71,22 +145,47 @@ final class ContainerStatusView {
                 .withRestartCount(before.map(ContainerStatus::getRestartCount).orElse(0))
                 .withReady(false)
                 .withStarted(false)
-                .withState(waiting(reasonOf(note, init)))
+                .withState(isPodOver && wasRunning ? unknown() : waiting(reasonOf(note)))
                 .withLastState(new ContainerState())
-                .withAllocatedResources(allocated(container))
-                .withResources(AllocatedResources.resourcesOf(container))
+                .withVolumeMounts(mounts(container))
                 .build();
+    }
+
+    private static ContainerState unknown() {
+        return new ContainerStateBuilder()
+                .withNewTerminated()
+                .withExitCode(137)
+                .withReason("ContainerStatusUnknown")
+                .withMessage("The container could not be located when the pod was terminated")
+                .endTerminated()
+                .build();
+    }
+
+    private List<VolumeMountStatus> mounts(Container container) {
+        return container.getVolumeMounts().stream().map(this::mount).toList();
+    }
+
+    private VolumeMountStatus mount(VolumeMount mount) {
+        VolumeMountStatus status = new VolumeMountStatus();
+        status.setName(mount.getName());
+        status.setMountPath(mount.getMountPath());
+        if (Boolean.TRUE.equals(mount.getReadOnly())) {
+            String wanted = mount.getRecursiveReadOnly();
+            boolean isRecursive = "Enabled".equals(wanted)
+                    || ("IfPossible".equals(wanted) && supportsRecursiveReadOnly.getAsBoolean());
+            status.setReadOnly(true);
+            status.setRecursiveReadOnly(isRecursive ? "Enabled" : "Disabled");
+        }
+        return status;
     }
 
     private static Map<String, Quantity> allocated(Container container) {
         return AllocatedResources.resourcesOf(container).getRequests();
     }
 
-    private ContainerNote.Waiting reasonOf(ContainerNote note, boolean init) {
+    private ContainerNote.Waiting reasonOf(ContainerNote note) {
         boolean hasInits = !situation.pod().getSpec().getInitContainers().isEmpty();
-        String usual = hasInits && (init || !initialized) ? "PodInitializing" : "ContainerCreating";
-        boolean firstInit = init && situation.observed().currentSandbox().isEmpty();
-        return note.waiting().orElse(new ContainerNote.Waiting(firstInit ? "PodInitializing" : usual, ""));
+        return note.waiting().orElse(new ContainerNote.Waiting(hasInits ? "PodInitializing" : "ContainerCreating", ""));
     }
 
     private static boolean isReady(Container container, ObservedContainer latest, ContainerNote note, boolean init) {
@@ -98,12 +197,14 @@ final class ContainerStatusView {
 
     /** Whether it ended and waits for its next start. */
     private boolean isWaiting(Container container, ObservedContainer latest) {
-        if (!latest.isExited() || !(situation.intent() instanceof Intent.Run)) {
+        if (!latest.isExited() || situation.isEnding()) {
             return false;
         }
         ContainerNote note = situation.note(container.getName());
         return situation.restarts(container, latest)
-                && (note.waiting().isPresent() || due(latest, note).isAfter(situation.now()));
+                && (note.waiting().isPresent()
+                        || !RestartRules.apiAllowsRestart(situation.pod(), container, latest.exitCode())
+                        || due(latest, note).isAfter(situation.now()));
     }
 
     private static Instant due(ObservedContainer latest, ContainerNote note) {
@@ -111,19 +212,26 @@ final class ContainerStatusView {
     }
 
     private ContainerState state(Container container, ObservedContainer latest, ContainerNote note) {
+        if (situation.isCreating(latest)) {
+            return waiting(reasonOf(note));
+        }
         return switch (latest.state()) {
-            case CREATED -> waiting(note.waiting().orElse(new ContainerNote.Waiting("ContainerCreating", "")));
-            case RUNNING, UNKNOWN ->
+            case CREATED, RUNNING, UNKNOWN ->
                 new ContainerStateBuilder()
                         .withNewRunning()
                         .withStartedAt(text(latest.startedAt()))
                         .endRunning()
                         .build();
             case EXITED ->
-                isWaiting(container, latest)
-                        ? waiting(note.waiting().orElseGet(() -> crashLoop(container, latest, note)))
-                        : terminated(latest);
+                isWaiting(container, latest) ? waiting(whyNotRestarted(container, latest, note)) : terminated(latest);
         };
+    }
+
+    /** The error of the last start is shown until its retry time; then the back-off is the reason. */
+    private ContainerNote.Waiting whyNotRestarted(Container container, ObservedContainer latest, ContainerNote note) {
+        boolean isDue = !due(latest, note).isAfter(situation.now());
+        boolean hasRecentError = note.waiting().isPresent() && note.notBefore().isAfter(situation.now());
+        return isDue || hasRecentError ? reasonOf(note) : crashLoop(container, latest, note);
     }
 
     private ContainerNote.Waiting crashLoop(Container container, ObservedContainer latest, ContainerNote note) {
@@ -149,17 +257,20 @@ final class ContainerStatusView {
         return builder.endWaiting().build();
     }
 
-    static ContainerState terminated(ObservedContainer ended) {
+    private ContainerState terminated(ObservedContainer ended) {
         String usual = ended.exitCode() == 0 ? "Completed" : "Error";
         var builder = new ContainerStateBuilder()
                 .withNewTerminated()
                 .withExitCode(ended.exitCode())
                 .withReason(ended.reason().isEmpty() ? usual : ended.reason())
-                .withStartedAt(ended.startedAt().equals(Instant.EPOCH) ? null : text(ended.startedAt()))
+                .withStartedAt(text(ended.startedAt()))
                 .withFinishedAt(text(ended.finishedAt()))
                 .withContainerID("containerd://" + ended.id());
         if (!ended.message().isEmpty()) {
-            builder.withMessage(ended.message());
+            int limit = MAX_POD_MESSAGE_CHARS
+                    / PodPhase.allContainers(situation.pod()).size();
+            builder.withMessage(
+                    ended.message().substring(0, Math.min(limit, ended.message().length())));
         }
         return builder.endTerminated().build();
     }

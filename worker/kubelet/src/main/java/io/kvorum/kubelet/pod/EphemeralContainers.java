@@ -41,6 +41,7 @@ final class EphemeralContainers {
                 .withEnv(from.getEnv())
                 .withEnvFrom(from.getEnvFrom())
                 .withVolumeMounts(from.getVolumeMounts())
+                .withVolumeDevices(from.getVolumeDevices())
                 .withSecurityContext(from.getSecurityContext())
                 .withStdin(from.getStdin())
                 .withStdinOnce(from.getStdinOnce())

@@ -24,7 +24,9 @@ final class LogLines {
             StringBuilder text = new StringBuilder();
             for (int i = Math.max(from > 0 ? 1 : 0, lines.length - MOST_LINES); i < lines.length; i++) {
                 String[] parts = lines[i].split(" ", 4);
-                text.append(parts.length == 4 ? parts[3] : "").append('\n');
+                text.append(parts.length == 4 ? parts[3] : "");
+                boolean isPartial = parts.length > 2 && parts[2].equals("P");
+                text.append(isPartial ? "" : "\n");
             }
             return text.length() > mostBytes ? text.substring(text.length() - mostBytes) : text.toString();
         } catch (IOException notThere) {

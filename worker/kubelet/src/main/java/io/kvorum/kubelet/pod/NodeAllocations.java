@@ -1,79 +1,95 @@
 package io.kvorum.kubelet.pod;
 
-import io.kvorum.kubelet.desired.ResourceAmounts;
+import io.kvorum.kubelet.admission.NodeFit;
+import io.kvorum.kubelet.admission.PodDemand;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.ToLongFunction;
+import java.util.SequencedMap;
+import java.util.TreeMap;
 
-/** What this node has allocated to the requests of its pods, by which a resize is granted or not. Any thread. */
+/** The resources and host ports allocated to this node's pods, and the queue of pods that wait for admission. Thread-safe. */
 final class NodeAllocations {
-    private final long cpuMilli;
-    private final long memoryBytes;
-    private final Map<String, ResourceAmounts> byPod = new HashMap<>();
+    private final Map<String, Long> allocatable = new TreeMap<>();
+    private final Map<String, PodDemand> byPod = new HashMap<>();
+
+    /** In order of arrival, each with a callback that wakes its worker. Their demand does not count yet. */
+    private final SequencedMap<String, Runnable> waiting = new LinkedHashMap<>();
+
     private boolean complete;
 
-    /** Takes what the machine has in all. */
+    /** Takes the node's allocatable CPU and memory, which limit resizes. */
     NodeAllocations(long cpuMilli, long memoryBytes) {
-        this.cpuMilli = cpuMilli;
-        this.memoryBytes = memoryBytes;
+        allocatable.put(PodDemand.CPU, cpuMilli);
+        allocatable.put(PodDemand.MEMORY, memoryBytes);
     }
 
-    /** Counts a pod that the scheduler, or its manifest, put here. */
-    synchronized void add(String podUid, ResourceAmounts requests) {
-        byPod.put(podUid, requests);
+    synchronized void add(String podUid, PodDemand demand) {
+        byPod.put(podUid, demand);
     }
 
     synchronized void release(String podUid) {
         byPod.remove(podUid);
+        dequeue(podUid);
     }
 
-    /** Every pod of this node is counted now: before that nothing may grow, for the room could be another's. */
+    /** All pods of this node are counted now. Until then no pod is admitted and none grows. */
     synchronized void allCounted() {
         complete = true;
     }
 
-    /** Allocates these requests instead of the pod's former ones, or says why not. */
-    synchronized Optional<ResizeState.Pending> resize(String podUid, ResourceAmounts wanted) {
-        ResourceAmounts now = byPod.getOrDefault(podUid, ResourceAmounts.NONE);
-        Optional<ResizeState.Pending> pending = lacking(
-                        podUid, "m of cpu", cpuMilli, now, wanted, ResourceAmounts::cpuRequestMilli)
-                .or(() ->
-                        lacking(podUid, " bytes of memory", memoryBytes, now, wanted, ResourceAmounts::memoryRequest));
+    /** Pods are admitted one at a time, so that the earlier of two conflicting pods runs. */
+    synchronized void enqueue(String podUid, Runnable wake) {
+        waiting.put(podUid, wake);
+    }
+
+    synchronized boolean isNext(String podUid) {
+        return complete && !waiting.isEmpty() && waiting.firstEntry().getKey().equals(podUid);
+    }
+
+    /** From now on the pod's demand counts, unless it is released. */
+    synchronized void dequeue(String podUid) {
+        if (waiting.remove(podUid) != null && !waiting.isEmpty()) {
+            waiting.firstEntry().getValue().run();
+        }
+    }
+
+    synchronized PodDemand usedByOthers(String podUid) {
+        return PodDemand.sum(byPod.entrySet().stream()
+                .filter(each -> !each.getKey().equals(podUid) && !waiting.containsKey(each.getKey()))
+                .map(Map.Entry::getValue)
+                .toList());
+    }
+
+    /** Allocates this demand instead of the pod's former one, or returns why that is not possible. */
+    synchronized Optional<ResizeState.Pending> resize(String podUid, PodDemand wanted) {
+        PodDemand current = byPod.getOrDefault(podUid, wanted);
+        Optional<ResizeState.Pending> pending = allocatable.entrySet().stream()
+                .filter(each -> wanted.request(each.getKey()) > current.request(each.getKey()))
+                .flatMap(each ->
+                        shortage(podUid, each.getKey(), wanted.request(each.getKey()), each.getValue()).stream())
+                .findFirst();
         if (pending.isEmpty()) {
-            byPod.put(podUid, wanted);
+            byPod.replace(podUid, wanted);
         }
         return pending;
     }
 
-    private Optional<ResizeState.Pending> lacking(
-            String podUid,
-            String unit,
-            long capacity,
-            ResourceAmounts now,
-            ResourceAmounts wanted,
-            ToLongFunction<ResourceAmounts> amount) {
-        long asked = amount.applyAsLong(wanted);
-        if (asked <= amount.applyAsLong(now)) {
-            return Optional.empty();
-        }
-        if (asked > capacity) {
+    private Optional<ResizeState.Pending> shortage(String podUid, String resource, long requested, long capacity) {
+        if (requested > capacity) {
             return Optional.of(new ResizeState.Pending(
                     "Infeasible",
-                    "the pod would request %d%s, and the whole node has %d".formatted(asked, unit, capacity)));
+                    "Node didn't have enough capacity: %s, requested: %d, capacity: %d"
+                            .formatted(resource, requested, capacity)));
         }
-        long others = byPod.entrySet().stream()
-                .filter(each -> !each.getKey().equals(podUid))
-                .mapToLong(each -> amount.applyAsLong(each.getValue()))
-                .sum();
         if (!complete) {
-            return Optional.of(new ResizeState.Pending("Deferred", "the node is still counting what its pods request"));
+            return Optional.of(new ResizeState.Pending("Deferred", "the kubelet has not listed all its pods yet"));
         }
-        return others + asked <= capacity
+        long used = usedByOthers(podUid).request(resource);
+        return used + requested <= capacity
                 ? Optional.empty()
                 : Optional.of(new ResizeState.Pending(
-                        "Deferred",
-                        "the pod would request %d%s, and other pods leave %d"
-                                .formatted(asked, unit, Math.max(0, capacity - others))));
+                        "Deferred", NodeFit.shortageMessage(resource, requested, used, capacity)));
     }
 }

@@ -31,6 +31,7 @@ final class PodActs {
     private final PodEnvironment environment;
     private final PodRef ref;
     private final ContainerEnvironment variables;
+    private Optional<Boolean> supportsRecursiveReadOnly = Optional.empty();
 
     PodActs(PodEnvironment environment, PodRef ref) {
         this.environment = environment;
@@ -39,14 +40,22 @@ final class PodActs {
     }
 
     PodFields fields(Pod pod, List<String> addresses) {
-        PodEnvironment.Machine machine = environment.machine();
         return new PodFields(
-                pod, environment.config().identity().address(), addresses, machine.cpuMilli(), machine.memoryBytes());
+                pod,
+                environment.config().identity().address(),
+                addresses,
+                environment.allocatableCpuMilli(),
+                environment.allocatableMemoryBytes(),
+                environment.allocatableStorageBytes());
     }
 
     /** Cgroup, volumes, log folder and sandbox; the new sandbox's id. */
     String createSandbox(Pod pod, int attempt) {
-        admit(pod);
+        checkSupport(pod);
+        support()
+                .shortcoming(pod)
+                .ifPresent(text -> environment.events().warning(pod, Optional.empty(), "SELinuxNotApplied", text));
+        PodAdmission.checkUserNamespace(pod);
         String handler = RuntimeHandler.of(pod, environment.objects());
         environment.cgroups().apply(pod, new PodResources(pod).total());
         environment.claimedDevices().prepare(pod);
@@ -55,13 +64,14 @@ final class PodActs {
         return environment.cri().runPodSandbox(sandboxConfig(pod, attempt), handler);
     }
 
-    private void admit(Pod pod) {
-        PodAdmission admission = new PodAdmission(environment.machine().security(), this::keepsToGivenGroups);
-        admission.check(pod);
+    /** @throws SetupFailed if this node cannot isolate the pod as it requests */
+    void checkSupport(Pod pod) {
+        support().check(pod);
         environment.config().limits().security().sysctls().check(pod);
-        admission
-                .shortcoming(pod)
-                .ifPresent(text -> environment.events().warning(pod, Optional.empty(), "SELinuxNotApplied", text));
+    }
+
+    private PodAdmission support() {
+        return new PodAdmission(environment.machine().security(), this::keepsToGivenGroups);
     }
 
     private boolean keepsToGivenGroups() {
@@ -134,7 +144,17 @@ final class PodActs {
         }
     }
 
-    private boolean canMountReadOnlyBelow(Pod pod) {
+    boolean canMountReadOnlyBelow(Pod pod) {
+        try {
+            supportsRecursiveReadOnly =
+                    supportsRecursiveReadOnly.or(() -> Optional.of(runtimeSupportsRecursiveReadOnly(pod)));
+            return supportsRecursiveReadOnly.orElseThrow();
+        } catch (SetupFailed noRuntimeClass) {
+            return false;
+        }
+    }
+
+    private boolean runtimeSupportsRecursiveReadOnly(Pod pod) {
         String runtime = RuntimeHandler.of(pod, environment.objects());
         return environment.cri().statusOf(false).getRuntimeHandlersList().stream()
                 .filter(handler -> handler.getName().equals(runtime))

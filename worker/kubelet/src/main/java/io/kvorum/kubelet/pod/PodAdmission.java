@@ -8,10 +8,7 @@ import io.kvorum.kubelet.linux.SecurityModules;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
-/**
- * Refuses a pod that asks for isolation which this node cannot give, with upstream's event, before anything of
- * it runs. Such a pod stays Pending and is looked at again, so that it starts once the node can do it. Pure.
- */
+/** Checks that this node can isolate a pod as the pod requests. Pure. */
 final class PodAdmission {
     private final SecurityModules security;
     private final BooleanSupplier keepsToGivenGroups;
@@ -28,11 +25,7 @@ final class PodAdmission {
         if (spec.getOs() != null && !"linux".equals(spec.getOs().getName())) {
             throw new SetupFailed("PodOSNotSupported", "Failed to admit pod as the OS field doesn't match node OS");
         }
-        if (Boolean.FALSE.equals(spec.getHostUsers())) {
-            throw new SetupFailed(
-                    "FailedCreatePodSandBox",
-                    "Failed to create pod sandbox: can't set `spec.hostUsers: false`, this node does not support user namespaces");
-        }
+
         if (!security.appArmor() && wantsAppArmor(pod)) {
             throw new SetupFailed("AppArmor", "Cannot enforce AppArmor: AppArmor is not enabled on the host");
         }
@@ -40,6 +33,15 @@ final class PodAdmission {
             throw new SetupFailed(
                     "SupplementalGroupsPolicyNotSupported",
                     "SupplementalGroupsPolicy=Strict is not supported in this node");
+        }
+    }
+
+    /** @throws SetupFailed if the pod requests a user namespace; as upstream, it stays Pending */
+    static void checkUserNamespace(Pod pod) {
+        if (Boolean.FALSE.equals(pod.getSpec().getHostUsers())) {
+            throw new SetupFailed(
+                    "FailedCreatePodSandBox",
+                    "Failed to create pod sandbox: can't set `spec.hostUsers: false`, this node does not support user namespaces");
         }
     }
 

@@ -1,5 +1,6 @@
 package io.kvorum.kubelet.pod;
 
+import io.fabric8.kubernetes.api.model.Node;
 import io.kvorum.cri.CriClient;
 import io.kvorum.kubelet.cgroup.PodCgroups;
 import io.kvorum.kubelet.claims.ClaimedDevices;
@@ -14,6 +15,7 @@ import io.kvorum.kubelet.volume.PodVolumes;
 import io.kvorum.network.policy.NetworkPolicies;
 import java.time.InstantSource;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * The parts that the lives of all pods on this node share.
@@ -33,10 +35,24 @@ public record PodEnvironment(
         PodEvents events,
         ProbeResults probeResults,
         Machine machine,
+        Supplier<Optional<Node>> cachedNode,
         InstantSource clock) {
 
     /** What of the machine a pod may ask for. */
-    public record Machine(String hostName, long cpuMilli, long memoryBytes, SecurityModules security) {}
+    public record Machine(
+            String hostName, long cpuMilli, long memoryBytes, long storageBytes, SecurityModules security) {}
+
+    long allocatableCpuMilli() {
+        return config.limits().reserved().leftOf("cpu", machine.cpuMilli());
+    }
+
+    long allocatableMemoryBytes() {
+        return config.limits().reserved().leftOf("memory", machine.memoryBytes());
+    }
+
+    long allocatableStorageBytes() {
+        return config.limits().reserved().leftOf("ephemeral-storage", machine.storageBytes());
+    }
 
     NodePaths paths() {
         return config.paths();

@@ -4,10 +4,13 @@ import io.fabric8.kubernetes.api.model.Lifecycle;
 import io.fabric8.kubernetes.api.model.LifecycleHandler;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.kvorum.cri.CriException;
+import io.kvorum.kubelet.desired.PodRef;
 import io.kvorum.kubelet.probe.CheckOutcome;
 import io.kvorum.kubelet.probe.Checks;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import org.slf4j.Logger;
@@ -21,6 +24,9 @@ final class PodHooks {
     private final PodEnvironment environment;
     private final Checks checks;
     private final NoteSender news;
+
+    /** By container ID, so that a hook runs once even if its container is stopped again with a shorter grace period. */
+    private final Map<String, Thread> preStopHooks = new HashMap<>();
 
     PodHooks(PodEnvironment environment, Checks checks, NoteSender news) {
         this.environment = environment;
@@ -37,14 +43,13 @@ final class PodHooks {
         }
         String name = subject.container().getName();
         Thread.ofVirtual().name("poststart-" + name).start(() -> {
-            CheckOutcome outcome = run(hook.get(), subject, Optional.empty());
-            if (outcome.healthy()) {
+            if (succeeds(pod, hook.get(), subject, Optional.empty())) {
                 news.about(subject.containerId(), name, old -> {
                     then.run();
                     return old.withBeginning(false);
                 });
             } else {
-                tell(pod, name, "FailedPostStartHook", "PostStartHook failed", outcome);
+                environment.events().warning(pod, Optional.of(name), "FailedPostStartHook", "PostStartHook failed");
                 ContainerNote.Failure failure = new ContainerNote.Failure("FailedPostStartHook", Optional.empty());
                 news.about(subject.containerId(), name, old -> old.withFailure(failure));
             }
@@ -57,39 +62,67 @@ final class PodHooks {
         return Optional.ofNullable(subject.container().getLifecycle()).map(which);
     }
 
-    private void tell(Pod pod, String container, String reason, String what, CheckOutcome outcome) {
-        String message = outcome.message().isBlank() ? what : what + ": " + outcome.message();
-        environment.events().warning(pod, Optional.of(container), reason, message);
-    }
-
-    private CheckOutcome run(LifecycleHandler hook, Checks.Subject subject, Optional<Duration> limit) {
+    /** A hook's output may contain secrets, so it goes to the kubelet's log and not into an event. */
+    private boolean succeeds(Pod pod, LifecycleHandler hook, Checks.Subject subject, Optional<Duration> limit) {
+        String name = subject.container().getName();
         try {
-            return checks.run(hook, subject, limit);
+            CheckOutcome outcome = checks.run(hook, subject, limit);
+            if (!outcome.healthy()) {
+                LOG.atWarn()
+                        .addKeyValue("pod", PodRef.of(pod).fullName())
+                        .addKeyValue("container", name)
+                        .addKeyValue("why", outcome.message())
+                        .log("lifecycle hook failed");
+            }
+            return outcome.healthy();
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
-            return CheckOutcome.unhealthy("interrupted");
+            return false;
         }
     }
 
-    /** Runs the preStop hook within the grace and ends the container with what is left of it. */
+    /** Starts the container's preStop hook, unless it has none or it was started before. */
+    void beginPreStop(Pod pod, Checks.Subject subject, Duration grace) {
+        String name = subject.container().getName();
+        hook(subject, Lifecycle::getPreStop)
+                .filter(_ -> !grace.isZero())
+                .ifPresent(hook -> preStopHooks.computeIfAbsent(
+                        subject.containerId(),
+                        _ -> Thread.ofVirtual().name("prestop-" + name).start(() -> {
+                            if (!succeeds(pod, hook, subject, Optional.of(grace))) {
+                                environment
+                                        .events()
+                                        .warning(pod, Optional.of(name), "FailedPreStopHook", "PreStopHook failed");
+                            }
+                        })));
+    }
+
+    void forgetAllBut(PodObservation observed) {
+        preStopHooks
+                .keySet()
+                .removeIf(id -> observed.containers().stream()
+                        .noneMatch(each -> each.id().equals(id) && each.mayRun()));
+    }
+
+    /** Waits for the preStop hook within the grace period, and stops the container with the rest of that period. */
     void stop(Pod pod, Action.StopContainer stop, Optional<Checks.Subject> subject) {
         ObservedContainer target = stop.container();
         String name = target.name();
-        Optional<LifecycleHandler> hook = subject.flatMap(about -> hook(about, Lifecycle::getPreStop));
+        subject.ifPresent(about -> beginPreStop(pod, about, stop.grace()));
+        Thread hook = preStopHooks.get(target.id());
         Thread.ofVirtual().name("stop-" + name).start(() -> {
             try {
                 Instant start = environment.clock().instant();
-                if (hook.isPresent() && subject.isPresent() && !stop.grace().isZero()) {
-                    CheckOutcome outcome = run(hook.get(), subject.get(), Optional.of(stop.grace()));
-                    if (!outcome.healthy()) {
-                        tell(pod, name, "FailedPreStopHook", "PreStopHook failed", outcome);
-                    }
+                if (hook != null) {
+                    var _ = hook.join(stop.grace());
                 }
                 Duration left = stop.grace()
                         .minus(Duration.between(start, environment.clock().instant()));
                 boolean tooShort =
                         left.compareTo(SHORTEST_GRACE) < 0 && !stop.grace().isZero();
                 environment.cri().stopContainer(target.id(), tooShort ? SHORTEST_GRACE : notNegative(left));
+            } catch (InterruptedException interrupted) {
+                Thread.currentThread().interrupt();
             } catch (CriException failure) {
                 LOG.atWarn()
                         .addKeyValue("container", name)

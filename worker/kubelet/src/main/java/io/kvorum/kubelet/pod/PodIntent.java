@@ -95,7 +95,9 @@ final class PodIntent {
             ending = Optional.of(new PodStatusView.Ending(PodStatusView.Ending.EVICTED, message));
             events.warning(pod, Optional.empty(), PodStatusView.Ending.EVICTED, message);
         }
-        if (ending.isEmpty() && !over && deadlinePassed(pod, now)) {
+        if (ending.isEmpty()
+                && !over
+                && activeDeadline(pod).filter(now::isAfter).isPresent()) {
             String message = "Pod was active on the node longer than the specified deadline";
             ending = Optional.of(new PodStatusView.Ending("DeadlineExceeded", message));
             events.normal(pod, Optional.empty(), "DeadlineExceeded", message);
@@ -118,13 +120,10 @@ final class PodIntent {
         return since;
     }
 
-    private static boolean deadlinePassed(Pod pod, Instant now) {
-        Long seconds = pod.getSpec().getActiveDeadlineSeconds();
-        return seconds != null
-                && pod.getStatus() != null
-                && pod.getStatus().getStartTime() != null
-                && Instant.parse(pod.getStatus().getStartTime())
-                        .plusSeconds(seconds)
-                        .isBefore(now);
+    static Optional<Instant> activeDeadline(Pod pod) {
+        return Optional.ofNullable(pod.getSpec().getActiveDeadlineSeconds())
+                .flatMap(seconds -> Optional.ofNullable(pod.getStatus())
+                        .map(PodStatus::getStartTime)
+                        .map(start -> Instant.parse(start).plusSeconds(seconds)));
     }
 }

@@ -4,6 +4,7 @@ import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.ContainerStatus;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodStatus;
+import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.kvorum.cri.CriException;
 import io.kvorum.kubelet.desired.PodRef;
 import io.kvorum.kubelet.desired.SetupFailed;
@@ -48,6 +49,7 @@ final class PodLife {
     private final StatusPublisher publisher;
     private final PodIntent intent;
     private final PodActs acts;
+    private final AdmissionGate admission;
     private final PodResize resize;
     private final ResizeActs resizeActs;
     private final PodProbes probes;
@@ -67,6 +69,9 @@ final class PodLife {
     private boolean concluded;
     private boolean volumesLetGo;
 
+    /** Set once the pod has terminated. It outlives the containers, which a deletion removes. */
+    private Optional<PodStatus> finalStatus = Optional.empty();
+
     PodLife(
             PodEnvironment environment,
             Pod desired,
@@ -80,6 +85,7 @@ final class PodLife {
         this.publisher = publisher;
         this.intent = new PodIntent(environment.events());
         this.acts = new PodActs(environment, ref);
+        this.admission = new AdmissionGate(environment, allocations, acts, desired, this::poke);
         this.resize = new PodResize(allocations, environment.events(), desired);
         this.resizeActs = new ResizeActs(environment);
         this.backoffs = new BackoffNews(environment.events());
@@ -93,6 +99,9 @@ final class PodLife {
                 pod.getMetadata().getAnnotations(), desired.getMetadata().getAnnotations())) {
             // whoever changes a pod's volumes shows it so, rather than wait
             areVolumesOld = true;
+        }
+        if (PodPhase.isOverInApi(pod)) {
+            resize.release(); // now, because the next event may be a pod that the scheduler put in its place
         }
         desired = pod;
         poke();
@@ -121,6 +130,7 @@ final class PodLife {
     /** The object is gone from the API. */
     void vanish() {
         intent.vanish();
+        resize.release();
         poke();
     }
 
@@ -154,7 +164,7 @@ final class PodLife {
                         .addKeyValue("why", failure.getMessage())
                         .log("pod step failed");
                 wakeAt = Optional.of(environment.clock().instant().plus(RETRY));
-            } catch (UncheckedIOException stuck) {
+            } catch (UncheckedIOException | KubernetesClientException stuck) {
                 LOG.atWarn()
                         .addKeyValue("pod", ref.name())
                         .addKeyValue("why", stuck.getMessage())
@@ -199,10 +209,20 @@ final class PodLife {
             PodObservation observed = runtime.observe(ref.uid());
             adopt(pod, observed);
             PodPlan.Situation situation = situation(pod, observed);
+            if (!admission.decide(situation)) {
+                return Optional.empty();
+            }
+            if (admission.rejected().isPresent() && situation.intent() instanceof Intent.Run) {
+                report(situation);
+                return Optional.empty();
+            }
+            if (situation.isEnding()) {
+                probes.keepOnlyReadiness();
+            }
             report(situation);
             maintainCgroups(situation);
             refreshVolumes(situation);
-            if (isShuttingDown && observed.containers().stream().noneMatch(ObservedContainer::mayRun)) {
+            if (isShuttingDown && !observed.hasRunningContainers()) {
                 stopping.containers().countDown();
             }
             PodPlan plan = PodPlan.of(situation);
@@ -243,18 +263,13 @@ final class PodLife {
     }
 
     private void report(PodPlan.Situation situation) {
-        // A pod may also be ended, by its deadline, before any container of it was made; that must be told.
-        boolean forgotten = !(situation.intent() instanceof Intent.Run)
-                && intent.ending().isEmpty()
-                && situation.observed().containers().isEmpty();
         if (!intent.hasVanished()
                 && !concluded
-                && !forgotten
                 && !situation.pod().getSpec().getContainers().isEmpty()) {
             PodStatus status = status(situation);
             if (PodPhase.isOver(status)
                     && !situation.pod().getSpec().getResourceClaims().isEmpty()) {
-                if (situation.observed().containers().stream().anyMatch(ObservedContainer::mayRun)) {
+                if (situation.observed().hasRunningContainers()) {
                     return; // once the API says that the pod has ended, others get its devices
                 }
                 acts.releaseClaims(situation.pod());
@@ -265,7 +280,17 @@ final class PodLife {
     }
 
     private PodStatus status(PodPlan.Situation situation) {
-        return new PodStatusView(situation, environment.config().identity().address(), intent.ending()).compute();
+        Optional<PodStatus> settled = finalStatus.or(admission::rejected);
+        if (settled.isPresent()) {
+            return settled.get();
+        }
+        var host = new PodStatusView.Host(
+                environment.config().identity().address(), () -> acts.canMountReadOnlyBelow(situation.pod()));
+        PodStatus status = new PodStatusView(situation, host, intent.ending()).compute();
+        if (PodPhase.isOver(status) && !situation.observed().hasRunningContainers()) {
+            finalStatus = Optional.of(status);
+        }
+        return status;
     }
 
     private void refreshVolumes(PodPlan.Situation situation) {
@@ -291,6 +316,7 @@ final class PodLife {
     /** Takes up the probes of containers that an earlier life of the agent started. */
     private void adopt(Pod pod, PodObservation observed) {
         probes.endAllBut(observed);
+        hooks.forgetAllBut(observed);
         resize.forgetAllBut(observed);
         boolean hasAdopted = false;
         for (Container container : PodPhase.allContainers(pod)) {
@@ -522,13 +548,30 @@ final class PodLife {
         Pod pod = situation.pod();
         Instant until = situation.now().plus(stop.grace());
         note(target.name(), old -> old.withStopping(Optional.of(new ContainerNote.Stopping(target.id(), until))));
-        probes.end(target.id());
+        if (situation.isEnding()) {
+            beginSidecarHooks(situation, stop.grace());
+        } else {
+            probes.end(target.id());
+        }
         environment.events().normal(pod, Optional.of(target.name()), "Killing", stop.why());
         Optional<Checks.Subject> subject = PodPhase.allContainers(pod).stream()
                 .filter(each -> each.getName().equals(target.name()))
                 .findFirst()
                 .map(each -> subject(pod, each, target.id(), situation.observed()));
         hooks.stop(pod, stop, subject);
+    }
+
+    /** Sidecars get their signal last, but their preStop hooks start with those of the main containers. */
+    private void beginSidecarHooks(PodPlan.Situation situation, Duration grace) {
+        Pod pod = situation.pod();
+        pod.getSpec().getInitContainers().stream()
+                .filter(PodPhase::isSidecar)
+                .forEach(sidecar -> situation
+                        .observed()
+                        .latest(sidecar.getName())
+                        .filter(ObservedContainer::isRunning)
+                        .ifPresent(running -> hooks.beginPreStop(
+                                pod, subject(pod, sidecar, running.id(), situation.observed()), grace)));
     }
 
     /** Only the life's own thread. */

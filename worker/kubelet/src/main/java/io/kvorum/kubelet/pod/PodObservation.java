@@ -44,12 +44,16 @@ record PodObservation(List<ObservedSandbox> sandboxes, List<ObservedContainer> c
                 .findFirst();
     }
 
+    boolean hasRunningContainers() {
+        return containers.stream().anyMatch(ObservedContainer::mayRun);
+    }
+
     boolean isNothing() {
         return sandboxes.isEmpty() && containers.isEmpty();
     }
 
     /** True if no container runs and no sandbox is ready. */
     boolean isStopped() {
-        return currentSandbox().isEmpty() && containers.stream().noneMatch(ObservedContainer::mayRun);
+        return currentSandbox().isEmpty() && !hasRunningContainers();
     }
 }

@@ -60,22 +60,28 @@ enum PodPhase {
                 .toList();
     }
 
+    /** True once a regular container has been created. */
+    static boolean hasBegun(PodPlan.Situation situation) {
+        return situation.pod().getSpec().getContainers().stream()
+                .anyMatch(container ->
+                        situation.observed().latest(container.getName()).isPresent());
+    }
+
     static PodPhase of(PodPlan.Situation situation) {
         Pod pod = situation.pod();
         PodObservation observed = situation.observed();
-        boolean begun = pod.getSpec().getContainers().stream()
-                .anyMatch(container -> observed.latest(container.getName()).isPresent());
-        if (!begun) {
+        if (!hasBegun(situation)) {
             return initFailed(situation) ? FAILED : PENDING;
         }
+        boolean isDeleted = situation.intent() instanceof Intent.Delete;
         int running = 0;
         int waiting = 0;
         int failed = 0;
         for (Container container : pod.getSpec().getContainers()) {
             Optional<ObservedContainer> latest = observed.latest(container.getName());
-            if (latest.isEmpty() || latest.get().state() == ObservedContainer.State.CREATED) {
+            if (latest.isEmpty() || (latest.get().attempt() == 0 && situation.isCreating(latest.get()))) {
                 waiting++;
-            } else if (!latest.get().isExited() || situation.restarts(container, latest.get())) {
+            } else if (!latest.get().isExited() || (!isDeleted && situation.restarts(container, latest.get()))) {
                 running++;
             } else {
                 failed += latest.get().succeeded() ? 0 : 1;

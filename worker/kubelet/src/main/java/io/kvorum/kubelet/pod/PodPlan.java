@@ -34,7 +34,22 @@ record PodPlan(List<Action> actions, Optional<Instant> wakeAt) {
 
         /** Whether a container that ended is started again. */
         boolean restarts(Container container, ObservedContainer ended) {
-            return note(container.getName()).isReplaced(ended) || RestartRules.restarts(pod, container, ended);
+            ContainerNote note = note(container.getName());
+            return note.isReplaced(ended)
+                    || (note.hasFailedProbe(ended) && RestartRules.restartsAfterFailedProbe(pod, container))
+                    || RestartRules.restarts(pod, container, ended);
+        }
+
+        /** A container counts as running only after its postStart hook has returned. */
+        boolean isCreating(ObservedContainer container) {
+            ContainerNote note = note(container.name());
+            return container.state() == ObservedContainer.State.CREATED
+                    || (note.isBeginning(container) && intent instanceof Intent.Run);
+        }
+
+        /** True if no container will be started any more. */
+        boolean isEnding() {
+            return !(intent instanceof Intent.Run) || PodPhase.of(this).isFinal();
         }
     }
 
@@ -79,6 +94,7 @@ record PodPlan(List<Action> actions, Optional<Instant> wakeAt) {
                 end(graceOf(pod), situation.now());
                 return;
             }
+            PodIntent.activeDeadline(pod).ifPresent(this::wake);
             Optional<ObservedSandbox> sandbox = observed.currentSandbox();
             if (sandbox.isEmpty()) {
                 runInNewSandbox();
@@ -104,6 +120,9 @@ record PodPlan(List<Action> actions, Optional<Instant> wakeAt) {
         private void runMains(String sandboxId) {
             for (Container container : pod.getSpec().getContainers()) {
                 Optional<ObservedContainer> latest = observed.latestIn(sandboxId, container.getName());
+                if (isFinished(container)) {
+                    continue;
+                }
                 keep(container, latest, sandboxId);
                 boolean hasHook = container.getLifecycle() != null
                         && container.getLifecycle().getPostStart() != null;
@@ -114,6 +133,13 @@ record PodPlan(List<Action> actions, Optional<Instant> wakeAt) {
                     return;
                 }
             }
+        }
+
+        /** Also in an earlier sandbox: a completed container does not run again after a reboot. */
+        private boolean isFinished(Container container) {
+            return observed.latest(container.getName())
+                    .filter(latest -> latest.isExited() && !situation.restarts(container, latest))
+                    .isPresent();
         }
 
         private void runInNewSandbox() {
@@ -186,21 +212,27 @@ record PodPlan(List<Action> actions, Optional<Instant> wakeAt) {
             if (!there.definition().equals(ContainerDefinition.of(container))) {
                 replace(there, "Container %s definition changed, will be restarted".formatted(container.getName()));
             } else if (failure.isPresent()) {
-                stop(
-                        there,
-                        failure.get().grace().orElse(graceOf(pod)),
-                        failure.get().message());
+                stop(there, failure.get().grace().orElse(graceOf(pod)), killMessage(container, there, failure.get()));
             } else {
                 switch (situation.resize().next(container, there)) {
                     case NONE -> {}
                     case UPDATE -> resized.add(there);
                     case RESTART ->
-                        replace(
-                                there,
-                                "Container %s resize requires restart, will be restarted"
-                                        .formatted(container.getName()));
+                        replace(there, "Container %s resize requires restart".formatted(container.getName()));
                 }
             }
+        }
+
+        private String killMessage(Container container, ObservedContainer there, ContainerNote.Failure failure) {
+            if (!situation.note(container.getName()).hasFailedProbe(there)) {
+                return failure.message();
+            }
+            if (RestartRules.restartsAfterFailedProbe(pod, container)) {
+                return failure.message() + ", will be restarted";
+            }
+            boolean isLast = pod.getSpec().getContainers().stream()
+                    .allMatch(each -> each.getName().equals(there.name()) || isFinished(each));
+            return isLast ? "Stopping container " + there.name() : failure.message();
         }
 
         private void resize() {
@@ -221,6 +253,9 @@ record PodPlan(List<Action> actions, Optional<Instant> wakeAt) {
             Instant due = ended.finishedAt().plus(wait);
             if (due.isAfter(situation.now())) {
                 wake(due);
+                Optional.of(situation.note(container.getName()).notBefore())
+                        .filter(situation.now()::isBefore)
+                        .ifPresent(this::wake);
             } else {
                 start(container, ended.attempt() + 1, sandboxId, RestartBackoff.after(wait));
             }

@@ -38,6 +38,11 @@ final class PodProbes {
         Optional.ofNullable(byContainerId.remove(containerId)).ifPresent(ContainerProbes::close);
     }
 
+    /** A terminating pod is not restarted, but Services still need to know whether it serves. */
+    void keepOnlyReadiness() {
+        byContainerId.values().forEach(ContainerProbes::keepOnlyReadiness);
+    }
+
     /** Ends the probes of containers that do not run any more. */
     void endAllBut(PodObservation observed) {
         byContainerId.entrySet().removeIf(probed -> {
@@ -79,7 +84,7 @@ final class PodProbes {
 
         @Override
         public void failed(String kind, Optional<Duration> grace) {
-            String message = "Container %s failed %s probe, will be restarted".formatted(name, kind);
+            String message = "Container %s failed %s probe".formatted(name, kind);
             news.about(id, name, old -> old.withFailure(new ContainerNote.Failure(message, grace)));
         }
 

@@ -3,8 +3,7 @@ package io.kvorum.kubelet.pod;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.ResourceRequirements;
-import io.kvorum.kubelet.desired.PodResources;
-import io.kvorum.kubelet.desired.ResourceAmounts;
+import io.kvorum.kubelet.admission.PodDemand;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
@@ -29,12 +28,8 @@ final class PodResize {
         this.uid = pod.getMetadata().getUid();
         this.allocated = AllocatedResources.publishedFor(pod);
         if (!PodPhase.isOverInApi(pod)) {
-            node.add(uid, requests(allocated.in(pod)));
+            node.add(uid, PodDemand.of(allocated.in(pod)));
         }
-    }
-
-    private static ResourceAmounts requests(Pod pod) {
-        return new PodResources(pod).total();
     }
 
     ResizeState state() {
@@ -53,7 +48,7 @@ final class PodResize {
             return desired;
         }
         Optional<ResizeState.Pending> before = pending;
-        pending = node.resize(uid, requests(desired));
+        pending = node.resize(uid, PodDemand.of(desired));
         if (pending.isPresent()) {
             pending.filter(now -> !pending.equals(before))
                     .ifPresent(why -> events.warning(

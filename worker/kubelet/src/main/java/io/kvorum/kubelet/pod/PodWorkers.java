@@ -57,8 +57,7 @@ public final class PodWorkers implements AutoCloseable {
         this.environment = environment;
         this.runtime = new RuntimeView(environment.cri());
         this.publisher = new StatusPublisher(sink);
-        this.allocations = new NodeAllocations(
-                environment.machine().cpuMilli(), environment.machine().memoryBytes());
+        this.allocations = new NodeAllocations(environment.allocatableCpuMilli(), environment.allocatableMemoryBytes());
         this.leftovers = new Leftovers(environment.claimedDevices(), environment.volumes(), environment.cgroups());
     }
 

@@ -1,6 +1,7 @@
 package io.kvorum.kubelet.pod;
 
 import java.time.Duration;
+import java.time.Instant;
 
 /** How long a container that ended waits before it is started again: at once, 10 s, 20 s, ... 5 min. Pure. */
 final class RestartBackoff {
@@ -13,8 +14,8 @@ final class RestartBackoff {
 
     /** The wait after this end; a restarted agent that remembers nothing guesses from the number of attempts. */
     static Duration before(ObservedContainer ended, ContainerNote note) {
-        boolean healthy =
-                Duration.between(ended.startedAt(), ended.finishedAt()).compareTo(HEALTHY) >= 0;
+        boolean healthy = ended.startedAt().isAfter(Instant.EPOCH)
+                && Duration.between(ended.startedAt(), ended.finishedAt()).compareTo(HEALTHY) >= 0;
         if (healthy || note.isReplaced(ended)) {
             return Duration.ZERO;
         }

@@ -35,11 +35,27 @@ final class RestartRules {
         return codes != null && codes.getValues().contains(exitCode) == "In".equals(codes.getOperator());
     }
 
-    private static boolean restartsByPolicy(Pod pod, Container container, ObservedContainer ended) {
-        String policy = Optional.ofNullable(container.getRestartPolicy())
+    /** True if the API accepts a status in which the container runs again after it was reported with this exit code. */
+    static boolean apiAllowsRestart(Pod pod, Container container, int exitCode) {
+        String policy = policy(pod, container);
+        return policy.equals("Always")
+                || (policy.equals("OnFailure") && exitCode != 0)
+                || !container.getRestartPolicyRules().isEmpty();
+    }
+
+    /** A container that a probe killed has failed, whatever its exit code. */
+    static boolean restartsAfterFailedProbe(Pod pod, Container container) {
+        return !policy(pod, container).equals("Never");
+    }
+
+    private static String policy(Pod pod, Container container) {
+        return Optional.ofNullable(container.getRestartPolicy())
                 .or(() -> Optional.ofNullable(pod.getSpec().getRestartPolicy()))
                 .orElse("Always");
-        return switch (policy) {
+    }
+
+    private static boolean restartsByPolicy(Pod pod, Container container, ObservedContainer ended) {
+        return switch (policy(pod, container)) {
             case "Never" -> false;
             case "OnFailure" -> !ended.succeeded();
             default -> true;

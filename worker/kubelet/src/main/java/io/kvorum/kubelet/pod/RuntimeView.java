@@ -10,11 +10,13 @@ import io.kvorum.cri.runtime.PodSandboxState;
 import io.kvorum.cri.runtime.PodSandboxStatus;
 import io.kvorum.kubelet.desired.PodRef;
 import java.io.IOException;
-import java.io.InputStream;
+import java.nio.channels.Channels;
+import java.nio.channels.SeekableByteChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -115,7 +117,7 @@ final class RuntimeView {
                 .map(Mount::getHostPath)
                 // A volume may be mounted at the same path; the message file is mounted after it, and over it.
                 .reduce((earlier, last) -> last)
-                .map(file -> head(Path.of(file)))
+                .map(file -> tail(Path.of(file)))
                 .orElse("");
         if (!written.isEmpty()) {
             return written;
@@ -128,9 +130,12 @@ final class RuntimeView {
         return status.getReason().equals("StartError") || status.getExitCode() == 128 ? status.getMessage() : "";
     }
 
-    private static String head(Path file) {
-        try (InputStream in = Files.newInputStream(file, LinkOption.NOFOLLOW_LINKS)) {
-            return new String(in.readNBytes(LONGEST_MESSAGE_BYTES), StandardCharsets.UTF_8);
+    private static String tail(Path file) {
+        try (SeekableByteChannel channel =
+                Files.newByteChannel(file, StandardOpenOption.READ, LinkOption.NOFOLLOW_LINKS)) {
+            channel.position(Math.max(0, channel.size() - LONGEST_MESSAGE_BYTES));
+            return new String(
+                    Channels.newInputStream(channel).readNBytes(LONGEST_MESSAGE_BYTES), StandardCharsets.UTF_8);
         } catch (IOException notThere) {
             return "";
         }

@@ -108,7 +108,7 @@ final class SandboxSpec {
         if (name.length() > LONGEST_HOSTNAME) {
             throw new SetupFailed(
                     "FailedCreatePodSandBox",
-                    "Failed to create pod sandbox: Failed to construct FQDN from Pod hostname and cluster domain, FQDN %s is too long (%d characters is the max, %d characters requested)"
+                    "Failed to create pod sandbox: failed to construct FQDN from pod hostname and cluster domain, FQDN %s is too long (%d characters is the max, %d characters requested)"
                             .formatted(name, LONGEST_HOSTNAME, name.length()));
         }
         return name;

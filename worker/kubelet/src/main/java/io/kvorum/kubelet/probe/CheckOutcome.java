@@ -1,14 +1,29 @@
 package io.kvorum.kubelet.probe;
 
-/** What a check found; the message says what was wrong, or what is odd about a healthy answer. */
-public record CheckOutcome(boolean healthy, String message) {
-    static final CheckOutcome HEALTHY = new CheckOutcome(true, "");
+/** The result of a probe or hook. The message says what failed, or warns about a success. */
+public record CheckOutcome(Result result, String message) {
+    static final CheckOutcome HEALTHY = new CheckOutcome(Result.SUCCESS, "");
 
-    static CheckOutcome warning(String message) {
-        return new CheckOutcome(true, message);
+    /** {@code UNKNOWN} means that the check could not be run; it counts as neither success nor failure. */
+    public enum Result {
+        SUCCESS,
+        FAILURE,
+        UNKNOWN
     }
 
-    public static CheckOutcome unhealthy(String message) {
-        return new CheckOutcome(false, message);
+    static CheckOutcome warning(String message) {
+        return new CheckOutcome(Result.SUCCESS, message);
+    }
+
+    static CheckOutcome unhealthy(String message) {
+        return new CheckOutcome(Result.FAILURE, message);
+    }
+
+    static CheckOutcome unknown(String message) {
+        return new CheckOutcome(Result.UNKNOWN, message);
+    }
+
+    public boolean healthy() {
+        return result == Result.SUCCESS;
     }
 }

@@ -1,7 +1,7 @@
 package io.kvorum.kubelet.probe;
 
+import com.google.protobuf.ByteString;
 import io.fabric8.kubernetes.api.model.Container;
-import io.fabric8.kubernetes.api.model.ContainerPort;
 import io.fabric8.kubernetes.api.model.HTTPGetAction;
 import io.fabric8.kubernetes.api.model.IntOrString;
 import io.fabric8.kubernetes.api.model.LifecycleHandler;
@@ -9,17 +9,28 @@ import io.fabric8.kubernetes.api.model.Probe;
 import io.kvorum.cri.CriClient;
 import io.kvorum.cri.CriException;
 import io.kvorum.cri.runtime.ExecSyncResponse;
+import io.kvorum.kubelet.desired.SetupFailed;
+import io.kvorum.kubelet.desired.VariableExpansion;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.SocketTimeoutException;
+import java.net.UnknownHostException;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /** Runs one check of a container: a command, an HTTP request, a connection, a health question. Any thread; blocks. */
 public final class Checks {
     private static final Duration LONGEST_HOOK = Duration.ofMinutes(10);
+
+    private static final int MAX_OUTPUT_BYTES = 10 << 10;
 
     private final CriClient cri;
 
@@ -34,14 +45,14 @@ public final class Checks {
         Duration timeout = Duration.ofSeconds(
                 Math.max(1, Optional.ofNullable(probe.getTimeoutSeconds()).orElse(1)));
         if (probe.getExec() != null) {
-            return exec(probe.getExec().getCommand(), subject, timeout);
+            return expandAndExec(probe.getExec().getCommand(), subject, timeout);
         }
         if (probe.getHttpGet() != null) {
-            return http(probe.getHttpGet(), subject, timeout);
+            return http(HttpCheck.Purpose.PROBE, probe.getHttpGet(), subject, timeout);
         }
         if (probe.getTcpSocket() != null) {
             String host = host(probe.getTcpSocket().getHost(), subject);
-            return tcp(host, port(probe.getTcpSocket().getPort(), subject.container()), timeout);
+            return atPort(probe.getTcpSocket().getPort(), subject.container(), port -> tcp(host, port, timeout));
         }
         if (probe.getGrpc() != null) {
             String service = Optional.ofNullable(probe.getGrpc().getService()).orElse("");
@@ -58,7 +69,7 @@ public final class Checks {
             return exec(hook.getExec().getCommand(), subject, timeout);
         }
         if (hook.getHttpGet() != null) {
-            return http(hook.getHttpGet(), subject, timeout);
+            return http(HttpCheck.Purpose.HOOK, hook.getHttpGet(), subject, timeout);
         }
         if (hook.getSleep() != null) {
             Duration wanted = Duration.ofSeconds(hook.getSleep().getSeconds());
@@ -69,23 +80,40 @@ public final class Checks {
                 : CheckOutcome.unhealthy("tcpSocket is not supported in hooks; use exec, httpGet or sleep");
     }
 
-    private CheckOutcome exec(List<String> command, Subject subject, Duration timeout) {
+    /** As upstream, only literal values are substituted: a variable with {@code valueFrom} expands to nothing. */
+    private CheckOutcome expandAndExec(List<String> command, Subject subject, Duration timeout) {
+        Map<String, String> literals = new HashMap<>();
+        subject.container()
+                .getEnv()
+                .forEach(each -> literals.put(each.getName(), Objects.requireNonNullElse(each.getValue(), "")));
         try {
-            ExecSyncResponse response = cri.execSync(subject.containerId(), command, timeout);
-            return response.getExitCode() == 0
-                    ? CheckOutcome.HEALTHY
-                    : CheckOutcome.unhealthy(response.getStdout().toStringUtf8()
-                            + response.getStderr().toStringUtf8());
-        } catch (CriException failure) {
-            return CheckOutcome.unhealthy(
-                    failure.kind() == CriException.Kind.TIMEOUT
-                            ? "command timed out after " + timeout.toSeconds() + "s"
-                            : failure.reason());
+            return exec(VariableExpansion.expand(command, literals), subject, timeout);
+        } catch (SetupFailed tooLong) {
+            return CheckOutcome.unknown(tooLong.message());
         }
     }
 
-    private static CheckOutcome http(HTTPGetAction get, Subject subject, Duration timeout) {
-        return HttpCheck.run(get, host(get.getHost(), subject), port(get.getPort(), subject.container()), timeout);
+    private CheckOutcome exec(List<String> command, Subject subject, Duration timeout) {
+        try {
+            ExecSyncResponse response = cri.execSync(subject.containerId(), command, timeout);
+            ByteString output = response.getStdout().concat(response.getStderr());
+            return response.getExitCode() == 0
+                    ? CheckOutcome.HEALTHY
+                    : CheckOutcome.unhealthy(output.substring(0, Math.min(output.size(), MAX_OUTPUT_BYTES))
+                            .toStringUtf8());
+        } catch (CriException failure) {
+            return failure.kind() == CriException.Kind.TIMEOUT
+                    ? CheckOutcome.unhealthy("command timed out: \"%s\" timed out after %ds"
+                            .formatted(String.join(" ", command), timeout.toSeconds()))
+                    : CheckOutcome.unknown(failure.reason());
+        }
+    }
+
+    private static CheckOutcome http(HttpCheck.Purpose purpose, HTTPGetAction get, Subject subject, Duration timeout) {
+        return atPort(
+                get.getPort(),
+                subject.container(),
+                port -> new HttpCheck(purpose, get, timeout).run(host(get.getHost(), subject), port));
     }
 
     private static String host(@Nullable String wanted, Subject subject) {
@@ -97,18 +125,33 @@ public final class Checks {
             socket.connect(new InetSocketAddress(host, port), (int) timeout.toMillis());
             return CheckOutcome.HEALTHY;
         } catch (IOException failure) {
-            return CheckOutcome.unhealthy("dial tcp %s:%d: %s".formatted(host, port, failure.getMessage()));
+            return CheckOutcome.unhealthy(dialError(host, port, failure));
         }
     }
 
-    static int port(IntOrString wanted, Container container) {
+    /** In the words of Go's net package, which users search for. */
+    static String dialError(String host, int port, IOException failure) {
+        String why = failure instanceof SocketTimeoutException
+                ? "i/o timeout"
+                : "connect: " + String.valueOf(failure.getMessage()).toLowerCase(Locale.ROOT);
+        return failure instanceof UnknownHostException
+                ? "dial tcp: lookup %s: no such host".formatted(host)
+                : "dial tcp %s: %s".formatted(authority(host, port), why);
+    }
+
+    static String authority(String host, int port) {
+        return (host.contains(":") ? "[" + host + "]" : host) + ":" + port;
+    }
+
+    private static CheckOutcome atPort(IntOrString wanted, Container container, IntFunction<CheckOutcome> check) {
         if (wanted.getIntVal() != null) {
-            return wanted.getIntVal();
+            return check.apply(wanted.getIntVal());
         }
-        return Optional.ofNullable(container.getPorts()).orElse(List.of()).stream()
+        return container.getPorts().stream()
                 .filter(port -> wanted.getStrVal().equals(port.getName()))
-                .map(ContainerPort::getContainerPort)
                 .findFirst()
-                .orElse(0);
+                .map(port -> check.apply(port.getContainerPort()))
+                .orElseGet(() -> CheckOutcome.unknown(
+                        "strconv.Atoi: parsing \"%s\": invalid syntax".formatted(wanted.getStrVal())));
     }
 }

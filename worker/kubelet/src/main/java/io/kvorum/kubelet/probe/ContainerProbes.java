@@ -1,10 +1,10 @@
 package io.kvorum.kubelet.probe;
 
-import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.Probe;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -32,10 +32,16 @@ public final class ContainerProbes implements AutoCloseable {
         void warning(String message);
     }
 
+    private static final String STARTUP = "startup";
+    private static final String READINESS = "readiness";
+    private static final String LIVENESS = "liveness";
+
     private final Checks checks;
     private final Checks.Subject subject;
     private final Listener listener;
+    private final long startNanos = System.nanoTime();
     private final List<Thread> threads = new ArrayList<>();
+    private volatile boolean isTerminating;
     private volatile boolean closed;
 
     public ContainerProbes(Checks checks, Checks.Subject subject, Listener listener) {
@@ -44,63 +50,46 @@ public final class ContainerProbes implements AutoCloseable {
         this.listener = listener;
     }
 
-    /** {@code alreadyStarted} is true for a container that passed its startup probe in an earlier life of the agent. */
+    /** {@code alreadyStarted} is true for a container that passed its startup probe before the kubelet restarted. */
     public void begin(boolean alreadyStarted) {
-        Container container = subject.container();
-        if (container.getStartupProbe() == null || alreadyStarted) {
-            listener.started();
-            beginRest();
+        Probe startup = subject.container().getStartupProbe();
+        if (startup == null || alreadyStarted) {
+            started();
         } else {
-            spawn("startup", container.getStartupProbe(), new Verdict() {
-                @Override
-                public boolean succeeded() {
-                    listener.started();
-                    beginRest();
-                    return false;
+            spawn(STARTUP, startup, isHealthy -> {
+                if (isHealthy) {
+                    started();
+                } else {
+                    listener.failed(STARTUP, graceOf(startup));
                 }
-
-                @Override
-                public boolean failed() {
-                    listener.failed("startup", graceOf(container.getStartupProbe()));
-                    return false;
-                }
+                return false;
             });
         }
     }
 
-    private void beginRest() {
-        Container container = subject.container();
-        Probe readiness = container.getReadinessProbe();
+    /** Ends the liveness and startup probes. */
+    public void keepOnlyReadiness() {
+        isTerminating = true;
+    }
+
+    private void started() {
+        listener.started();
+        Probe readiness = subject.container().getReadinessProbe();
         if (readiness == null) {
             listener.ready(true);
         } else {
-            spawn("readiness", readiness, new Verdict() {
-                @Override
-                public boolean succeeded() {
-                    listener.ready(true);
-                    return true;
-                }
-
-                @Override
-                public boolean failed() {
-                    listener.ready(false);
-                    return true;
-                }
+            spawn(READINESS, readiness, isHealthy -> {
+                listener.ready(isHealthy);
+                return true;
             });
         }
-        Probe liveness = container.getLivenessProbe();
+        Probe liveness = subject.container().getLivenessProbe();
         if (liveness != null) {
-            spawn("liveness", liveness, new Verdict() {
-                @Override
-                public boolean succeeded() {
-                    return true;
+            spawn(LIVENESS, liveness, isHealthy -> {
+                if (!isHealthy) {
+                    listener.failed(LIVENESS, graceOf(liveness));
                 }
-
-                @Override
-                public boolean failed() {
-                    listener.failed("liveness", graceOf(liveness));
-                    return false;
-                }
+                return isHealthy;
             });
         }
     }
@@ -109,67 +98,72 @@ public final class ContainerProbes implements AutoCloseable {
         return Optional.ofNullable(probe.getTerminationGracePeriodSeconds()).map(Duration::ofSeconds);
     }
 
-    /** What a threshold being reached means; false ends the probe. */
+    /** Acts on a threshold that was reached; returns false to end the probe. */
     private interface Verdict {
-        boolean succeeded();
-
-        boolean failed();
+        boolean reached(boolean isHealthy);
     }
 
     private synchronized void spawn(String kind, Probe probe, Verdict verdict) {
         if (!closed) {
             threads.add(Thread.ofVirtual()
                     .name(kind + "-" + subject.container().getName())
-                    .start(() -> loop(kind, probe, verdict)));
+                    .start(() -> {
+                        try {
+                            loop(kind, probe, verdict);
+                        } catch (InterruptedException ended) {
+                            Thread.currentThread().interrupt();
+                        }
+                    }));
         }
     }
 
-    private void loop(String kind, Probe probe, Verdict verdict) {
-        int needed = atLeastOne(probe.getSuccessThreshold(), 1);
-        int tolerated = atLeastOne(probe.getFailureThreshold(), 3);
-        int successes = 0;
-        int failures = 0;
-        boolean known = false;
-        boolean healthy = false;
-        try {
-            Thread.sleep(Duration.ofSeconds(
-                    Optional.ofNullable(probe.getInitialDelaySeconds()).orElse(0)));
-            while (!closed) {
-                CheckOutcome outcome = checks.run(probe, subject);
-                if (closed) {
+    private void loop(String kind, Probe probe, Verdict verdict) throws InterruptedException {
+        Duration period = Duration.ofSeconds(atLeastOne(probe.getPeriodSeconds(), 10));
+        Duration delay = Duration.ofSeconds(Objects.requireNonNullElse(probe.getInitialDelaySeconds(), 0));
+        ProbeThresholds thresholds = new ProbeThresholds(
+                atLeastOne(probe.getSuccessThreshold(), 1), atLeastOne(probe.getFailureThreshold(), 3));
+        // Upstream's first check comes up to a period after the start, so a failure before that must not kill the
+        // container.
+        boolean ignoresFailure = !kind.equals(READINESS) && delay.isZero();
+        long dueNanos = startNanos + delay.toNanos();
+        while (true) {
+            Thread.sleep(Duration.ofNanos(Math.max(0, dueNanos - System.nanoTime())));
+            dueNanos = System.nanoTime() + period.toNanos();
+            if (isOver(kind)) {
+                return;
+            }
+            CheckOutcome outcome = checks.run(probe, subject);
+            if (isOver(kind)) {
+                return;
+            }
+            if (outcome.healthy() || !ignoresFailure) {
+                report(kind, outcome);
+                if (thresholds.changesState(outcome) && !verdict.reached(outcome.healthy())) {
                     return;
                 }
-                successes = outcome.healthy() ? successes + 1 : 0;
-                failures = outcome.healthy() ? 0 : failures + 1;
-                tell(kind, outcome);
-                if (successes >= needed && !(known && healthy)) {
-                    known = true;
-                    healthy = true;
-                    if (!verdict.succeeded()) {
-                        return;
-                    }
-                } else if (failures >= tolerated && (!known || healthy)) {
-                    known = true;
-                    healthy = false;
-                    if (!verdict.failed()) {
-                        return;
-                    }
-                }
-                Duration period = Duration.ofSeconds(atLeastOne(probe.getPeriodSeconds(), 10));
-                Thread.sleep(period);
             }
-        } catch (InterruptedException ended) {
-            Thread.currentThread().interrupt();
+            ignoresFailure = false;
         }
     }
 
-    private void tell(String kind, CheckOutcome outcome) {
-        listener.checked(kind, outcome.healthy());
+    private boolean isOver(String kind) {
+        return closed || (isTerminating && !kind.equals(READINESS));
+    }
+
+    private void report(String kind, CheckOutcome outcome) {
         String probe = Character.toUpperCase(kind.charAt(0)) + kind.substring(1) + " probe ";
-        if (!outcome.healthy()) {
-            listener.unhealthy(probe + "failed: " + outcome.message());
-        } else if (!outcome.message().isEmpty()) {
-            listener.warning(probe + "warning: " + outcome.message());
+        switch (outcome.result()) {
+            case UNKNOWN -> listener.unhealthy(probe + "errored and resulted in unknown state: " + outcome.message());
+            case FAILURE -> {
+                listener.checked(kind, false);
+                listener.unhealthy(probe + "failed: " + outcome.message());
+            }
+            case SUCCESS -> {
+                listener.checked(kind, true);
+                if (!outcome.message().isEmpty()) {
+                    listener.warning(probe + "warning: " + outcome.message());
+                }
+            }
         }
     }
 

@@ -7,6 +7,7 @@ import io.grpc.Grpc;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
+import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCalls;
 import java.io.ByteArrayInputStream;
@@ -15,11 +16,13 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /** The question of grpc.health.v1: is this service serving? Two messages of one field each need no generated code. */
 final class GrpcHealth {
     private static final int SERVING = 1;
+    private static final List<String> STATUS_NAMES = List.of("UNKNOWN", "SERVING", "NOT_SERVING", "SERVICE_UNKNOWN");
 
     private static final MethodDescriptor<String, Integer> CHECK = MethodDescriptor.<String, Integer>newBuilder()
             .setType(MethodDescriptor.MethodType.UNARY)
@@ -42,13 +45,29 @@ final class GrpcHealth {
                     service);
             return status == SERVING
                     ? CheckOutcome.HEALTHY
-                    : CheckOutcome.unhealthy("service unhealthy (responded with \"%d\")".formatted(status));
+                    : CheckOutcome.unhealthy("service unhealthy (responded with \"%s\")"
+                            .formatted(
+                                    status >= 0 && status < STATUS_NAMES.size() ? STATUS_NAMES.get(status) : status));
         } catch (StatusRuntimeException failure) {
-            return CheckOutcome.unhealthy("failed to connect service \"%s:%d\": %s"
-                    .formatted(host, port, failure.getStatus().getCode()));
+            return CheckOutcome.unhealthy(message(failure.getStatus(), Checks.authority(host, port), timeout));
         } finally {
             channel.shutdownNow();
         }
+    }
+
+    private static String message(Status status, String address, Duration timeout) {
+        if (status.getCode() == Status.Code.UNAVAILABLE) {
+            return "timeout: failed to connect service \"%s\" within %ds: context deadline exceeded"
+                    .formatted(address, timeout.toSeconds());
+        }
+        if (status.getCode() == Status.Code.DEADLINE_EXCEEDED) {
+            return "timeout: health rpc did not complete within %ds".formatted(timeout.toSeconds());
+        }
+        if (status.getCode() == Status.Code.UNIMPLEMENTED) {
+            return "error: this server does not implement the grpc health protocol (grpc.health.v1.Health): "
+                    + status.getDescription();
+        }
+        return "error: health rpc probe failed: %s: %s".formatted(status.getCode(), status.getDescription());
     }
 
     private static final class ServiceName implements MethodDescriptor.Marshaller<String> {

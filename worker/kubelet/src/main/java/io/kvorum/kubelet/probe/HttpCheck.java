@@ -2,14 +2,17 @@ package io.kvorum.kubelet.probe;
 
 import io.fabric8.kubernetes.api.model.HTTPGetAction;
 import io.fabric8.kubernetes.api.model.HTTPHeader;
-import java.io.ByteArrayOutputStream;
+import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.ConnectException;
 import java.net.InetSocketAddress;
+import java.net.NoRouteToHostException;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.net.URISyntaxException;
+import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
@@ -20,27 +23,45 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
+import javax.net.ssl.SSLException;
 
-/** GETs of which only the head of the answer is read; redirects are followed as long as they stay on the same host. Stateless. */
+/** One HTTP probe or hook. Redirects are followed while they stay on the same host. Used once, by one thread. */
 final class HttpCheck {
     private static final int MOST_REDIRECTS = 10;
     private static final int LONGEST_HEAD_BYTES = 64 << 10;
     private static final Set<Integer> REDIRECTS = Set.of(301, 302, 303, 307, 308);
 
-    private HttpCheck() {}
+    private static final int MAX_BODY_BYTES = 1024;
+
+    /** A hook succeeds with any response, and a probe only with a status from 200 to 399. */
+    enum Purpose {
+        PROBE,
+        HOOK
+    }
+
+    private final Purpose purpose;
+    private final HTTPGetAction get;
+    private final long deadline;
+    private boolean isFallback;
+
+    HttpCheck(Purpose purpose, HTTPGetAction get, Duration timeout) {
+        this.purpose = purpose;
+        this.get = get;
+        this.deadline = System.nanoTime() + timeout.toNanos();
+    }
 
     /** Where a request goes; {@code path} is as it stands in the request line. */
     private record Target(boolean tls, String host, int port, String path) {
         String url() {
-            return "%s://%s:%d%s".formatted(tls ? "https" : "http", host, port, path);
+            return "%s://%s%s".formatted(tls ? "https" : "http", Checks.authority(host, port), path);
         }
 
         /** @param location absolute, or relative to this one */
         Target redirected(String location) throws IOException {
             try {
-                String folder = path.substring(0, path.indexOf('?') < 0 ? path.length() : path.indexOf('?'));
-                URI next = new URI(tls ? "https" : "http", null, host, port, folder, null, null)
-                        .resolve(new URI(location));
+                String withoutQuery = path.substring(0, path.indexOf('?') < 0 ? path.length() : path.indexOf('?'));
+                URI next = new URI(new Target(tls, host, port, withoutQuery).url()).resolve(new URI(location));
                 boolean secure = "https".equalsIgnoreCase(next.getScheme());
                 String name = Objects.requireNonNullElse(next.getHost(), "").replaceAll("[\\[\\]]", "");
                 String query = next.getRawQuery() == null ? "" : "?" + next.getRawQuery();
@@ -55,47 +76,90 @@ final class HttpCheck {
         }
     }
 
-    private record Answer(int status, Optional<String> location) {}
-
-    static CheckOutcome run(HTTPGetAction get, String host, int port, Duration timeout) {
-        long deadline = System.nanoTime() + timeout.toNanos();
-        String path = Optional.ofNullable(get.getPath()).orElse("");
-        Target target =
-                new Target("HTTPS".equals(get.getScheme()), host, port, path.startsWith("/") ? path : "/" + path);
-        try {
-            for (int redirects = 0; redirects <= MOST_REDIRECTS; redirects++) {
-                Answer answer = ask(target, get, deadline);
-                if (answer.location().isEmpty()) {
-                    return judge(answer.status());
-                }
-                target = target.redirected(answer.location().get());
-                if (!target.host().equalsIgnoreCase(host)) {
-                    return CheckOutcome.warning("redirect to another host is not followed: " + target.url());
-                }
-            }
-            return CheckOutcome.warning("stopped after " + MOST_REDIRECTS + " redirects");
-        } catch (IOException | GeneralSecurityException failure) {
-            return CheckOutcome.unhealthy("Get \"%s\": %s".formatted(target.url(), failure.getMessage()));
+    private record Answer(int status, Optional<String> location, int contentLength, String body) {
+        Answer withBody(String text) {
+            return new Answer(status, location, contentLength, text);
         }
     }
 
-    private static CheckOutcome judge(int status) {
-        return status >= 200 && status < 400
-                ? CheckOutcome.HEALTHY
-                : CheckOutcome.unhealthy("HTTP probe failed with statuscode: " + status);
+    CheckOutcome run(String host, int port) {
+        String path = escaped(Optional.ofNullable(get.getPath()).orElse(""));
+        return follow(
+                new Target("HTTPS".equals(get.getScheme()), host, port, path.startsWith("/") ? path : "/" + path));
     }
 
-    private static Answer ask(Target target, HTTPGetAction get, long deadline)
-            throws IOException, GeneralSecurityException {
+    private static String escaped(String path) {
+        StringBuilder text = new StringBuilder();
+        for (byte each : path.split("#", -1)[0].getBytes(StandardCharsets.UTF_8)) {
+            text.append(each > ' ' && each < 0x7f ? String.valueOf((char) each) : "%%%02X".formatted(each));
+        }
+        return text.toString();
+    }
+
+    private CheckOutcome follow(Target first) {
+        Target target = first;
+        try {
+            for (int requests = 1; ; requests++) {
+                Answer answer = ask(target);
+                if (answer.location().isEmpty()) {
+                    return judge(answer);
+                }
+                target = target.redirected(answer.location().get());
+                if (!target.host().equalsIgnoreCase(first.host())) {
+                    return judge(answer);
+                }
+                if (requests == MOST_REDIRECTS) {
+                    return failed(answer.location().get(), "stopped after %d redirects".formatted(MOST_REDIRECTS));
+                }
+            }
+        } catch (SocketTimeoutException late) {
+            return failed(target.url(), "context deadline exceeded (Client.Timeout exceeded while awaiting headers)");
+        } catch (ConnectException | NoRouteToHostException | UnknownHostException unreachable) {
+            return failed(target.url(), Checks.dialError(target.host(), target.port(), unreachable));
+        } catch (IOException | GeneralSecurityException failure) {
+            boolean isPlainServer = failure instanceof SSLException
+                    && String.valueOf(failure.getMessage()).contains("nrecognized SSL message");
+            if (isPlainServer && purpose == Purpose.HOOK && first.tls()) {
+                isFallback = true;
+                return follow(new Target(false, first.host(), first.port(), first.path()));
+            }
+            return failed(
+                    target.url(),
+                    isPlainServer
+                            ? "http: server gave HTTP response to HTTPS client"
+                            : String.valueOf(failure.getMessage()));
+        }
+    }
+
+    private static CheckOutcome failed(String url, String why) {
+        return CheckOutcome.unhealthy("Get \"%s\": %s".formatted(url, why));
+    }
+
+    private CheckOutcome judge(Answer answer) {
+        if (purpose == Purpose.HOOK || answer.status() / 100 == 2) {
+            return CheckOutcome.HEALTHY;
+        }
+        return answer.status() / 100 == 3
+                ? CheckOutcome.warning("Probe terminated redirects, Response body: " + answer.body())
+                : CheckOutcome.unhealthy("HTTP probe failed with statuscode: " + answer.status());
+    }
+
+    private Answer ask(Target target) throws IOException, GeneralSecurityException {
         try (Socket plain = new Socket()) {
             plain.connect(new InetSocketAddress(target.host(), target.port()), left(deadline));
             plain.setSoTimeout(left(deadline));
             try (Socket socket = target.tls()
                     ? AnyCertificate.sockets().createSocket(plain, target.host(), target.port(), true)
                     : plain) {
-                socket.getOutputStream().write(request(target, get).getBytes(StandardCharsets.ISO_8859_1));
+                socket.getOutputStream().write(request(target).getBytes(StandardCharsets.ISO_8859_1));
                 socket.getOutputStream().flush();
-                return parse(head(socket, deadline));
+                InputStream in = new BufferedInputStream(socket.getInputStream(), 1024);
+                Answer answer = parse(head(socket, in));
+                boolean hasWarningBody = answer.status() / 100 == 3 && answer.status() != 304;
+                return hasWarningBody
+                        ? answer.withBody(
+                                read(socket, in, Math.min(answer.contentLength(), MAX_BODY_BYTES), _ -> false))
+                        : answer;
             }
         }
     }
@@ -109,51 +173,66 @@ final class HttpCheck {
     }
 
     /** Up to the empty line, or what there is of it. */
-    private static String head(Socket socket, long deadline) throws IOException {
-        ByteArrayOutputStream head = new ByteArrayOutputStream();
-        InputStream in = socket.getInputStream();
-        byte[] buffer = new byte[4096];
-        String text = "";
-        while (!text.contains("\r\n\r\n") && !text.contains("\n\n") && head.size() < LONGEST_HEAD_BYTES) {
+    private String head(Socket socket, InputStream in) throws IOException {
+        return read(socket, in, LONGEST_HEAD_BYTES, text -> endsWith(text, "\n\r\n") || endsWith(text, "\n\n"));
+    }
+
+    private static boolean endsWith(StringBuilder text, String end) {
+        return text.indexOf(end, Math.max(0, text.length() - end.length())) >= 0;
+    }
+
+    private String read(Socket socket, InputStream in, int maxBytes, Predicate<StringBuilder> isComplete)
+            throws IOException {
+        StringBuilder text = new StringBuilder();
+        while (text.length() < maxBytes && !isComplete.test(text)) {
             socket.setSoTimeout(left(deadline));
-            int length = in.read(buffer);
-            if (length < 0) {
+            int next = in.read();
+            if (next < 0) {
                 break;
             }
-            head.write(buffer, 0, length);
-            text = head.toString(StandardCharsets.ISO_8859_1);
+            text.append((char) next);
         }
-        return text;
+        return text.toString();
     }
 
     private static Answer parse(String head) throws IOException {
         List<String> lines = head.lines().takeWhile(line -> !line.isEmpty()).toList();
         String[] words = lines.isEmpty() ? new String[0] : lines.getFirst().split(" ");
         if (words.length < 2 || !words[1].matches("[0-9]{3}")) {
-            throw new IOException("malformed HTTP response");
+            throw new IOException(lines.isEmpty() ? "EOF" : "malformed HTTP response");
         }
         int status = Integer.parseInt(words[1]);
-        Optional<String> location = lines.stream()
-                .filter(line -> line.regionMatches(true, 0, "Location:", 0, 9))
-                .map(line -> line.substring(9).strip())
+        int length = header(lines, "Content-Length:")
+                .filter(text -> text.matches("[0-9]{1,9}"))
+                .map(Integer::parseInt)
+                .orElse(0);
+        return new Answer(status, header(lines, "Location:").filter(_ -> REDIRECTS.contains(status)), length, "");
+    }
+
+    private static Optional<String> header(List<String> lines, String prefix) {
+        return lines.stream()
+                .filter(line -> line.regionMatches(true, 0, prefix, 0, prefix.length()))
+                .map(line -> line.substring(prefix.length()).strip())
                 .findFirst();
-        return new Answer(status, location.filter(_ -> REDIRECTS.contains(status)));
     }
 
     /** The probe's own headers come in place of the usual ones; an empty value leaves User-Agent and Accept out. */
-    private static String request(Target target, HTTPGetAction get) {
+    private String request(Target target) {
         List<HTTPHeader> own = Optional.ofNullable(get.getHttpHeaders()).orElse(List.of());
         Map<String, String> usual = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
         usual.put("Accept", "*/*");
-        usual.put("Connection", "close");
-        usual.put("User-Agent", "kube-probe/1.36");
+        if (purpose == Purpose.PROBE) {
+            usual.put("Connection", "close");
+            usual.put("User-Agent", "kube-probe/1.36");
+        } else {
+            usual.put("Accept-Encoding", "gzip");
+            usual.put("User-Agent", "kube-lifecycle/1.36");
+        }
         own.forEach(header -> usual.remove(header.getName()));
         StringBuilder text = new StringBuilder("GET " + target.path() + " HTTP/1.1\r\n");
         if (own.stream().noneMatch(header -> header.getName().equalsIgnoreCase("Host"))) {
             text.append("Host: ")
-                    .append(target.host())
-                    .append(':')
-                    .append(target.port())
+                    .append(Checks.authority(target.host(), target.port()))
                     .append("\r\n");
         }
         usual.forEach(
@@ -167,7 +246,10 @@ final class HttpCheck {
         return text.append("\r\n").toString();
     }
 
-    private static boolean isLeftOut(HTTPHeader header) {
+    private boolean isLeftOut(HTTPHeader header) {
+        if (isFallback && header.getName().equalsIgnoreCase("Authorization")) {
+            return true; // it was meant to be sent encrypted
+        }
         boolean empty = header.getValue() == null || header.getValue().isEmpty();
         return empty && Set.of("accept", "user-agent").contains(header.getName().toLowerCase(Locale.ROOT));
     }

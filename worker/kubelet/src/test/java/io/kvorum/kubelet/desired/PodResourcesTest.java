@@ -32,7 +32,7 @@ class PodResourcesTest {
         PodResources resources = new PodResources(pod);
 
         assertThat(resources.total()).isEqualTo(new ResourceAmounts(500, 1000, 256 * MI, 256 * MI));
-        assertThat(resources.of(UNLIMITED)).isEqualTo(new ResourceAmounts(0, 1000, 0, 256 * MI));
+        assertThat(resources.of(UNLIMITED)).isEqualTo(new ResourceAmounts(1000, 1000, 0, 256 * MI));
         assertThat(resources.of(pod.getSpec().getContainers().getFirst()).memoryLimit())
                 .isEqualTo(64 * MI);
         assertThat(QosClass.of(pod)).isEqualTo(QosClass.BURSTABLE);

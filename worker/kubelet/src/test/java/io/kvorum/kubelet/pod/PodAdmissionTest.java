@@ -47,7 +47,8 @@ class PodAdmissionTest {
 
     @Test
     void aPodThatWantsUsersOfItsOwnDoesNotRunWithTheMachines() {
-        assertRefused(pod(spec -> spec.setHostUsers(false)), "FailedCreatePodSandBox", "`spec.hostUsers: false`");
+        assertThatThrownBy(() -> PodAdmission.checkUserNamespace(pod(spec -> spec.setHostUsers(false))))
+                .hasMessageContaining("`spec.hostUsers: false`");
     }
 
     @Test

@@ -16,6 +16,8 @@ import java.util.Map;
 final class PodFixture {
     static final Instant NOW = Instant.parse("2026-01-02T03:04:05Z");
 
+    static final PodStatusView.Host HOST = new PodStatusView.Host("10.0.0.1", () -> false);
+
     private final List<Container> inits = new ArrayList<>();
     private final List<Container> mains = new ArrayList<>();
     private final List<EphemeralContainer> debuggers = new ArrayList<>();

@@ -27,6 +27,20 @@ class PodPlanTest {
     }
 
     @Test
+    void aCompletedContainerDoesNotRunAgainInANewSandbox() {
+        PodFixture pod = new PodFixture()
+                .policy("OnFailure")
+                .main("done")
+                .main("failed")
+                .sandbox(0, false)
+                .exited("done", 0, 0)
+                .exited("failed", 0, 255)
+                .sandbox(1, true);
+        assertThat(pod.plan().actions())
+                .containsExactly(new Action.StartContainer("failed", 1, "sandbox-1", Duration.ZERO));
+    }
+
+    @Test
     void allMainContainersStartTogether() {
         PodPlan plan = new PodFixture().main("a").main("b").sandbox(0, true).plan();
 

@@ -184,7 +184,7 @@ class PodResizeTest {
     }
 
     private static PodStatus status(PodFixture pod) {
-        return new PodStatusView(pod.situation(), "10.0.0.1", Optional.empty()).compute();
+        return new PodStatusView(pod.situation(), PodFixture.HOST, Optional.empty()).compute();
     }
 
     @Test

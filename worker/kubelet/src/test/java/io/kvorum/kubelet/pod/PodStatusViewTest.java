@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fabric8.kubernetes.api.model.PodCondition;
 import io.fabric8.kubernetes.api.model.PodStatus;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -43,7 +44,7 @@ class PodStatusViewTest {
     void anEvictedPodHasFailedAndIsMarkedAsDisrupted() {
         PodFixture pod = new PodFixture().main("a").sandbox(0, true).exited("a", 0, 137);
         var why = new PodStatusView.Ending("Evicted", "The node was low on resource: memory.");
-        PodStatus status = new PodStatusView(pod.situation(), "10.0.0.1", Optional.of(why)).compute();
+        PodStatus status = new PodStatusView(pod.situation(), PodFixture.HOST, Optional.of(why)).compute();
 
         assertThat(status.getPhase()).isEqualTo("Failed");
         assertThat(status.getReason()).isEqualTo("Evicted");
@@ -114,18 +115,59 @@ class PodStatusViewTest {
     }
 
     @Test
-    void aPodThatTheNodeEndedHasFailedForThatReason() {
-        PodFixture pod = new PodFixture().main("a").sandbox(0, true).running("a", 0);
+    void aPodThatTheNodeEndedHasFailedForThatReasonOnceItHasStopped() {
         var ending = Optional.of(new PodStatusView.Ending("DeadlineExceeded", "too long"));
+        PodFixture running = new PodFixture().main("a").sandbox(0, true).running("a", 0);
+        assertThat(new PodStatusView(running.situation(), PodFixture.HOST, ending)
+                        .compute()
+                        .getPhase())
+                .isEqualTo("Running");
+        PodFixture pod = new PodFixture().main("a").sandbox(0, true).exited("a", 0, 0);
 
-        PodStatus status = new PodStatusView(pod.situation(), "10.0.0.1", ending).compute();
+        PodStatus status = new PodStatusView(pod.situation(), PodFixture.HOST, ending).compute();
 
         assertThat(status.getPhase()).isEqualTo("Failed");
         assertThat(status.getReason()).isEqualTo("DeadlineExceeded");
     }
 
+    @Test
+    void aPodThatIsOnlyStoppedForARebootDoesNotComplete() {
+        PodFixture pod = new PodFixture().main("a").sandbox(0, true).exited("a", 0, 0);
+        assertThat(status(pod.intent(new Intent.Finish(Duration.ZERO, PodFixture.NOW)))
+                        .getPhase())
+                .isEqualTo("Running");
+        assertThat(status(pod.intent(new Intent.Delete(Duration.ZERO, PodFixture.NOW)))
+                        .getPhase())
+                .isEqualTo("Succeeded");
+    }
+
+    @Test
+    void aContainerThatRestartsAgainstItsPolicyIsNotReportedAsTerminated() {
+        PodFixture pod =
+                new PodFixture().policy("Never").main("a").sandbox(0, true).exited("a", 0, 0);
+        pod.notes.put("a", ContainerNote.EMPTY.withReplaced("a-0"));
+        assertThat(status(pod)
+                        .getContainerStatuses()
+                        .getFirst()
+                        .getState()
+                        .getWaiting()
+                        .getReason())
+                .isEqualTo("ContainerCreating");
+    }
+
+    @Test
+    void aConditionThatWasWrittenMeanwhileIsKept() {
+        PodCondition evicted = new PodCondition();
+        evicted.setType("DisruptionTarget");
+        List<PodCondition> computed = status(new PodFixture().main("a")).getConditions();
+        assertThat(PodConditions.merge(computed, List.of(evicted)))
+                .startsWith(evicted)
+                .containsAll(computed)
+                .hasSize(computed.size() + 1);
+    }
+
     private static PodStatus status(PodFixture pod) {
-        return new PodStatusView(pod.situation(), "10.0.0.1", Optional.empty()).compute();
+        return new PodStatusView(pod.situation(), PodFixture.HOST, Optional.empty()).compute();
     }
 
     private static PodCondition condition(PodStatus status, String type) {

@@ -89,13 +89,12 @@ class ChecksTest {
     }
 
     @Test
-    void aRedirectThatLeadsNowhereIsHealthyWithAWarning() {
+    void aRedirectToAnotherHostWarnsAndALoopFails() {
         redirect("/elsewhere", "http://192.0.2.1/");
         redirect("/round", "/round");
 
-        assertThat(get("/elsewhere"))
-                .isEqualTo(CheckOutcome.warning("redirect to another host is not followed: http://192.0.2.1:80/"));
-        assertThat(get("/round")).isEqualTo(CheckOutcome.warning("stopped after 10 redirects"));
+        assertThat(get("/elsewhere")).isEqualTo(CheckOutcome.warning("Probe terminated redirects, Response body: "));
+        assertThat(get("/round")).isEqualTo(CheckOutcome.unhealthy("Get \"/round\": stopped after 10 redirects"));
     }
 
     @Test

@@ -1,0 +1,101 @@
+package io.kvorum.kubelet.pod;
+
+import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodStatus;
+import io.fabric8.kubernetes.api.model.PodStatusBuilder;
+import io.kvorum.kubelet.admission.NodeFit;
+import io.kvorum.kubelet.admission.PodDemand;
+import io.kvorum.kubelet.admission.Rejection;
+import io.kvorum.kubelet.desired.QosClass;
+import io.kvorum.kubelet.desired.SetupFailed;
+import io.kvorum.kubelet.manifest.StaticPods;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.function.Function;
+
+/**
+ * Admits or rejects one pod before anything of it runs. A pod with a start time or a sandbox was admitted earlier and is
+ * never rejected, whatever has changed since. Static pods need no API server and are not checked. Only the pod's thread.
+ */
+final class AdmissionGate {
+    private final PodEnvironment environment;
+    private final NodeAllocations allocations;
+    private final PodActs acts;
+    private final String uid;
+    private boolean isPending;
+    private Optional<PodStatus> rejected = Optional.empty();
+
+    AdmissionGate(PodEnvironment environment, NodeAllocations allocations, PodActs acts, Pod pod, Runnable wake) {
+        this.environment = environment;
+        this.allocations = allocations;
+        this.acts = acts;
+        this.uid = pod.getMetadata().getUid();
+        boolean hasStarted = pod.getStatus() != null && pod.getStatus().getStartTime() != null;
+        this.isPending = !hasStarted && !PodPhase.isOverInApi(pod) && !StaticPods.isStatic(pod);
+        if (isPending) {
+            allocations.enqueue(uid, wake);
+        }
+    }
+
+    /** Returns false while the pod waits for its turn. */
+    boolean decide(PodPlan.Situation situation) {
+        if (!isPending) {
+            return true;
+        }
+        if (situation.intent() instanceof Intent.Run && situation.observed().isNothing()) {
+            if (!allocations.isNext(uid)) {
+                return false;
+            }
+            Pod pod = situation.pod();
+            unsupported(pod).or(() -> misfit(pod)).ifPresent(why -> reject(pod, why, situation.now()));
+        }
+        isPending = false;
+        allocations.dequeue(uid);
+        return true;
+    }
+
+    /** The final status of a rejected pod. */
+    Optional<PodStatus> rejected() {
+        return rejected;
+    }
+
+    private Optional<Rejection> unsupported(Pod pod) {
+        try {
+            acts.checkSupport(pod);
+            return Optional.empty();
+        } catch (SetupFailed failure) {
+            return Optional.of(new Rejection(failure.reason(), failure.message()));
+        }
+    }
+
+    /** The cached Node may be older than the one that the scheduler saw, so only a fresh one can reject a pod. */
+    private Optional<Rejection> misfit(Pod pod) {
+        PodDemand used = allocations.usedByOthers(uid);
+        Function<Node, Optional<Rejection>> check = node -> new NodeFit(pod, node, used).rejection();
+        if (environment
+                .cachedNode()
+                .get()
+                .filter(node -> check.apply(node).isEmpty())
+                .isPresent()) {
+            return Optional.empty();
+        }
+        return environment
+                .objects()
+                .node(environment.config().identity().name())
+                .flatMap(check);
+    }
+
+    private void reject(Pod pod, Rejection why, Instant now) {
+        allocations.release(uid);
+        environment.events().warning(pod, Optional.empty(), why.reason(), why.message());
+        rejected = Optional.of(new PodStatusBuilder()
+                .withPhase(PodPhase.FAILED.text())
+                .withReason(why.reason())
+                .withMessage("Pod was rejected: " + why.message())
+                .withObservedGeneration(pod.getMetadata().getGeneration())
+                .withQosClass(QosClass.of(pod).text())
+                .withStartTime(ContainerStatusView.text(now))
+                .build());
+    }
+}
