@@ -3,6 +3,7 @@ package io.kvorum.apimachinery.naming;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -14,12 +15,18 @@ public final class Names {
     private static final String QUALIFIED = "([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9]";
     private static final String LABEL_VALUE = "(" + QUALIFIED + ")?";
     private static final String CONFIG_KEY = "[-._a-zA-Z0-9]+";
-    private static final Pattern IS_LABEL = Pattern.compile(LABEL);
-    private static final Pattern IS_1035_LABEL = Pattern.compile(LABEL_1035);
-    private static final Pattern IS_SUBDOMAIN = Pattern.compile(SUBDOMAIN);
+    private static final Predicate<String> IS_LABEL = Pattern.compile(LABEL).asMatchPredicate();
+    private static final Predicate<String> IS_1035_LABEL =
+            Pattern.compile(LABEL_1035).asMatchPredicate();
+    /** Matches label by label, because the stack of a repeated group grows with the input. */
+    private static final Predicate<String> IS_SUBDOMAIN =
+            name -> Stream.of(name.split("\\.", -1)).allMatch(IS_LABEL);
+
     private static final Pattern IS_QUALIFIED = Pattern.compile(QUALIFIED);
-    private static final Pattern IS_LABEL_VALUE = Pattern.compile(LABEL_VALUE);
-    private static final Pattern IS_CONFIG_KEY = Pattern.compile(CONFIG_KEY);
+    private static final Predicate<String> IS_LABEL_VALUE =
+            Pattern.compile(LABEL_VALUE).asMatchPredicate();
+    private static final Predicate<String> IS_CONFIG_KEY =
+            Pattern.compile(CONFIG_KEY).asMatchPredicate();
     private static final Pattern IS_PORT_NAME = Pattern.compile("[-a-z0-9]*");
 
     private Names() {}
@@ -182,13 +189,12 @@ public final class Names {
         return complaints;
     }
 
-    private static List<String> check(String name, int maxBytes, Pattern shape, String complaint) {
+    private static List<String> check(String name, int maxBytes, Predicate<String> shape, String complaint) {
         List<String> complaints = new ArrayList<>();
         if (length(name) > maxBytes) {
             complaints.add("must be no more than " + maxBytes + " bytes");
         }
-        // A hostile long text must not reach the expression: its stack grows with the input.
-        if (length(name) > 4 * maxBytes || !shape.matcher(name).matches()) {
+        if (!shape.test(name)) {
             complaints.add(complaint);
         }
         return complaints;

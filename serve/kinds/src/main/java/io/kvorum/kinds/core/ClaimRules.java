@@ -4,23 +4,20 @@ import io.kvorum.apimachinery.naming.Names;
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.validation.Field;
 import io.kvorum.apimachinery.validation.KindRules;
-import io.kvorum.apimachinery.validation.Place;
 import io.kvorum.apimachinery.validation.Problems;
-import io.kvorum.apimachinery.validation.SelectorRules;
+import io.kvorum.kinds.pod.volume.ClaimSpecRules;
+import io.kvorum.kinds.pod.volume.VolumeWarnings;
 import io.kvorum.model.Quantity;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Validates PersistentVolumeClaims, and the claim templates of other kinds. */
-public final class ClaimRules implements KindRules {
+/** Validates PersistentVolumeClaims. */
+final class ClaimRules implements KindRules {
     static final String CLASS_ANNOTATION = "volume.beta.kubernetes.io/storage-class";
-    static final List<String> VOLUME_MODES = List.of("Block", "Filesystem");
     private static final String CLASS = "storageClassName";
     private static final String ATTRIBUTES_CLASS = "volumeAttributesClassName";
-    private static final List<String> ACCESS_MODES =
-            List.of("ReadOnlyMany", "ReadWriteMany", "ReadWriteOnce", "ReadWriteOncePod");
     private static final List<String> RESIZE_STATUSES = List.of(
             "ControllerResizeInProgress",
             "ControllerResizeInfeasible",
@@ -30,37 +27,7 @@ public final class ClaimRules implements KindRules {
 
     @Override
     public void check(ObjectNode object, Problems problems) {
-        spec(Tree.at(object, "spec"), Place.of("spec"), problems);
-    }
-
-    public static void spec(JsonNode value, Place at, Problems problems) {
-        Field spec = Field.of(value, at, problems);
-        if (spec.get("accessModes").isEmpty()) {
-            spec.get("accessModes").required("at least 1 access mode is required");
-        }
-        accessModes(spec.get("accessModes"));
-        SelectorRules.labels(spec.get("selector"));
-        Field storage = spec.get("resources", "requests", "storage")
-                .reportedAt(spec.get("resources").key("storage"));
-        if (storage.require() && size(value).compareTo(Quantity.ZERO) <= 0) {
-            storage.invalid("must be greater than zero");
-        }
-        spec.get(CLASS).checkUnlessEmpty(Names::dns1123Subdomain);
-        spec.get(ATTRIBUTES_CLASS).checkUnlessEmpty(Names::dns1123Subdomain);
-        spec.get("volumeMode").oneOfIfPresent(VOLUME_MODES);
-        ClaimSource.check(spec);
-    }
-
-    static void accessModes(Field modes) {
-        modes.items().forEach(mode -> mode.reportedAt(modes).oneOf(ACCESS_MODES));
-        if (modes.texts().contains("ReadWriteOncePod")
-                && modes.texts().stream()
-                                .filter(ACCESS_MODES::contains)
-                                .distinct()
-                                .count()
-                        > 1) {
-            modes.forbidden("may not use ReadWriteOncePod with other access modes");
-        }
+        ClaimSpecRules.check(Field.root(object, problems).get("spec"));
     }
 
     private static Quantity size(JsonNode spec) {
@@ -167,23 +134,13 @@ public final class ClaimRules implements KindRules {
     @Override
     public void warn(ObjectNode object, @Nullable ObjectNode before, List<String> warnings) {
         warnOfClassAnnotation(object, warnings);
-        warnOfSpec(Tree.at(object, "spec"), Place.of("spec"), warnings);
+        VolumeWarnings.claim(Field.root(object, new Problems()).get("spec"), warnings);
     }
 
     static void warnOfClassAnnotation(ObjectNode object, List<String> warnings) {
         if (Tree.has(object, "metadata", "annotations", CLASS_ANNOTATION)) {
             warnings.add("metadata.annotations[%s]: deprecated since v1.8; use \"storageClassName\" attribute instead"
                     .formatted(CLASS_ANNOTATION));
-        }
-    }
-
-    public static void warnOfSpec(JsonNode spec, Place at, List<String> warnings) {
-        for (String list : List.of("requests", "limits")) {
-            Quantity storage = ResourceLists.quantity(Tree.at(spec, "resources", list, "storage"));
-            if (storage.amount().scale() > 0) {
-                warnings.add("%s: fractional byte value \"%s\" is invalid, must be an integer"
-                        .formatted(at.fields("resources", list).key("storage").path(), storage));
-            }
         }
     }
 }

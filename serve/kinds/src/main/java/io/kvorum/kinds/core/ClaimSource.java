@@ -1,10 +1,7 @@
 package io.kvorum.kinds.core;
 
-import io.kvorum.apimachinery.naming.Names;
 import io.kvorum.apimachinery.tree.Tree;
-import io.kvorum.apimachinery.validation.Field;
 import java.util.Set;
-import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -40,35 +37,5 @@ final class ClaimSource {
 
     private static String kindOf(JsonNode source) {
         return Tree.text(source, "apiGroup") + "/" + Tree.text(source, "kind");
-    }
-
-    static void check(Field spec) {
-        Field source = spec.get(OLD);
-        Field reference = spec.get(NEW);
-        source.ifPresent(ClaimSource::reference);
-        reference.ifPresent(ClaimSource::reference);
-        reference.get("namespace").checkUnlessEmpty(Names::dns1123Label);
-        if (!source.isPresent() || !reference.isPresent()) {
-            return;
-        }
-        if (!reference.get("namespace").isEmpty()) {
-            source.reportedAt(spec).invalid("may not be specified when dataSourceRef.namespace is specified");
-        } else if (Stream.of("apiGroup", "kind", "name")
-                .anyMatch(name ->
-                        !source.get(name).value().equals(reference.get(name).value()))) {
-            source.reportedAt(spec).invalid("must match dataSourceRef");
-        }
-    }
-
-    private static void reference(Field reference) {
-        reference.get("name").require();
-        reference.get("kind").require();
-        reference.get("apiGroup").checkUnlessEmpty(Names::dns1123Subdomain);
-        if (reference.get("apiGroup").isEmpty() && !reference.get("kind").is(CLAIM)) {
-            reference
-                    .get("kind")
-                    .reportedAt(reference)
-                    .invalid("must be 'PersistentVolumeClaim' when referencing the default apiGroup");
-        }
     }
 }

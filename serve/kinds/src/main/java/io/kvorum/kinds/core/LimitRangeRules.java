@@ -91,11 +91,11 @@ final class LimitRangeRules implements KindRules {
         for (Bound bound : List.of(MAX, MIN, DEFAULT, REQUEST, RATIO)) {
             limit.get(bound.field).entries().forEach((name, entry) -> {
                 names.add(name);
-                limit.problems()
-                        .invalid(
-                                entry.place(),
-                                name,
-                                isOfContainers ? ResourceLists.containerResourceName(name) : ResourceLists.name(name));
+                if (isOfContainers) {
+                    ResourceRules.containerName(entry, name);
+                } else {
+                    ResourceRules.name(entry, name);
+                }
             });
         }
         for (String name : names) {

@@ -8,6 +8,7 @@ import io.kvorum.apimachinery.validation.Place;
 import io.kvorum.apimachinery.validation.Problems;
 import io.kvorum.apimachinery.validation.SelectorRules;
 import io.kvorum.kinds.DeprecatedNodeLabels;
+import io.kvorum.kinds.pod.volume.ClaimSpecRules;
 import io.kvorum.model.Quantity;
 import java.util.List;
 import java.util.Map;
@@ -45,7 +46,7 @@ public final class PersistentVolumeRules implements KindRules {
             affinity.get("required").required("must specify required node constraints");
         }
         spec.get("storageClassName").checkUnlessEmpty(Names::dns1123Subdomain);
-        spec.get("volumeMode").oneOfIfPresent(ClaimRules.VOLUME_MODES);
+        spec.get("volumeMode").oneOfIfPresent(List.of("Block", "Filesystem"));
         spec.get(ATTRIBUTES_CLASS).ifPresent(name -> {
             name.requireAndCheck(Names::dns1123Subdomain);
             if (!spec.get("csi").isPresent()) {
@@ -83,7 +84,7 @@ public final class PersistentVolumeRules implements KindRules {
 
     private static void common(Field spec, String volumeName) {
         spec.get("accessModes").require();
-        ClaimRules.accessModes(spec.get("accessModes"));
+        ClaimSpecRules.accessModes(spec.get("accessModes"));
         VolumeSourceRules.check(spec, volumeName);
         if (spec.get("local").isPresent()
                 && !spec.get("nodeAffinity").isPresent()

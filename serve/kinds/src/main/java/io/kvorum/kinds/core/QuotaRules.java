@@ -4,6 +4,7 @@ import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.validation.Field;
 import io.kvorum.apimachinery.validation.KindRules;
 import io.kvorum.apimachinery.validation.Problems;
+import io.kvorum.kinds.pod.ResourceRules;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -55,7 +56,10 @@ final class QuotaRules implements KindRules {
 
     private static void resources(Field resources) {
         resources.entries().forEach((name, amount) -> {
-            resources.problems().invalid(amount.place(), name, ResourceLists.quotaResourceName(name));
+            ResourceRules.name(amount, name);
+            if (!name.contains("/") && !ResourceLists.isStandardForQuota(name)) {
+                resources.problems().invalid(amount.place(), name, "must be a standard resource for quota");
+            }
             ResourceLists.checkQuantity(name, amount);
         });
     }

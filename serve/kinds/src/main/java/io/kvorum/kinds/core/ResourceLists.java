@@ -6,8 +6,6 @@ import io.kvorum.apimachinery.validation.Field;
 import io.kvorum.apimachinery.validation.Problems;
 import io.kvorum.kinds.pod.ResourceRules;
 import io.kvorum.model.Quantity;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Set;
 import tools.jackson.databind.JsonNode;
 
@@ -41,35 +39,6 @@ final class ResourceLists {
         if (quantity.amount().scale() > 0 && (OBJECT_COUNTS.contains(resource) || isExtended(resource))) {
             value.invalid("must be an integer");
         }
-    }
-
-    static List<String> name(String resource) {
-        List<String> complaints = new ArrayList<>(Names.qualified(resource));
-        if (complaints.isEmpty()
-                && !resource.contains("/")
-                && !resource.equals("storage")
-                && !isStandardForQuota(resource)) {
-            complaints.add("must be a standard resource type or fully qualified");
-        }
-        return complaints;
-    }
-
-    static List<String> containerResourceName(String resource) {
-        List<String> complaints = new ArrayList<>(name(resource));
-        if (!resource.contains("/") && !OF_CONTAINERS.contains(resource) && !resource.startsWith("hugepages-")) {
-            complaints.add("must be a standard resource for containers");
-        } else if (!isNative(resource) && !isExtended(resource)) {
-            complaints.add("doesn't follow extended resource name standard");
-        }
-        return complaints;
-    }
-
-    static List<String> quotaResourceName(String resource) {
-        List<String> complaints = new ArrayList<>(name(resource));
-        if (!resource.contains("/") && !isStandardForQuota(resource)) {
-            complaints.add("must be a standard resource for quota");
-        }
-        return complaints;
     }
 
     static boolean isStandardForQuota(String resource) {

@@ -3,7 +3,8 @@ package io.kvorum.kinds.core;
 import io.kvorum.apimachinery.naming.Names;
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.validation.Field;
-import io.kvorum.kinds.pod.VolumeRules;
+import io.kvorum.kinds.pod.volume.Paths;
+import io.kvorum.kinds.pod.volume.SourceRules;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -87,13 +88,13 @@ public final class VolumeSourceRules {
         Field source = spec.get(name);
         switch (name) {
             case "csi" -> csi(source);
-            case "hostPath", "local" -> {
-                if (source.get("path").require()
-                        && VolumeRules.hasBacksteps(source.get("path").text())) {
-                    source.get("path").invalid("must not contain '..'");
-                }
+            case "local" -> {
+                source.get("path").require();
+                Paths.noBacksteps(source.get("path"));
             }
+            case "gcePersistentDisk" -> SourceRules.check(name, source.reportedAt(spec.get("persistentDisk")));
             default -> {
+                SourceRules.check(name, source);
                 persistentFields(name, source, volumeName);
             }
         }

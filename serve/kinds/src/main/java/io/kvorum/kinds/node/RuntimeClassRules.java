@@ -8,6 +8,7 @@ import io.kvorum.apimachinery.validation.MetadataRules;
 import io.kvorum.apimachinery.validation.Place;
 import io.kvorum.apimachinery.validation.Problems;
 import io.kvorum.kinds.DeprecatedNodeLabels;
+import io.kvorum.kinds.pod.PlacementRules;
 import io.kvorum.kinds.pod.ResourceRules;
 import java.util.HashSet;
 import java.util.List;
@@ -29,6 +30,7 @@ final class RuntimeClassRules implements KindRules {
                         Tree.object().set("limits", overhead.value()), Place.of("overhead"), problems));
         MetadataRules.labels(runtimeClass.get("scheduling", "nodeSelector"));
         Field tolerations = runtimeClass.get("scheduling", "tolerations");
+        PlacementRules.tolerations(tolerations.value(), tolerations.place().field("tolerations"), problems);
         Set<List<String>> seen = new HashSet<>();
         for (Field toleration : tolerations.items()) {
             if (!seen.add(Stream.of("key", "operator", "value", "effect")
