@@ -4,6 +4,10 @@ import dev.cel.common.ast.CelConstant;
 import dev.cel.common.ast.CelExpr;
 import dev.cel.common.ast.CelExpr.CelCall;
 import dev.cel.common.ast.CelExpr.CelComprehension;
+import dev.cel.common.types.CelKind;
+import dev.cel.common.types.CelType;
+import dev.cel.common.types.OptionalType;
+import dev.cel.common.types.SimpleType;
 import io.kvorum.apimachinery.tree.Tree;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -46,6 +50,14 @@ final class CostEstimator {
             "semver",
             "isSemver");
 
+    /** Functions for whose result upstream knows no size. */
+    private static final Set<String> UNSIZED =
+            Set.of("value", "orValue", "format", "getScheme", "getHost", "getHostname", "getPort", "getEscapedPath");
+
+    private static final Set<CelKind> SIZED_TYPES = Set.of(CelKind.STRING, CelKind.BYTES, CelKind.LIST, CelKind.MAP);
+    private static final Set<CelKind> NUMBERS = Set.of(CelKind.INT, CelKind.UINT, CelKind.DOUBLE);
+    private static final double NO_LIMIT = 0x1p64;
+
     private static final Set<String> OF_LIST = Set.of("isSorted", "sum", "max", "min", "indexOf", "lastIndexOf");
 
     /**
@@ -86,8 +98,14 @@ final class CostEstimator {
 
     private final Map<String, Value> variables = new HashMap<>();
 
-    /** @param schemas of the variables */
-    CostEstimator(Map<String, JsonNode> schemas) {
+    private final Map<Long, CelType> types;
+
+    /**
+     * @param schemas of the variables
+     * @param types of the subexpressions, by ID
+     */
+    CostEstimator(Map<String, JsonNode> schemas, Map<Long, CelType> types) {
+        this.types = types;
         schemas.forEach((name, schema) -> variables.put(name, Value.of(schema)));
     }
 
@@ -106,7 +124,11 @@ final class CostEstimator {
                         expression.select().testOnly() ? 0 : operand.cost + 1,
                         operand.value.part(expression.select().field()));
             }
-            case CALL -> call(expression.call());
+            case CALL -> {
+                Estimate call = call(expression.call());
+                double traversal = expression.call().function().equals("join") ? looked(NO_LIMIT) : 0;
+                yield isUnsized(expression) ? new Estimate(call.cost + traversal, Value.sized(NO_LIMIT)) : call;
+            }
             case LIST -> {
                 double cost = NEW_LIST;
                 Value longest = Value.UNKNOWN;
@@ -135,6 +157,31 @@ final class CostEstimator {
             case COMPREHENSION -> comprehension(expression.comprehension());
             case NOT_SET -> new Estimate(0, Value.UNKNOWN);
         };
+    }
+
+    private boolean isUnsized(CelExpr expression) {
+        CelCall call = expression.call();
+        return switch (call.function()) {
+            case "string" -> NUMBERS.contains(type(call.args().getFirst()).kind());
+            case "join" ->
+                call.target()
+                        .filter(list -> list.getKind() == CelExpr.ExprKind.Kind.LIST
+                                ? !list.list().elements().isEmpty()
+                                : list.callOrDefault().function().equals("split"))
+                        .isPresent();
+            default ->
+                UNSIZED.contains(call.function())
+                        && SIZED_TYPES.contains(type(expression).kind());
+        };
+    }
+
+    private CelType type(CelExpr expression) {
+        return types.getOrDefault(expression.id(), SimpleType.DYN);
+    }
+
+    /** Upstream knows the size of an optional value only if it is a variable. */
+    private boolean isComputedOptional(CelExpr expression) {
+        return type(expression) instanceof OptionalType && expression.getKind() != CelExpr.ExprKind.Kind.IDENT;
     }
 
     private static Value constant(CelConstant constant) {
@@ -182,7 +229,8 @@ final class CostEstimator {
         Value first = operands.getFirst().value;
         Value last = operands.getLast().value;
         if (COMPARISONS.contains(name)) {
-            return new Estimate(before + looked(Math.min(first.size, last.size)), Value.UNKNOWN);
+            boolean isUnsized = call.args().stream().allMatch(this::isComputedOptional);
+            return new Estimate(before + looked(isUnsized ? NO_LIMIT : Math.min(first.size, last.size)), Value.UNKNOWN);
         } else if (OF_TEXT.contains(name)) {
             return new Estimate(before + looked(first.size), Value.sized(first.size));
         } else if (OF_LIST.contains(name)) {

@@ -45,6 +45,11 @@ public final class DeviceExpression {
         return new DeviceExpression(Expressions.compileTest(text, SCOPE));
     }
 
+    /** See {@link Expression#checkNew}. */
+    public void checkNew() throws ExpressionRefused {
+        expression.checkNew();
+    }
+
     /** @param device as in a ResourceSlice of the driver */
     public boolean matches(String driver, JsonNode device, Budget budget) throws EvaluationFailed {
         Object answer = expression.evaluate(Map.of(VARIABLE, DEVICE.read(view(driver, device))), budget);

@@ -1,10 +1,13 @@
 package io.kvorum.expressions;
 
+import dev.cel.common.CelAbstractSyntaxTree;
 import dev.cel.common.ast.CelExpr;
 import dev.cel.common.ast.CelExpr.ExprKind.Kind;
+import dev.cel.common.types.CelKind;
 import dev.cel.runtime.CelEvaluationException;
 import dev.cel.runtime.CelRuntime;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -20,19 +23,22 @@ public final class Expression {
     static final String NO_KEY = "no such key: ";
 
     private final CelRuntime.@Nullable Program program;
-    /** What the program was made of, and holds as well. */
-    private final @Nullable CelExpr tree;
+    /** The checked syntax tree of the program. */
+    private final @Nullable CelAbstractSyntaxTree tree;
 
     private final Set<String> variables;
     /** Why there is no program. */
     private final String fault;
 
-    Expression(CelRuntime.Program program, CelExpr tree, Set<String> variables) {
+    Expression(CelRuntime.Program program, CelAbstractSyntaxTree tree, Set<String> variables) {
         this(program, tree, variables, "");
     }
 
     private Expression(
-            CelRuntime.@Nullable Program program, @Nullable CelExpr tree, Set<String> variables, String fault) {
+            CelRuntime.@Nullable Program program,
+            @Nullable CelAbstractSyntaxTree tree,
+            Set<String> variables,
+            String fault) {
         this.program = program;
         this.tree = tree;
         this.variables = variables;
@@ -55,7 +61,27 @@ public final class Expression {
      * @param schemas of the variables
      */
     public double highestCost(Map<String, JsonNode> schemas) {
-        return tree == null ? 0 : new CostEstimator(schemas).cost(tree);
+        return tree == null ? 0 : new CostEstimator(schemas, tree.getTypeMap()).cost(tree.getExpr());
+    }
+
+    /** Applies the checks that only new expressions must pass; a stored expression is evaluated without them. */
+    public void checkNew() throws ExpressionRefused {
+        List<String> errors = tree == null ? List.of() : Expressions.staticErrors(tree);
+        if (!errors.isEmpty()) {
+            throw new ExpressionRefused("compilation failed: " + errors.getFirst());
+        }
+    }
+
+    /** The type of a variable that holds the result. */
+    public ValueType resultType() {
+        return tree == null ? ValueType.ANY : ValueType.ofResult(tree.getResultType());
+    }
+
+    /** True if the result is known to be a string or to be null. */
+    public boolean isTextOrNull() {
+        return tree != null
+                && Set.of(CelKind.STRING, CelKind.NULL_TYPE)
+                        .contains(tree.getResultType().kind());
     }
 
     /** @param values of the variables, as {@link ValueType#read} or another expression gives them */

@@ -53,7 +53,6 @@ public final class Expressions {
             CelExtensions.comprehensions(),
             CelExtensions.strings(
                     CelStringExtensions.Function.CHAR_AT,
-                    CelStringExtensions.Function.FORMAT,
                     CelStringExtensions.Function.LOWER_ASCII,
                     CelStringExtensions.Function.QUOTE,
                     CelStringExtensions.Function.SPLIT,
@@ -71,6 +70,8 @@ public final class Expressions {
     private static final CelRuntime RUNTIME = CelRuntimeFactory.plannerRuntimeBuilder()
             .setOptions(OPTIONS)
             .addLibraries(LIBRARIES.stream().map(CelRuntimeLibrary.class::cast).toList())
+            .setStandardFunctions(StandardOverrides.REMAINING)
+            .addLibraries(new StandardOverrides(OPTIONS))
             .setValueProvider(Literals::make)
             .build();
 
@@ -108,10 +109,14 @@ public final class Expressions {
                     .map(CelReference::name)
                     .filter(scope.variables()::containsKey)
                     .collect(Collectors.toUnmodifiableSet());
-            return new Expression(RUNTIME.createProgram(tree), tree.getExpr(), variables);
+            return new Expression(RUNTIME.createProgram(tree), tree, variables);
         } catch (CelValidationException | CelEvaluationException e) {
             throw new ExpressionRefused("compilation failed: " + e.getMessage());
         }
+    }
+
+    static List<String> staticErrors(CelAbstractSyntaxTree tree) {
+        return StaticChecks.errors(tree, RUNTIME);
     }
 
     private static CelAbstractSyntaxTree tree(CelValidationResult result)

@@ -7,7 +7,7 @@ import java.util.regex.Pattern;
 
 /** Names of fields as expressions write them: {@code my-field} is {@code my__dash__field} there. Stateless. */
 final class FieldNames {
-    /** Words of the language, which no field can be called. */
+    /** Reserved words of the language. */
     private static final Set<String> RESERVED = Set.of(
             "true",
             "false",
@@ -49,6 +49,11 @@ final class FieldNames {
                 .replace("-", "__dash__")
                 .replace("/", "__slash__");
         return Optional.of(escaped);
+    }
+
+    /** A reserved word can be used as a field name with or without escaping. */
+    static boolean isReserved(String name) {
+        return RESERVED.contains(name);
     }
 
     static String unescape(String name) {

@@ -73,7 +73,7 @@ final class Functions implements CelCompilerLibrary, CelRuntimeLibrary {
 
     Functions add(String name, boolean isMember, CelType result, List<Parameter<?>> parameters, Body body) {
         String id = Stream.concat(
-                        Stream.of("k8s", name.replace('.', '_')),
+                        Stream.of(isMember ? "k8s_member" : "k8s", name.replace('.', '_')),
                         parameters.stream().map(each -> id(each.cel)))
                 .collect(Collectors.joining("_"));
         CelType[] types = parameters.stream().map(Parameter::cel).toArray(CelType[]::new);

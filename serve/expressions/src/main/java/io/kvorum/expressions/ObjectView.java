@@ -12,6 +12,7 @@ import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -101,6 +102,20 @@ class ObjectView extends CelValue implements SelectableValue<Object>, Map<Object
         return other instanceof ObjectView view
                 ? object.equals(view.object)
                 : other instanceof Map<?, ?> map && entrySet().equals(map.entrySet());
+    }
+
+    /** Compares known fields with the given equality, and preserved unknown fields as JSON. */
+    boolean hasSameFields(ObjectView other, BiPredicate<Object, Object> equality) {
+        return object.equals(other.object)
+                || (size() == other.size()
+                        && object.propertyStream().allMatch(field -> {
+                            ValueType type = types.apply(field.getKey());
+                            JsonNode second = other.object.get(field.getKey());
+                            return second != null
+                                    && (field.getValue().equals(second)
+                                            || (type != null
+                                                    && equality.test(type.read(field.getValue()), type.read(second))));
+                        }));
     }
 
     @Override

@@ -22,6 +22,8 @@ final class QuantityFunctions {
                 .global("isQuantity", SimpleType.BOOL, TEXT, QuantityFunctions::isQuantity)
                 .member("sign", SimpleType.INT, QUANTITY, each ->
                         (long) each.amount().signum())
+                .global("sign", SimpleType.INT, QUANTITY, each ->
+                        (long) each.amount().signum())
                 .member("isGreaterThan", SimpleType.BOOL, QUANTITY, QUANTITY, (one, other) -> one.compareTo(other) > 0)
                 .member("isLessThan", SimpleType.BOOL, QUANTITY, QUANTITY, (one, other) -> one.compareTo(other) < 0)
                 .member("compareTo", SimpleType.INT, QUANTITY, QUANTITY, (one, other) ->

@@ -22,6 +22,12 @@ public record Scope(Map<String, ValueType> variables, boolean hasObjects, boolea
         return new Scope(more, hasObjects, hasBindings);
     }
 
+    public Scope without(String name) {
+        Map<String, ValueType> fewer = new LinkedHashMap<>(variables);
+        fewer.remove(name);
+        return new Scope(fewer, hasObjects, hasBindings);
+    }
+
     public Scope withObjects() {
         return new Scope(variables, true, hasBindings);
     }

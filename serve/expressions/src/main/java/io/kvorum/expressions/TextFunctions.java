@@ -7,6 +7,7 @@ import static io.kvorum.expressions.KubernetesFunctions.TEXTS;
 import com.google.re2j.Matcher;
 import com.google.re2j.Pattern;
 import com.google.re2j.PatternSyntaxException;
+import dev.cel.common.types.ListType;
 import dev.cel.common.types.SimpleType;
 import io.kvorum.expressions.Functions.Parameter;
 import java.util.ArrayList;
@@ -21,6 +22,10 @@ final class TextFunctions {
 
     @SuppressWarnings("rawtypes")
     private static final Parameter<Collection> LIST_OF_TEXTS = new Parameter<>(TEXTS, Collection.class);
+
+    @SuppressWarnings("rawtypes")
+    private static final Parameter<Collection> ARGUMENTS =
+            new Parameter<>(ListType.create(SimpleType.DYN), Collection.class);
 
     private TextFunctions() {}
 
@@ -65,6 +70,7 @@ final class TextFunctions {
                         SimpleType.STRING,
                         TEXT,
                         key -> key.replace("~", "~0").replace("/", "~1"))
+                .member("format", SimpleType.STRING, TEXT, ARGUMENTS, StringFormat::format)
                 .member("find", SimpleType.STRING, TEXT, TEXT, TextFunctions::find)
                 .member("findAll", TEXTS, TEXT, TEXT, (text, pattern) -> findAll(text, pattern, -1))
                 .add(
@@ -105,7 +111,7 @@ final class TextFunctions {
         return replaced.toString();
     }
 
-    private static String join(Collection<?> texts, String separator) {
+    static String join(Collection<?> texts, String separator) {
         StringBuilder joined = new StringBuilder();
         Iterator<?> each = texts.iterator();
         while (each.hasNext()) {
@@ -118,7 +124,7 @@ final class TextFunctions {
         return joined.toString();
     }
 
-    private static void append(StringBuilder builder, String text) {
+    static void append(StringBuilder builder, String text) {
         if (builder.length() + text.length() > LONGEST) {
             throw Functions.failed("the text becomes longer than " + LONGEST + " characters");
         }

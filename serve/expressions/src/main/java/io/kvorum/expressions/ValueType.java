@@ -18,12 +18,13 @@ import java.time.LocalDate;
 import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
 import java.util.Base64;
-import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /** What a value is to expressions, and how a JSON tree is read as it, without being copied. Immutable, any thread. */
@@ -63,12 +64,22 @@ public abstract sealed class ValueType {
         }
         return switch (Tree.text(schema, "type")) {
             case "object" -> object(name, schema, isResource || isEmbedded(schema));
-            case "array" -> of(name + "/items", Tree.at(schema, "items"), false).map(ListOf::new);
+            case "array" ->
+                of(name + "/items", Tree.at(schema, "items"), false)
+                        .map(items -> new ListOf(items, identifyingFields(schema)));
             case "string" -> Optional.of(text(Tree.text(schema, "format")));
             case "boolean" -> Optional.of(BOOLEAN);
             case "integer" -> Optional.of(INTEGER);
             case "number" -> Optional.of(new Fraction());
             default -> Optional.empty();
+        };
+    }
+
+    private static @Nullable List<String> identifyingFields(JsonNode list) {
+        return switch (Tree.text(list, "x-kubernetes-list-type")) {
+            case "set" -> List.of();
+            case "map" -> Tree.texts(list, "x-kubernetes-list-map-keys");
+            default -> null;
         };
     }
 
@@ -115,11 +126,22 @@ public abstract sealed class ValueType {
         return OffsetDateTime.parse(text).toInstant();
     }
 
-    /** Of {@link LazyValues} that have these names. */
-    public static ValueType named(String name, Collection<String> names) {
-        Map<String, ValueType> fields = new TreeMap<>();
-        names.forEach(each -> fields.put(each, ANY));
-        return new Fields(name, fields);
+    /** The type of {@link LazyValues} with these names and types. */
+    public static ValueType named(String name, Map<String, ValueType> values) {
+        return new Fields(name, new TreeMap<>(values));
+    }
+
+    /** The declared type of a computed value: objects and opaque values count as dynamic. */
+    static ValueType ofResult(CelType type) {
+        return switch (type) {
+            case ListType list -> listOf(ofResult(list.elemType()));
+            case MapType map ->
+                new Plain(MapType.create(
+                        ofResult(map.keyType()).celType(),
+                        ofResult(map.valueType()).celType()));
+            case SimpleType simple when !simple.equals(SimpleType.NULL_TYPE) -> new Plain(simple);
+            default -> ANY;
+        };
     }
 
     static ValueType withFields(String name, Map<String, ValueType> fields) {
@@ -127,7 +149,7 @@ public abstract sealed class ValueType {
     }
 
     static ValueType listOf(ValueType items) {
-        return new ListOf(items);
+        return new ListOf(items, null);
     }
 
     static ValueType mapOf(ValueType values) {
@@ -251,8 +273,12 @@ public abstract sealed class ValueType {
     private static final class ListOf extends ValueType {
         private final ValueType items;
 
-        ListOf(ValueType items) {
+        private final @Nullable List<String> keys;
+
+        /** @param keys null for an ordered list, otherwise as in {@link UnorderedList} */
+        ListOf(ValueType items, @Nullable List<String> keys) {
             this.items = items;
+            this.keys = keys;
         }
 
         @Override
@@ -262,7 +288,8 @@ public abstract sealed class ValueType {
 
         @Override
         Object value(JsonNode node) {
-            return new ListView(node, items);
+            ListView list = new ListView(node, items);
+            return keys == null ? list : new UnorderedList(list, keys);
         }
 
         @Override
@@ -303,6 +330,11 @@ public abstract sealed class ValueType {
             this.fields = fields;
             ImmutableMap.Builder<String, CelType> builder = ImmutableMap.builder();
             fields.forEach((field, of) -> FieldNames.escape(field).ifPresent(each -> builder.put(each, of.celType())));
+            fields.forEach((field, of) -> {
+                if (FieldNames.isReserved(field)) {
+                    builder.put(field, of.celType());
+                }
+            });
             ImmutableMap<String, CelType> escaped = builder.buildKeepingLast();
             this.type = StructType.create(name, escaped.keySet(), field -> Optional.ofNullable(escaped.get(field)));
         }

@@ -173,7 +173,7 @@ final class ExpressionsTest {
         Scope scope = Scope.EMPTY
                 .with("authorizer", ValueType.PERMISSIONS)
                 .with("authorizer.requestResource", ValueType.QUESTION)
-                .with("variables", ValueType.named("variables", List.of("a", "b")));
+                .with("variables", ValueType.named("variables", Map.of("a", ValueType.ANY, "b", ValueType.ANY)));
         Map<String, Object> values = Map.of(
                 "authorizer",
                 permissions,

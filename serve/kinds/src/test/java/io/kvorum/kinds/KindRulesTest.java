@@ -145,7 +145,8 @@ final class KindRulesTest {
                         + " spec.names.plural+\".\"+spec.group");
         assertThat(create(resource, DEFINITION.replace("'storage':true", "'storage':false")))
                 .containsExactly(
-                        "spec.versions: Invalid value: \"v1\": must have exactly one version marked as storage version");
+                        "spec.versions: Invalid value: \"v1\": must have exactly one version marked as storage version",
+                        "status.storedVersions: Invalid value: \"\": must have at least one stored version");
         assertThat(create(resource, DEFINITION.replace("shop.example", "shop.k8s.io")))
                 .first()
                 .asString()
@@ -272,7 +273,7 @@ final class KindRulesTest {
     @Test
     void aVersionThatObjectsAreStoredInStaysInTheDefinition() {
         String before = DEFINITION.substring(0, DEFINITION.length() - 1) + ",'status':{'storedVersions':['v1']}}";
-        String after = before.replace("{'name':'v1'", "{'name':'v2'");
+        String after = before.replace("{'name':'v1'", "{'name':'v2'").replace("['v1']", "['v1','v2']");
 
         assertThat(update("apiextensions.k8s.io/v1/customresourcedefinitions", before, after))
                 .containsExactly("status.storedVersions[0]: Invalid value: \"v1\": must appear in spec.versions");

@@ -4,15 +4,18 @@ import io.kvorum.apimachinery.selector.FieldLabels;
 import io.kvorum.apimachinery.table.Layout;
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.type.ResourceType;
+import io.kvorum.apimachinery.validation.Field;
 import io.kvorum.apimachinery.validation.KindRules;
+import io.kvorum.apimachinery.validation.Problems;
 import io.kvorum.kinds.Kind;
 import io.kvorum.kinds.ScalePaths;
 import io.kvorum.kinds.Trait;
 import io.kvorum.kinds.VersionConversion;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Function;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -22,14 +25,18 @@ final class CustomKind implements Kind {
     private final ScalePaths scale;
     private final Layout columns;
     private final FieldLabels fields;
-    private final @Nullable ObjectConverter converter;
+    private final Optional<String> deprecation;
+    private final Function<ResourceType, VersionConversion> conversion;
 
-    /**
-     * @param version of the definition
-     * @param converter null when versions differ by their names alone
-     */
-    CustomKind(ObjectNode version, VersionSchema schema, @Nullable ObjectConverter converter) {
-        this.converter = converter;
+    /** @param version of the definition */
+    CustomKind(
+            ObjectNode version,
+            VersionSchema schema,
+            Optional<String> deprecation,
+            Function<ResourceType, VersionConversion> conversion) {
+        this.deprecation = deprecation;
+        this.conversion = conversion;
+
         this.schema = schema;
         this.scale = scale(Tree.at(version, "subresources", "scale"));
         this.columns = PrinterColumns.of(Tree.objects(version, "additionalPrinterColumns"));
@@ -63,7 +70,25 @@ final class CustomKind implements Kind {
 
     @Override
     public void setDefaults(ObjectNode object) {
-        SchemaDefaults.fill(schema.get().written(), object);
+        VersionSchema.Compiled compiled = schema.get();
+        if (compiled.hasEmbedded()) {
+            EmbeddedResources.requireTypes(compiled.written(), Field.root(object, new Problems()));
+        }
+        compiled.normalize(object);
+    }
+
+    /** The status that a create request loses is read back with its default. */
+    @Override
+    public void prepareCreate(ObjectNode object) {
+        JsonNode written = schema.get().written();
+        if (Tree.has(written, "properties", "status", "default")) {
+            SchemaDefaults.fill(written, object);
+        }
+    }
+
+    @Override
+    public Optional<String> deprecation() {
+        return deprecation;
     }
 
     @Override
@@ -73,7 +98,7 @@ final class CustomKind implements Kind {
 
     @Override
     public Set<Trait> traits() {
-        return Set.of(Trait.REQUIRED_BY_RULES, Trait.NEEDS_VERSION_TO_UPDATE, Trait.NAMED_IN_LISTS);
+        return Set.of(Trait.VALIDATED_BY_RULES, Trait.NEEDS_VERSION_TO_UPDATE, Trait.NAMED_IN_LISTS);
     }
 
     @Override
@@ -98,6 +123,6 @@ final class CustomKind implements Kind {
 
     @Override
     public VersionConversion conversion(ResourceType type) {
-        return converter == null ? Kind.super.conversion(type) : new ProgramConversion(type, converter);
+        return conversion.apply(type);
     }
 }

@@ -1,17 +1,26 @@
 package io.kvorum.kinds.custom;
 
+import io.kvorum.apimachinery.naming.Names;
 import io.kvorum.apimachinery.status.ApiException;
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.type.GroupVersion;
 import io.kvorum.apimachinery.type.GroupVersionKind;
 import io.kvorum.apimachinery.type.ResourceType;
 import io.kvorum.apimachinery.type.ResourceType.Subresource;
+import io.kvorum.apimachinery.type.VersionPriority;
 import io.kvorum.kinds.CustomResource;
+import io.kvorum.kinds.Kind;
+import io.kvorum.kinds.VersionConversion;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
@@ -25,6 +34,9 @@ public final class Definition {
     /** What definitions mean that were made before schemas were required. */
     private static final JsonNode ALL_FIELDS =
             Tree.object().put("type", "object").put("x-kubernetes-preserve-unknown-fields", true);
+
+    /** For this many store revisions after a definition changes, an API server may still write objects with the earlier schema. */
+    private static final long PROPAGATION_REVISIONS = 1000;
 
     private final ObjectNode tree;
     private final JsonNode spec;
@@ -40,6 +52,13 @@ public final class Definition {
         Tree.objectAt(tree, "metadata").ifPresent(metadata -> metadata.remove(List.of("annotations", "managedFields")));
         Tree.objects(tree, "spec", "versions").forEach(version -> version.remove("schema"));
         return tree;
+    }
+
+    /** Validates the name of a kind. */
+    public static List<String> checkKind(String kind) {
+        return Names.dns1035Label(kind.toLowerCase(Locale.ROOT)).stream()
+                .map(error -> "may have mixed case, but should otherwise match: " + error)
+                .toList();
     }
 
     /** Not to be changed. */
@@ -99,19 +118,52 @@ public final class Definition {
      * @param whole gives the definition with its schemas whenever one is compiled; any thread
      */
     public List<CustomResource> resources(Patterns patterns, ObjectConverter converter, Supplier<JsonNode> whole) {
+        Map<String, VersionSchema> schemas = new HashMap<>();
+        for (ObjectNode version : Tree.objects(spec, "versions")) {
+            schemas.put(
+                    Tree.text(version, "name"),
+                    new VersionSchema(() -> compile(type(version), version, whole.get(), patterns)));
+        }
+        Function<ResourceType, VersionConversion> conversion = type -> new SchemaConversion(
+                hasConverter() ? new ProgramConversion(type, converter) : new VersionConversion.OfApiVersion(type),
+                schemas,
+                currentFrom());
         List<CustomResource> resources = new ArrayList<>();
         for (ObjectNode version : Tree.objects(spec, "versions")) {
             if (Tree.flag(version, "served")) {
-                ResourceType type = type(version);
-                var schema = new VersionSchema(() -> compile(type, version, whole.get(), patterns));
-                resources.add(new CustomResource(
-                        type,
-                        () -> schema.get().schemas(),
-                        new CustomKind(version, schema, hasConverter() ? converter : null),
-                        revision()));
+                VersionSchema schema = Objects.requireNonNull(schemas.get(Tree.text(version, "name")));
+                Kind kind = new CustomKind(version, schema, deprecation(version), conversion);
+                resources.add(
+                        new CustomResource(type(version), () -> schema.get().schemas(), kind, revision()));
             }
         }
         return resources;
+    }
+
+    private long currentFrom() {
+        String resourceVersion = Tree.text(tree, "metadata", "resourceVersion");
+        boolean hasChanged = Tree.number(tree, "metadata", "generation") > 1 && !resourceVersion.isEmpty();
+        return hasChanged ? Long.parseLong(resourceVersion) + PROPAGATION_REVISIONS : 0;
+    }
+
+    /** The default warning recommends the newest served version that is not deprecated, if it is newer. */
+    private Optional<String> deprecation(ObjectNode version) {
+        if (!Tree.flag(version, "deprecated")) {
+            return Optional.empty();
+        }
+        if (Tree.has(version, "deprecationWarning")) {
+            return Optional.of(Tree.text(version, "deprecationWarning"));
+        }
+        String name = Tree.text(version, "name");
+        String kind = Tree.text(names(), "kind");
+        String advice = Tree.objects(spec, "versions").stream()
+                .filter(each -> Tree.flag(each, "served") && !Tree.flag(each, "deprecated"))
+                .map(each -> Tree.text(each, "name"))
+                .filter(other -> VersionPriority.PREFERRED_FIRST.compare(other, name) < 0)
+                .min(VersionPriority.PREFERRED_FIRST)
+                .map(newest -> "; use %s/%s %s".formatted(group(), newest, kind))
+                .orElse("");
+        return Optional.of("%s/%s %s is deprecated%s".formatted(group(), name, kind, advice));
     }
 
     private VersionSchema.Compiled compile(ResourceType type, ObjectNode version, JsonNode whole, Patterns patterns) {
@@ -124,8 +176,10 @@ public final class Definition {
         JsonNode kept = Tree.flag(spec, "preserveUnknownFields") ? ALL_FIELDS : schema;
         return new VersionSchema.Compiled(
                 schema,
+                kept,
+                schema.findValue(SchemaKeywords.EMBEDDED) != null,
                 SchemaCompiler.compile(type.schema(), kept),
-                new StructuralRules(schema, Tree.has(version, "subresources", "status"), patterns));
+                new StructuralRules(schema, Tree.at(version, "subresources", "scale"), patterns));
     }
 
     /** How its objects are stored, served or not. */

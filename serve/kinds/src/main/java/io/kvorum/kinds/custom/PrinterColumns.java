@@ -6,8 +6,8 @@ import io.kvorum.apimachinery.table.Row;
 import io.kvorum.apimachinery.tree.Tree;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Collectors;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.MissingNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /** The table of a custom resource: its name, and the columns of its definition, or its age. Stateless. */
@@ -17,26 +17,45 @@ final class PrinterColumns {
     /** @param path of the value in the object */
     private record Printed(String type, JsonPath path) {
         void write(Row row) {
-            List<JsonNode> found = path.in(row.object());
-            if (found.isEmpty()) {
-                row.cells().addNull();
-                return;
-            }
-            JsonNode first = found.getFirst();
+            JsonNode first = path.in(row.object()).stream().findFirst().orElse(MissingNode.getInstance());
             switch (type) {
-                case "date" -> row.since(first.asString(""));
-                case "integer", "number", "boolean" -> row.cells().add(first);
-                default ->
-                    row.text(found.stream()
-                            .map(each -> each.isString() ? each.stringValue() : each.toString())
-                            .collect(Collectors.joining(" ")));
+                case "string" ->
+                    add(
+                            row,
+                            !first.isMissingNode(),
+                            () -> row.text(first.isString() ? first.stringValue() : first.toString()));
+                case "integer" ->
+                    add(
+                            row,
+                            first.isNumber(),
+                            () -> row.number(first.numberValue().longValue()));
+                case "number" -> add(row, first.isNumber(), () -> row.cells().add(first));
+                case "boolean" -> add(row, first.isBoolean(), () -> row.cells().add(first));
+                default -> add(row, first.isString(), () -> row.text(age(row, first.stringValue())));
             }
+        }
+
+        /** A value of another type than the column's gives an empty cell. */
+        private static void add(Row row, boolean hasType, Runnable cell) {
+            if (hasType) {
+                cell.run();
+            } else {
+                row.cells().addNull();
+            }
+        }
+
+        private static String age(Row row, String timestamp) {
+            String age = row.ago(timestamp);
+            return age.equals(Row.UNKNOWN) && !timestamp.isEmpty() ? "<invalid>" : age;
         }
     }
 
     static Layout of(List<ObjectNode> definitions) {
         if (definitions.isEmpty()) {
-            return Layout.of(row -> row.name().age(), Column.named(), Column.age());
+            return Layout.of(
+                    row -> row.name().age(),
+                    Column.named(),
+                    new Column("Age", "date", "", "Time since the object was created.", 0));
         }
         List<Column> columns = new ArrayList<>(List.of(Column.named()));
         List<Printed> printed = new ArrayList<>();

@@ -1,5 +1,7 @@
 package io.kvorum.kinds.custom;
 
+import static io.kvorum.kinds.custom.SchemaKeywords.PRESERVE;
+
 import io.kvorum.apimachinery.schema.ObjectSchema;
 import io.kvorum.apimachinery.schema.ObjectSchema.Field;
 import io.kvorum.apimachinery.schema.ObjectSchema.FieldType;
@@ -14,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Makes of a structural schema what the catalogue has of built-in kinds: a named schema for each object in it, such as
@@ -21,9 +24,8 @@ import tools.jackson.databind.JsonNode;
  */
 final class SchemaCompiler {
     private static final String META = "io.k8s.apimachinery.pkg.apis.meta.v1.";
-    private static final String PRESERVE = "x-kubernetes-preserve-unknown-fields";
+
     private static final FieldType TEXT = new FieldType.Scalar(Form.STRING, List.of());
-    private static final List<String> OF_ALL_OBJECTS = List.of("apiVersion", "kind", "metadata");
 
     private final Map<String, ObjectSchema> schemas = new LinkedHashMap<>();
 
@@ -70,7 +72,7 @@ final class SchemaCompiler {
         Tree.at(schema, "properties").properties().forEach(entry -> {
             String name = entry.getKey();
             JsonNode value = entry.getValue();
-            if (!(isResource && OF_ALL_OBJECTS.contains(name))) {
+            if (!(isResource && SchemaKeywords.OF_RESOURCE.contains(name))) {
                 fields.add(new Field(
                         name,
                         type(owner + "." + name, value),
@@ -106,10 +108,18 @@ final class SchemaCompiler {
             case "integer" ->
                 new FieldType.Scalar(Tree.text(schema, "format").equals("int32") ? Form.INT32 : Form.INT64, List.of());
             case "number" -> new FieldType.Scalar(Form.DOUBLE, List.of());
-            case "array" -> new FieldType.ListOf(type(name, Tree.at(schema, "items")), merge(schema));
+            case "array" -> new FieldType.ListOf(type(name, items(schema)), merge(schema));
             case "object" -> object(name, schema);
             default -> new FieldType.Free();
         };
+    }
+
+    /** The items of a list that preserves unknown fields preserve them too. */
+    private static JsonNode items(JsonNode list) {
+        JsonNode items = Tree.at(list, "items");
+        return Tree.flag(list, PRESERVE) && items instanceof ObjectNode object
+                ? object.deepCopy().put(PRESERVE, true)
+                : items;
     }
 
     private FieldType object(String name, JsonNode schema) {
@@ -117,11 +127,13 @@ final class SchemaCompiler {
         if (others.isObject()) {
             return new FieldType.MapOf(type(name, others));
         }
-        boolean isOpen = Tree.flag(schema, PRESERVE) && !Tree.has(schema, "properties");
-        if (isOpen || (others.isBoolean() && others.booleanValue())) {
+        boolean isEmbedded = Tree.flag(schema, SchemaKeywords.EMBEDDED);
+        boolean isOpen = Tree.flag(schema, PRESERVE) && !Tree.has(schema, "properties") && !isEmbedded;
+        if (isOpen || others.isBoolean()) {
             return new FieldType.Free();
         }
-        add(name, schema, fields(name, schema, Tree.flag(schema, "x-kubernetes-embedded-resource")));
+        add(name, schema, fields(name, schema, isEmbedded));
+
         return new FieldType.Reference(name);
     }
 

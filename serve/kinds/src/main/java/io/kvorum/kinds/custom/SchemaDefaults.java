@@ -9,8 +9,13 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Fills absent fields with the defaults of a structural schema, from the outside in: a default may need some itself. Stateless. */
+/**
+ * Applies the defaults of a structural schema, from the outside in because a default may need defaults itself. Also removes nulls
+ * that the schema does not allow, and writes {@code 1.0} as {@code 1} in integer fields. Stateless.
+ */
 final class SchemaDefaults {
+    private static final double LARGEST_EXACT_INTEGER = 0x1p53 - 1;
+
     private SchemaDefaults() {}
 
     /**
@@ -23,33 +28,54 @@ final class SchemaDefaults {
     }
 
     private static void fill(JsonNode schema, JsonNode value, TreeSize added) {
-        switch (value) {
-            case ObjectNode object -> {
-                for (Map.Entry<String, JsonNode> property :
-                        Tree.at(schema, "properties").properties()) {
-                    JsonNode standard = Tree.at(property.getValue(), "default");
-                    removeNull(object, property.getKey(), property.getValue());
-                    if (!object.has(property.getKey()) && !standard.isMissingNode()) {
-                        added.add(standard);
-                        object.set(property.getKey(), standard.deepCopy());
-                    }
-                    fill(property.getValue(), object.path(property.getKey()), added);
-                }
-                JsonNode others = Tree.at(schema, "additionalProperties");
-                if (others.isObject()) {
-                    List.copyOf(object.propertyNames()).forEach(name -> removeNull(object, name, others));
-                    object.forEach(each -> fill(others, each, added));
+        if (value instanceof ObjectNode object) {
+            for (Map.Entry<String, JsonNode> property :
+                    Tree.at(schema, "properties").properties()) {
+                field(property.getValue(), object, property.getKey(), added);
+            }
+            JsonNode others = Tree.at(schema, "additionalProperties");
+            if (others.isObject()) {
+                List.copyOf(object.propertyNames()).forEach(name -> field(others, object, name, added));
+            }
+        } else if (value instanceof ArrayNode array && Tree.has(schema, "items")) {
+            for (int i = 0; i < array.size(); i++) {
+                JsonNode item = filled(schema.path("items"), array.get(i), added);
+                if (!item.isMissingNode()) {
+                    array.set(i, item);
                 }
             }
-            case ArrayNode array -> array.forEach(each -> fill(Tree.at(schema, "items"), each, added));
-            default -> {}
         }
     }
 
-    /** A null where the schema has none means an absent field. */
-    private static void removeNull(ObjectNode object, String name, JsonNode schema) {
-        if (object.path(name).isNull() && !Tree.flag(schema, "nullable")) {
+    private static void field(JsonNode schema, ObjectNode object, String name, TreeSize added) {
+        JsonNode value = filled(schema, object.path(name), added);
+        if (value.isMissingNode()) {
             object.remove(name);
+        } else {
+            object.set(name, value);
         }
+    }
+
+    /** @return a missing node for an absent value without a default */
+    private static JsonNode filled(JsonNode schema, JsonNode given, TreeSize added) {
+        JsonNode value = given;
+        if (value.isMissingNode() || (value.isNull() && !Tree.flag(schema, "nullable"))) {
+            value = Tree.at(schema, "default");
+            if (value.isMissingNode()) {
+                return value;
+            }
+            added.add(value);
+            value = value.deepCopy();
+        }
+        fill(schema, value, added);
+        boolean wantsInteger =
+                Tree.text(schema, "type").equals("integer") || Tree.flag(schema, SchemaKeywords.INT_OR_STRING);
+        return (wantsInteger && value.isFloatingPointNumber() && isWhole(value.doubleValue()))
+                ? Tree.whole((long) value.doubleValue())
+                : value;
+    }
+
+    static boolean isWhole(double number) {
+        return Math.abs(number) <= LARGEST_EXACT_INTEGER && number == Math.rint(number);
     }
 }

@@ -1,139 +1,189 @@
 package io.kvorum.kinds.custom;
 
+import static io.kvorum.kinds.custom.SchemaKeywords.COMBINATIONS;
+import static io.kvorum.kinds.custom.SchemaKeywords.EMBEDDED;
+import static io.kvorum.kinds.custom.SchemaKeywords.INT_OR_STRING;
+import static io.kvorum.kinds.custom.SchemaKeywords.LIST_KEYS;
+import static io.kvorum.kinds.custom.SchemaKeywords.LIST_TYPE;
+import static io.kvorum.kinds.custom.SchemaKeywords.MAP_TYPE;
+import static io.kvorum.kinds.custom.SchemaKeywords.PRESERVE;
+
 import com.google.re2j.PatternSyntaxException;
 import io.kvorum.apimachinery.tree.Tree;
-import io.kvorum.apimachinery.validation.Place;
-import io.kvorum.apimachinery.validation.Problems;
+import io.kvorum.apimachinery.validation.Field;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
-/** What the schema of a custom resource must fulfil, so that each field has one type, known without looking at a value. Stateless. */
-public final class StructuralSchema {
-    private static final List<String> TYPES = List.of("array", "boolean", "integer", "number", "object", "string");
-    private static final List<String> COMBINATIONS = List.of("allOf", "anyOf", "oneOf");
-    private static final List<String> NOT_SUPPORTED =
-            List.of("$ref", "definitions", "dependencies", "id", "patternProperties");
-    /** What only the schema around a combination may say. */
-    private static final List<String> OF_STRUCTURE =
-            List.of("additionalProperties", "default", "description", "nullable", "type");
+/** Validates that a schema is structural: each field has one type, which is known without looking at a value. Stateless. */
+final class StructuralSchema {
+    /** Keywords that describe the structure, and so cannot be inside allOf, anyOf, oneOf or not. */
+    private static final List<String> OF_STRUCTURE = List.of(
+            "type",
+            "additionalProperties",
+            "default",
+            "title",
+            "description",
+            "nullable",
+            PRESERVE,
+            EMBEDDED,
+            INT_OR_STRING,
+            LIST_KEYS,
+            LIST_TYPE,
+            MAP_TYPE,
+            "x-kubernetes-validations");
+
+    private static final JsonNode INTEGER_OR_STRING = Tree.array()
+            .add(Tree.object().put("type", "integer"))
+            .add(Tree.object().put("type", "string"));
 
     private StructuralSchema() {}
 
-    public static void check(JsonNode schema, Place at, Problems problems) {
-        String type = Tree.text(schema, "type");
-        if (type.isEmpty()) {
-            problems.required(at.field("type"), "must not be empty at the root");
-        } else if (!type.equals("object")) {
-            problems.invalid(at.field("type"), type, "must be object at the root");
+    static void check(Field root) {
+        structure(root, "at the root");
+        Field type = root.get("type");
+        if (!type.isEmpty() && !type.is("object")) {
+            type.invalid("must be object at the root");
         }
-        structure(schema, at, problems);
+        if (root.get("additionalProperties").isPresent()) {
+            root.get("additionalProperties").forbidden("must not be used at the root");
+        }
+        resourceFields(root);
+        rootMetadata(root.get("properties").key("metadata"));
+        combined(root).forEach(each -> requireDeclared(each, root));
     }
 
-    private static void structure(JsonNode schema, Place at, Problems problems) {
-        everywhere(schema, at, problems);
-        if (Tree.text(schema, "type").equals("array") && !Tree.has(schema, "items")) {
-            problems.required(at.field("items"), "must be specified");
+    private static void structure(Field schema, String position) {
+        if (schema.get(EMBEDDED).flag()) {
+            embedded(schema);
+        } else if (schema.get("type").isEmpty()
+                && !schema.get(INT_OR_STRING).flag()
+                && !schema.get(PRESERVE).flag()) {
+            schema.get("type").required("must not be empty " + position);
         }
-        if (Tree.text(schema, "x-kubernetes-list-type").equals("map")
-                && Tree.texts(schema, "x-kubernetes-list-map-keys").isEmpty()) {
-            problems.required(
-                    at.field("x-kubernetes-list-map-keys"), "must not be empty if x-kubernetes-list-type is map");
-        }
-        for (Map.Entry<String, JsonNode> property :
-                Tree.at(schema, "properties").properties()) {
-            part(property.getValue(), at.field("properties").key(property.getKey()), "object fields", problems);
-        }
-        if (Tree.at(schema, "additionalProperties").isObject()) {
-            part(Tree.at(schema, "additionalProperties"), at.field("additionalProperties"), "object fields", problems);
-        }
-        if (Tree.has(schema, "items")) {
-            part(Tree.at(schema, "items"), at.field("items"), "array items", problems);
-        }
-        boolean isIntOrString = Tree.flag(schema, "x-kubernetes-int-or-string");
-        for (String combination : COMBINATIONS) {
-            List<JsonNode> schemas = Tree.list(schema, combination);
-            for (int i = 0; i < schemas.size(); i++) {
-                combined(schemas.get(i), at.field(combination).index(i), isIntOrString, problems);
+        for (String keyword : List.of(PRESERVE, EMBEDDED)) {
+            if (schema.get(INT_OR_STRING).flag() && schema.get(keyword).flag()) {
+                schema.get(keyword).invalid("must be false if x-kubernetes-int-or-string is true");
             }
         }
-        if (Tree.has(schema, "not")) {
-            combined(Tree.at(schema, "not"), at.field("not"), isIntOrString, problems);
+        if (schema.get("items").isPresent()) {
+            structure(schema.get("items"), "for specified array items");
+        } else if (schema.get("type").is("array")) {
+            schema.get("items").required("must be specified");
         }
+        schema.get("properties").entries().values().forEach(each -> structure(each, "for specified object fields"));
+        if (schema.get("additionalProperties").value().isObject()) {
+            structure(schema.get("additionalProperties"), "for specified object fields");
+        }
+        pattern(schema.get("pattern"));
+        combinations(schema);
     }
 
-    /** @param parts of what it is a part */
-    private static void part(JsonNode schema, Place at, String parts, Problems problems) {
-        String type = Tree.text(schema, "type");
-        if (Tree.flag(schema, "x-kubernetes-embedded-resource") && !type.equals("object")) {
-            problems.required(at.field("type"), "must be object if x-kubernetes-embedded-resource is true");
-        } else if (type.isEmpty()
-                && !Tree.flag(schema, "x-kubernetes-int-or-string")
-                && !Tree.flag(schema, "x-kubernetes-preserve-unknown-fields")) {
-            problems.required(at.field("type"), "must not be empty for specified " + parts);
+    private static void embedded(Field schema) {
+        SchemaKeywords.requireValue(schema.get("type"), "object", "if x-kubernetes-embedded-resource is true");
+        if (schema.get("additionalProperties").isPresent()) {
+            schema.get("additionalProperties").forbidden("must not be used if x-kubernetes-embedded-resource is set");
         }
-        structure(schema, at, problems);
+        if (!schema.get(PRESERVE).flag() && schema.get("properties").isEmpty()) {
+            schema.get("properties")
+                    .required(
+                            "must not be empty if x-kubernetes-embedded-resource is true without x-kubernetes-preserve-unknown-fields");
+        }
+        resourceFields(schema);
     }
 
-    /** @param isIntOrString whether the two types may be named, as older clients want it */
-    private static void combined(JsonNode schema, Place at, boolean isIntOrString, Problems problems) {
-        everywhere(schema, at, problems);
-        for (String field : OF_STRUCTURE) {
-            if (isSet(Tree.at(schema, field)) && !(isIntOrString && field.equals("type"))) {
-                problems.forbidden(at.field(field), "must be empty to be structural");
+    private static void resourceFields(Field schema) {
+        for (String name : SchemaKeywords.OF_RESOURCE) {
+            Field property = schema.get("properties").key(name);
+            String type = name.equals("metadata") ? "object" : "string";
+            if (property.isPresent() && !property.get("type").is(type)) {
+                property.get("type").invalid("must be " + type);
             }
         }
-        for (Map.Entry<String, JsonNode> property :
-                Tree.at(schema, "properties").properties()) {
-            combined(property.getValue(), at.field("properties").key(property.getKey()), false, problems);
-        }
-        if (Tree.has(schema, "items")) {
-            combined(Tree.at(schema, "items"), at.field("items"), false, problems);
-        }
-        for (String combination : COMBINATIONS) {
-            List<JsonNode> schemas = Tree.list(schema, combination);
-            for (int i = 0; i < schemas.size(); i++) {
-                combined(schemas.get(i), at.field(combination).index(i), isIntOrString, problems);
-            }
-        }
-        if (Tree.has(schema, "not")) {
-            combined(Tree.at(schema, "not"), at.field("not"), isIntOrString, problems);
+    }
+
+    private static void rootMetadata(Field metadata) {
+        boolean hasOtherKeywords = metadata.value().propertyNames().stream()
+                .anyMatch(keyword -> !List.of("type", "properties", "default", "example", "externalDocs")
+                                .contains(keyword)
+                        && SchemaKeywords.isSet(metadata.value(), keyword));
+        if (hasOtherKeywords
+                || !List.of("name", "generateName")
+                        .containsAll(metadata.get("properties").value().propertyNames())) {
+            metadata.forbidden(
+                    "must not specify anything other than name and generateName, but metadata is implicitly specified");
         }
     }
 
-    private static boolean isSet(JsonNode value) {
-        return value.isString() ? !value.stringValue().isEmpty() : value.booleanValue(!value.isMissingNode());
-    }
-
-    private static void everywhere(JsonNode schema, Place at, Problems problems) {
-        for (String field : NOT_SUPPORTED) {
-            if (Tree.has(schema, field)) {
-                problems.forbidden(at.field(field), field + " is not supported");
+    /** The only types allowed inside a combination are those of an int-or-string: in anyOf, or in the anyOf of the first allOf. */
+    private static void combinations(Field schema) {
+        for (String keyword : COMBINATIONS) {
+            if (keyword.equals("anyOf") && schema.get(keyword).value().equals(INTEGER_OR_STRING)) {
+                continue;
+            }
+            List<Field> parts = schema.get(keyword).items();
+            for (int i = 0; i < parts.size(); i++) {
+                Field part = parts.get(i);
+                if (keyword.equals("allOf")
+                        && i == 0
+                        && part.get("anyOf").value().equals(INTEGER_OR_STRING)) {
+                    part = Field.of(
+                            ((ObjectNode) part.value()).deepCopy().without("anyOf"), part.place(), part.problems());
+                }
+                nested(part);
             }
         }
-        String type = Tree.text(schema, "type");
-        if (!type.isEmpty() && !TYPES.contains(type)) {
-            problems.unsupported(at.field("type"), type, TYPES);
+        schema.get("not").ifPresent(StructuralSchema::nested);
+    }
+
+    private static void nested(Field schema) {
+        for (String keyword : OF_STRUCTURE) {
+            if (SchemaKeywords.isSet(schema.value(), keyword)) {
+                schema.get(keyword).forbidden("must be empty to be structural");
+            }
         }
-        if (Tree.flag(schema, "uniqueItems")) {
-            problems.forbidden(
-                    at.field("uniqueItems"),
-                    "uniqueItems cannot be set to true since the runtime complexity becomes quadratic");
+        schema.get("properties")
+                .key("metadata")
+                .ifPresent(metadata -> metadata.forbidden("must not be specified in a nested context"));
+        pattern(schema.get("pattern"));
+        schema.get("properties").entries().values().forEach(StructuralSchema::nested);
+        schema.get("items").ifPresent(StructuralSchema::nested);
+        combined(schema).forEach(StructuralSchema::nested);
+    }
+
+    private static List<Field> combined(Field schema) {
+        List<Field> parts = new ArrayList<>();
+        COMBINATIONS.forEach(keyword -> parts.addAll(schema.get(keyword).items()));
+        schema.get("not").ifPresent(parts::add);
+        return parts;
+    }
+
+    /** A field that a combination at the root constrains must also be declared outside it. */
+    private static void requireDeclared(Field nested, Field structure) {
+        if (!structure.isPresent()) {
+            structure.required("because it is defined in " + nested.place().path());
+            return;
         }
-        JsonNode others = Tree.at(schema, "additionalProperties");
-        boolean isClosed = others.isBoolean() && !others.booleanValue();
-        if ((isClosed || others.isObject()) && !Tree.at(schema, "properties").isEmpty()) {
-            problems.forbidden(
-                    at.field("additionalProperties"), "additionalProperties and properties are mutual exclusive");
-        } else if (isClosed) {
-            problems.forbidden(at.field("additionalProperties"), "additionalProperties cannot be set to false");
-        }
-        String pattern = Tree.text(schema, "pattern");
+        combined(nested).forEach(each -> requireDeclared(each, structure));
+        nested.get("items").ifPresent(items -> requireDeclared(items, structure.get("items")));
+        nested.get("properties").entries().forEach((name, property) -> {
+            Field others = structure.get("additionalProperties");
+            requireDeclared(
+                    property,
+                    others.value().isObject()
+                            ? others
+                            : structure.get("properties").key(name));
+        });
+    }
+
+    private static void pattern(Field pattern) {
         try {
-            Patterns.compile(pattern);
+            if (!pattern.isEmpty()) {
+                Patterns.compile(pattern.text());
+            }
         } catch (PatternSyntaxException e) {
-            problems.invalid(
-                    at.field("pattern"), pattern, "must be a valid regular expression, but isn't: " + e.getMessage());
+            pattern.invalid("must be a valid regular expression, but isn't: " + e.getMessage());
         }
     }
 }

@@ -39,6 +39,10 @@ final class TextFormats {
 
     private TextFormats() {}
 
+    static boolean isKnown(String format) {
+        return format.equals("password") || ALL.containsKey(format.replace("-", ""));
+    }
+
     static boolean fits(String format, String text) {
         Predicate<String> known = ALL.get(format.replace("-", ""));
         return known == null || known.test(text);
@@ -141,6 +145,9 @@ final class TextFormats {
     /** Absolute, or an absolute path; Go also takes the characters that ought to be escaped, as in a template of one. */
     private static boolean isUri(String text) {
         try {
+            if (text.matches("[^/]*//[^/?#]*[ \\\\^`{|}].*")) {
+                return false; // these characters are not allowed in the host
+            }
             return text.startsWith("/") || new URI(text.replaceAll("[ \"<>\\\\^`{|}]", "_")).isAbsolute();
         } catch (URISyntaxException e) {
             return false;

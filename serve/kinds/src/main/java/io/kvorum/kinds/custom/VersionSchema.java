@@ -5,6 +5,7 @@ import java.lang.ref.SoftReference;
 import java.util.Map;
 import java.util.function.Supplier;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The schema of one version of a definition, compiled when it is first needed, and again when memory has run short since: most
@@ -15,9 +16,24 @@ final class VersionSchema {
      * What it is compiled to.
      *
      * @param written as the definition has it
+     * @param kept declares the fields that are not pruned
      * @param schemas by name, as the catalogue has them of built-in kinds
      */
-    record Compiled(JsonNode written, Map<String, ObjectSchema> schemas, StructuralRules rules) {}
+    record Compiled(
+            JsonNode written,
+            JsonNode kept,
+            boolean hasEmbedded,
+            Map<String, ObjectSchema> schemas,
+            StructuralRules rules) {
+        void prune(ObjectNode object) {
+            SchemaPruning.prune(kept, object, true);
+        }
+
+        void normalize(ObjectNode object) {
+            prune(object);
+            SchemaDefaults.fill(written, object);
+        }
+    }
 
     private final Supplier<Compiled> compiler;
     private volatile SoftReference<Compiled> held = new SoftReference<>(null);

@@ -5,6 +5,7 @@ import static io.kvorum.apimachinery.tree.Tree.fill;
 import static io.kvorum.apimachinery.tree.Tree.objectAt;
 import static io.kvorum.apimachinery.tree.Tree.objects;
 
+import io.kvorum.apimachinery.tree.Tree;
 import java.util.List;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -19,12 +20,12 @@ final class AdmissionDefaults {
     static void mutatingWebhooks(ObjectNode configuration) {
         for (ObjectNode webhook : objects(configuration, "webhooks")) {
             webhook(webhook);
-            fill(webhook, "reinvocationPolicy", "Never");
+            fillIfAbsent(webhook, "reinvocationPolicy", "Never");
         }
     }
 
     private static void webhook(ObjectNode webhook) {
-        fill(webhook, "failurePolicy", "Fail");
+        fillIfAbsent(webhook, "failurePolicy", "Fail");
         fill(webhook, "timeoutSeconds", 10);
         matching(webhook, "rules");
         objectAt(webhook, "clientConfig", "service").ifPresent(service -> fill(service, "port", 443));
@@ -32,29 +33,36 @@ final class AdmissionDefaults {
 
     static void policy(ObjectNode policy) {
         ObjectNode spec = ensureObject(policy, "spec");
-        fill(spec, "failurePolicy", "Fail");
+        fillIfAbsent(spec, "failurePolicy", "Fail");
         objectAt(spec, "matchConstraints").ifPresent(AdmissionDefaults::resources);
     }
 
     static void mutatingPolicy(ObjectNode policy) {
         policy(policy);
-        fill(ensureObject(policy, "spec"), "reinvocationPolicy", "Never");
+        fillIfAbsent(ensureObject(policy, "spec"), "reinvocationPolicy", "Never");
     }
 
     static void policyBinding(ObjectNode binding) {
         objectAt(binding, "spec", "matchResources").ifPresent(AdmissionDefaults::resources);
     }
 
+    /** An empty string is a value of these fields, and an invalid one. */
+    private static void fillIfAbsent(ObjectNode holder, String field, String value) {
+        if (!Tree.has(holder, field)) {
+            holder.put(field, value);
+        }
+    }
+
     private static void resources(ObjectNode match) {
         matching(match, "resourceRules");
-        objects(match, "excludeResourceRules").forEach(rule -> fill(rule, "scope", "*"));
+        objects(match, "excludeResourceRules").forEach(rule -> fillIfAbsent(rule, "scope", "*"));
     }
 
     private static void matching(ObjectNode match, String rules) {
-        fill(match, "matchPolicy", "Equivalent");
+        fillIfAbsent(match, "matchPolicy", "Equivalent");
         for (String selector : List.of("namespaceSelector", "objectSelector")) {
             ensureObject(match, selector);
         }
-        objects(match, rules).forEach(rule -> fill(rule, "scope", "*"));
+        objects(match, rules).forEach(rule -> fillIfAbsent(rule, "scope", "*"));
     }
 }

@@ -21,12 +21,12 @@ public final class AdmissionPolicy implements Kind {
 
     @Override
     public KindRules rules() {
-        return isMutating ? AdmissionPolicyRules::mutating : AdmissionPolicyRules::validating;
+        return new AdmissionPolicyRules(isMutating);
     }
 
     @Override
     public Set<Trait> traits() {
-        return Set.of(Trait.REQUIRED_BY_RULES, Trait.NEEDS_VERSION_TO_UPDATE);
+        return Set.of(Trait.VALIDATED_BY_RULES, Trait.NEEDS_VERSION_TO_UPDATE);
     }
 
     @Override
@@ -35,28 +35,6 @@ public final class AdmissionPolicy implements Kind {
             AdmissionDefaults.mutatingPolicy(policy);
         } else {
             AdmissionDefaults.policy(policy);
-        }
-    }
-
-    /** Its expressions have been compiled when it is stored, so the status can say so at once. */
-    @Override
-    public void prepareCreate(ObjectNode policy) {
-        observe(policy, 1);
-    }
-
-    @Override
-    public void prepareUpdate(ObjectNode next, ObjectNode old) {
-        long generation = Tree.number(old, "metadata", "generation");
-        boolean isSame = Tree.at(next, "spec").equals(Tree.at(old, "spec"));
-        observe(next, isSame ? generation : generation + 1);
-        if (!isSame) {
-            Tree.ensureObject(next, "status").remove(PolicyTypeCheck.FIELD);
-        }
-    }
-
-    private void observe(ObjectNode policy, long generation) {
-        if (!isMutating) {
-            Tree.ensureObject(policy, "status").put("observedGeneration", generation);
         }
     }
 

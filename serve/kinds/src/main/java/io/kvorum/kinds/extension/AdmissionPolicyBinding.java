@@ -26,12 +26,12 @@ public final class AdmissionPolicyBinding implements Kind {
 
     @Override
     public KindRules rules() {
-        return isMutating ? AdmissionPolicyRules::binding : AdmissionPolicyRules::validatingBinding;
+        return new PolicyBindingRules(isMutating);
     }
 
     @Override
     public Set<Trait> traits() {
-        return Set.of(Trait.REQUIRED_BY_RULES, Trait.NEEDS_VERSION_TO_UPDATE);
+        return Set.of(Trait.VALIDATED_BY_RULES, Trait.NEEDS_VERSION_TO_UPDATE);
     }
 
     @Override

@@ -1,84 +1,151 @@
 package io.kvorum.kinds.extension;
 
+import io.kvorum.apimachinery.naming.Names;
 import io.kvorum.apimachinery.tree.Tree;
-import io.kvorum.apimachinery.validation.Place;
+import io.kvorum.apimachinery.validation.ConditionRules;
+import io.kvorum.apimachinery.validation.Field;
+import io.kvorum.apimachinery.validation.KindRules;
 import io.kvorum.apimachinery.validation.Problems;
-import io.kvorum.apimachinery.validation.SelectorRules;
+import io.kvorum.kinds.custom.Definition;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
-import tools.jackson.databind.JsonNode;
+import java.util.Set;
+import java.util.regex.Pattern;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Admission policies and their bindings. */
-final class AdmissionPolicyRules {
-    private static final Place SPEC = Place.of("spec");
+/** Validates mutating and validating admission policies. Stateless. */
+record AdmissionPolicyRules(boolean isMutating) implements KindRules {
+    private static final Pattern IDENTIFIER = Pattern.compile("[_a-zA-Z][_a-zA-Z0-9]*");
+    private static final Set<String> RESERVED_WORDS = Set.of(
+            "true",
+            "false",
+            "null",
+            "in",
+            "as",
+            "break",
+            "const",
+            "continue",
+            "else",
+            "for",
+            "function",
+            "if",
+            "import",
+            "let",
+            "loop",
+            "package",
+            "namespace",
+            "return",
+            "var",
+            "void",
+            "while");
+    private static final int MAX_AUDIT_ANNOTATIONS = 20;
+    private static final int MAX_VALUE_EXPRESSION_BYTES = 5 * 1024;
 
-    private AdmissionPolicyRules() {}
-
-    static void validating(ObjectNode policy, Problems problems) {
-        JsonNode spec = Tree.at(policy, "spec");
-        constraints(spec, problems);
-        if (Tree.list(spec, "validations").isEmpty()
-                && Tree.list(spec, "auditAnnotations").isEmpty()) {
-            problems.required(
-                    SPEC.field("validations"), "validations or auditAnnotations must contain at least one item");
-            problems.required(
-                    SPEC.field("auditAnnotations"), "validations or auditAnnotations must contain at least one item");
+    @Override
+    public void check(ObjectNode policy, Problems problems) {
+        Field spec = Field.root(policy, problems).get("spec");
+        spec.get("failurePolicy").oneOfIfPresent(List.of("Fail", "Ignore"));
+        spec.get("paramKind").ifPresent(AdmissionPolicyRules::parameterKind);
+        Field constraints = spec.get("matchConstraints");
+        if (constraints.isPresent()) {
+            MatchRules.resources(constraints);
+            constraints.get("resourceRules").require();
+        } else {
+            constraints.required("");
+        }
+        MatchRules.conditions(spec.get("matchConditions"));
+        spec.get("variables").items().forEach(variable -> variableName(variable.get("name")));
+        if (isMutating) {
+            mutations(spec);
+        } else {
+            validations(spec);
+            auditAnnotations(spec.get("auditAnnotations"), Tree.text(policy, "metadata", "name"));
         }
         PolicyExpressions.of(policy, problems);
     }
 
-    static void mutating(ObjectNode policy, Problems problems) {
-        JsonNode spec = Tree.at(policy, "spec");
-        constraints(spec, problems);
-        if (Tree.list(spec, "mutations").isEmpty()) {
-            problems.required(SPEC.field("mutations"), "mutations must contain at least one item");
-        }
-        PolicyExpressions.of(policy, problems);
+    private static void parameterKind(Field parameters) {
+        parameters.get("apiVersion").requireAndCheck(apiVersion -> {
+            String[] parts = apiVersion.split("/", -1);
+            if (parts.length > 2) {
+                return List.of("unexpected GroupVersion string: " + apiVersion);
+            }
+            List<String> errors = new ArrayList<>(Names.dns1035Label(parts[parts.length - 1]));
+            if (parts.length == 2 && !parts[0].isEmpty()) {
+                errors.addAll(Names.dns1123Subdomain(parts[0]));
+            }
+            return errors;
+        });
+        parameters.get("kind").requireAndCheck(Definition::checkKind);
     }
 
-    private static void constraints(JsonNode spec, Problems problems) {
-        Place at = SPEC.field("matchConstraints");
-        if (!Tree.has(spec, "matchConstraints")) {
-            problems.required(at);
-            return;
-        }
-        List<ObjectNode> rules = Tree.objects(spec, "matchConstraints", "resourceRules");
-        if (rules.isEmpty()) {
-            problems.required(at.field("resourceRules"));
-        }
-        for (int i = 0; i < rules.size(); i++) {
-            WebhookRules.rule(rules.get(i), at.field("resourceRules").index(i), problems);
-        }
-        selectors(Tree.at(spec, "matchConstraints"), at, problems);
-    }
-
-    private static void selectors(JsonNode match, Place at, Problems problems) {
-        for (String selector : List.of("namespaceSelector", "objectSelector")) {
-            SelectorRules.labels(Tree.at(match, selector), at.field(selector), problems);
+    private static void variableName(Field name) {
+        if (name.text().isBlank()) {
+            name.required("name is not specified");
+        } else if (!IDENTIFIER.matcher(name.text()).matches() || RESERVED_WORDS.contains(name.text())) {
+            name.invalid("must be a valid CEL identifier");
         }
     }
 
-    static void validatingBinding(ObjectNode binding, Problems problems) {
-        binding(binding, problems);
-        List<String> actions = Tree.texts(binding, "spec", "validationActions");
-        Place at = SPEC.field("validationActions");
-        if (actions.isEmpty()) {
-            problems.required(at);
-        } else if (actions.contains("Deny") && actions.contains("Warn")) {
-            problems.invalid(
-                    at,
-                    Tree.at(binding, "spec", "validationActions"),
-                    "must not contain both Deny and Warn (repeating the same validation failure information in the API"
-                            + " response and headers serves no purpose)");
+    private static void mutations(Field spec) {
+        if (spec.get("mutations").isEmpty()) {
+            spec.get("mutations").required("mutations must contain at least one item");
+        }
+        spec.get("mutations")
+                .items()
+                .forEach(each -> each.get("patchType").requireOneOf(List.of("ApplyConfiguration", "JSONPatch")));
+        spec.get("reinvocationPolicy").oneOfIfPresent(List.of("IfNeeded", "Never"));
+    }
+
+    private static void validations(Field spec) {
+        if (spec.get("validations").isEmpty() && spec.get("auditAnnotations").isEmpty()) {
+            spec.get("validations").required("validations or auditAnnotations must contain at least one item");
+            spec.get("auditAnnotations").required("validations or auditAnnotations must contain at least one item");
+        }
+        for (Field validation : spec.get("validations").items()) {
+            Field message = validation.get("message");
+            for (Field text : List.of(message, validation.get("messageExpression"))) {
+                if (!text.isEmpty() && text.text().isBlank()) {
+                    text.invalid("must be non-empty if specified");
+                }
+            }
+            if (message.text().strip().lines().count() > 1) {
+                message.invalid("must not contain line breaks");
+            }
+            validation.get("reason").oneOfIfPresent(List.of("Forbidden", "Invalid", "RequestEntityTooLarge"));
         }
     }
 
-    static void binding(ObjectNode binding, Problems problems) {
-        if (Tree.text(binding, "spec", "policyName").isEmpty()) {
-            problems.required(SPEC.field("policyName"));
+    /** The audit log shows each key with the policy's name as its prefix. */
+    private static void auditAnnotations(Field annotations, String policyName) {
+        if (annotations.size() > MAX_AUDIT_ANNOTATIONS) {
+            annotations.invalid("must not have more than %d auditAnnotations".formatted(MAX_AUDIT_ANNOTATIONS));
         }
-        selectors(Tree.at(binding, "spec", "matchResources"), SPEC.field("matchResources"), problems);
-        SelectorRules.labels(
-                Tree.at(binding, "spec", "paramRef", "selector"), SPEC.fields("paramRef", "selector"), problems);
+        Set<String> keys = new HashSet<>();
+        for (Field annotation : annotations.items()) {
+            Field key = annotation.get("key");
+            key.check(text -> policyName.isEmpty()
+                    ? List.of("requires metadata.name be non-empty")
+                    : Names.qualified(policyName + "/" + text));
+            if (!keys.add(key.text())) {
+                key.duplicate();
+            }
+            Field expression = annotation.get("valueExpression");
+            if (expression.text().strip().getBytes(StandardCharsets.UTF_8).length > MAX_VALUE_EXPRESSION_BYTES) {
+                expression.required("must not exceed %d bytes in length".formatted(MAX_VALUE_EXPRESSION_BYTES));
+            }
+        }
+    }
+
+    @Override
+    public void checkStatus(ObjectNode policy, Problems problems) {
+        Field status = Field.root(policy, problems).get("status");
+        for (Field warning : status.get("typeChecking", "expressionWarnings").items()) {
+            warning.get("warning").require();
+            warning.get("fieldRef").require();
+        }
+        ConditionRules.check(status.get("conditions"));
     }
 }

@@ -2,10 +2,12 @@ package io.kvorum.kinds.extension;
 
 import io.kvorum.apimachinery.naming.Names;
 import io.kvorum.apimachinery.tree.Tree;
+import io.kvorum.apimachinery.validation.Field;
 import io.kvorum.apimachinery.validation.KindRules;
 import io.kvorum.apimachinery.validation.Place;
 import io.kvorum.apimachinery.validation.Problems;
 import io.kvorum.kinds.core.ConfigMapRules;
+import java.util.List;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -36,6 +38,14 @@ final class ApiServiceRules implements KindRules {
         service(spec, problems);
     }
 
+    @Override
+    public void checkStatus(ObjectNode object, Problems problems) {
+        for (Field condition :
+                Field.root(object, problems).get("status", "conditions").items()) {
+            condition.get("status").oneOf(List.of("True", "False", "Unknown"));
+        }
+    }
+
     private static void priority(String field, int most, JsonNode spec, Problems problems) {
         long value = Tree.number(spec, field);
         if (value <= 0 || value > most) {
@@ -48,7 +58,10 @@ final class ApiServiceRules implements KindRules {
         boolean skips = Tree.flag(spec, "insecureSkipTLSVerify");
         Place skip = SPEC.field("insecureSkipTLSVerify");
         if (Tree.has(spec, "service")) {
-            WebhookClientRules.service(Tree.at(spec, "service"), SPEC.field("service"), problems);
+            Field service = Field.of(spec, SPEC, problems).get("service");
+            service.get("namespace").require();
+            service.get("name").require();
+            service.get("port").port();
             if (skips && !bundle.isEmpty()) {
                 problems.invalid(
                         skip, Tree.at(spec, "insecureSkipTLSVerify"), "may not be true if caBundle is present");

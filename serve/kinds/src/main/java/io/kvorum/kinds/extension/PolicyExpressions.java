@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -36,6 +37,9 @@ public record PolicyExpressions(
     /** The request as a webhook would get it, without the objects. */
     private static final ValueType REQUEST =
             ValueType.of("AdmissionRequest", requestSchema(), false).orElseThrow();
+
+    private static final ValueType NAMESPACE =
+            ValueType.of("kubernetes.Namespace", namespaceSchema(), false).orElseThrow();
 
     /** One that a request must fulfil. */
     public record Condition(String name, Expression test) {}
@@ -77,6 +81,23 @@ public record PolicyExpressions(
                         .replace('\'', '"'));
     }
 
+    private static JsonNode namespaceSchema() {
+        String schema = """
+                {'type':'object','properties':{
+                 'metadata':{'type':'object','properties':{'name':TEXT,'generateName':TEXT,'namespace':TEXT,'UID':TEXT,'resourceVersion':TEXT,
+                  'labels':MAP,'annotations':MAP,'creationTimestamp':TIME,'deletionTimestamp':TIME,'finalizers':LIST,
+                  'deletionGracePeriodSeconds':{'type':'integer'},'generation':{'type':'integer'}}},
+                 'spec':{'type':'object','properties':{'finalizers':LIST}},
+                 'status':{'type':'object','properties':{'phase':TEXT,'conditions':{'type':'array','items':{'type':'object','properties':{
+                  'type':TEXT,'status':TEXT,'reason':TEXT,'message':TEXT,'lastTransitionTime':TIME}}}}}}}""";
+        return JsonMapper.shared()
+                .readTree(schema.replace("MAP", "{'type':'object','additionalProperties':TEXT}")
+                        .replace("LIST", "{'type':'array','items':TEXT}")
+                        .replace("TIME", "{'type':'string','format':'date-time'}")
+                        .replace("TEXT", "{'type':'string'}")
+                        .replace('\'', '"'));
+    }
+
     /** @param request as the question of a webhook has it */
     public static Object request(JsonNode request) {
         return REQUEST.read(request);
@@ -92,10 +113,12 @@ public record PolicyExpressions(
                 .with("object", types.object)
                 .with("oldObject", types.object)
                 .with("request", REQUEST)
-                .with("namespaceObject", ValueType.ANY)
-                .with("authorizer", ValueType.PERMISSIONS)
-                .with("authorizer.requestResource", ValueType.QUESTION);
-        return hasParameters ? scope.with("params", types.parameters) : scope;
+                .with("namespaceObject", NAMESPACE);
+        return withAuthorizer(hasParameters ? scope.with("params", types.parameters) : scope);
+    }
+
+    private static Scope withAuthorizer(Scope scope) {
+        return scope.with("authorizer", ValueType.PERMISSIONS).with("authorizer.requestResource", ValueType.QUESTION);
     }
 
     /** All of a policy. What cannot be compiled is told, and never has an answer. */
@@ -109,14 +132,19 @@ public record PolicyExpressions(
         List<Condition> conditions =
                 conditions(Tree.objects(spec, "matchConditions"), scope, SPEC.field("matchConditions"), problems);
         Map<String, Expression> variables = new LinkedHashMap<>();
+        Map<String, ValueType> declared = new TreeMap<>();
         List<ObjectNode> written = Tree.objects(spec, "variables");
         for (int i = 0; i < written.size(); i++) {
             Place at = SPEC.field("variables").index(i).field("expression");
-            Scope known = scope.with("variables", ValueType.named("Variables", variables.keySet()));
-            String name = Tree.text(written.get(i), "name");
-            variables.put(name, compile(written.get(i), "expression", known, ValueType.ANY, at, problems));
+            Scope known = scope.with("variables", ValueType.named("Variables", declared));
+            Expression value = compile(written.get(i), "expression", known, ValueType.ANY, at, problems);
+            if (!Tree.text(written.get(i), "expression").isBlank()) {
+                variables.put(Tree.text(written.get(i), "name"), value);
+                declared.put(Tree.text(written.get(i), "name"), value.resultType());
+            }
         }
-        Scope all = scope.with("variables", ValueType.named("Variables", variables.keySet()));
+        Scope all = scope.with("variables", ValueType.named("Variables", declared));
+
         return new PolicyExpressions(
                 conditions,
                 variables,
@@ -164,7 +192,12 @@ public record PolicyExpressions(
             Expression message = Tree.text(rule, "messageExpression").isBlank()
                     ? null
                     : compile(
-                            rule, "messageExpression", scope, ValueType.TEXT, at.field("messageExpression"), problems);
+                            rule,
+                            "messageExpression",
+                            scope.without("authorizer").without("authorizer.requestResource"),
+                            ValueType.TEXT,
+                            at.field("messageExpression"),
+                            problems);
             Expression test = compile(rule, "expression", scope, ValueType.BOOLEAN, at.field("expression"), problems);
             validations.add(new Validation(rule, test, message));
         }
@@ -177,7 +210,13 @@ public record PolicyExpressions(
         for (int i = 0; i < written.size(); i++) {
             String key = Tree.text(written.get(i), "key");
             Place at = SPEC.field("auditAnnotations").index(i).field("valueExpression");
-            notes.put(key, compile(written.get(i), "valueExpression", scope, ValueType.ANY, at, problems));
+            int before = problems.count();
+            Expression value = compile(written.get(i), "valueExpression", scope, ValueType.ANY, at, problems);
+            if (problems.count() == before && !value.isTextOrNull()) {
+                problems.invalid(
+                        at, Tree.text(written.get(i), "valueExpression"), "must evaluate to one of [string null_type]");
+            }
+            notes.put(key, value);
         }
         return notes;
     }
@@ -190,9 +229,24 @@ public record PolicyExpressions(
             return Expression.broken(field + " is not specified");
         }
         try {
-            return Expressions.compile(text, scope, result);
+            Expression compiled = Expressions.compile(text, scope, result);
+            compiled.checkNew();
+            return compiled;
         } catch (ExpressionRefused e) {
             problems.invalid(at, text, String.valueOf(e.getMessage()));
+            return compileStored(text, scope, result);
+        }
+    }
+
+    /** Earlier releases declared fewer types, and the policies that they accepted must stay in force. */
+    private static Expression compileStored(String text, Scope scope, ValueType result) {
+        try {
+            Scope untyped = withAuthorizer(scope).with("namespaceObject", ValueType.ANY);
+            return Expressions.compile(
+                    text,
+                    scope.variables().containsKey("variables") ? untyped.with("variables", ValueType.ANY) : untyped,
+                    result);
+        } catch (ExpressionRefused e) {
             return Expression.broken(String.valueOf(e.getMessage()));
         }
     }

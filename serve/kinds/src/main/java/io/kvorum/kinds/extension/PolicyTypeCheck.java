@@ -25,7 +25,7 @@ import tools.jackson.databind.node.ObjectNode;
  * keeps a policy from being in force. Stateless.
  */
 public final class PolicyTypeCheck {
-    /** Of the status; missing until the present spec has been checked. */
+    /** The field of the status; {@code observedGeneration} says which spec it describes. */
     public static final String FIELD = "typeChecking";
 
     private static final int MOST_KINDS = 10;

@@ -1,13 +1,13 @@
 package io.kvorum.kinds.extension;
 
 import io.kvorum.apimachinery.naming.Names;
-import io.kvorum.apimachinery.tree.Tree;
+import io.kvorum.apimachinery.validation.Field;
 import io.kvorum.apimachinery.validation.Place;
 import io.kvorum.apimachinery.validation.Problems;
 import java.net.URI;
 import java.net.URISyntaxException;
-import java.util.List;
-import tools.jackson.databind.JsonNode;
+import java.util.HashSet;
+import java.util.Set;
 
 /** How the server reaches a webhook: by URL or by a Service. */
 final class WebhookClientRules {
@@ -15,15 +15,44 @@ final class WebhookClientRules {
 
     private WebhookClientRules() {}
 
-    static void check(JsonNode client, Place at, Problems problems) {
-        boolean hasUrl = Tree.has(client, "url");
-        boolean hasService = Tree.has(client, "service");
-        if (hasUrl == hasService) {
-            problems.required(at, "exactly one of url or service is required");
-        } else if (hasUrl) {
-            url(Tree.text(client, "url"), at.field("url"), problems);
+    static void check(Field client) {
+        Field url = client.get("url");
+        Field service = client.get("service");
+        if (url.isPresent() == service.isPresent()) {
+            client.required("exactly one of url or service is required");
+        } else if (url.isPresent()) {
+            url(url.text(), url.place(), url.problems());
         } else {
-            service(Tree.at(client, "service"), at.field("service"), problems);
+            // Upstream reports a missing name at namespace, and a missing namespace at name.
+            if (service.get("name").isEmpty()) {
+                service.get("namespace").required("service name is required");
+            }
+            if (service.get("namespace").isEmpty()) {
+                service.get("name").required("service namespace is required");
+            }
+            service.get("port").port();
+            Field path = service.get("path");
+            if (!path.isEmpty() && !path.is("/")) {
+                path(path.text(), path.place(), path.problems());
+            }
+        }
+    }
+
+    /** Validates the versions of AdmissionReview or ConversionReview that a webhook accepts. */
+    static void reviewVersions(Field versions) {
+        if (versions.isEmpty()) {
+            versions.required("must specify one of v1, v1beta1");
+            return;
+        }
+        Set<String> seen = new HashSet<>();
+        for (Field version : versions.items()) {
+            if (!seen.add(version.text())) {
+                version.invalid("duplicate version");
+            }
+            version.check(Names::dns1035Label);
+        }
+        if (!seen.contains("v1") && !seen.contains("v1beta1")) {
+            versions.invalid("must include at least one of v1, v1beta1");
         }
     }
 
@@ -40,6 +69,7 @@ final class WebhookClientRules {
             problems.invalid(at, scheme, "'https' is the only allowed URL scheme" + FORM);
         }
         if (url.getHost() == null) { // also where the authority holds no host name, as in https://my_host
+
             problems.invalid(at, "", "host must be specified" + FORM);
         }
         if (url.getRawUserInfo() != null) {
@@ -50,23 +80,6 @@ final class WebhookClientRules {
         }
         if (url.getRawQuery() != null) {
             problems.invalid(at, url.getRawQuery(), "query parameters are not permitted in the URL");
-        }
-    }
-
-    /** A Service by name, namespace, port and path. */
-    static void service(JsonNode service, Place at, Problems problems) {
-        for (String field : List.of("name", "namespace")) {
-            if (Tree.text(service, field).isEmpty()) {
-                problems.required(at.field(field));
-            }
-        }
-        long port = Tree.numberOr(443, service, "port");
-        if (port < 1 || port > 65_535) {
-            problems.invalid(at.field("port"), port, "port is not valid: " + Problems.PORT_RANGE);
-        }
-        String path = Tree.text(service, "path");
-        if (!path.isEmpty() && !path.equals("/")) {
-            path(path, at.field("path"), problems);
         }
     }
 

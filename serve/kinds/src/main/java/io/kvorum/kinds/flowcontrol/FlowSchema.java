@@ -22,12 +22,12 @@ public final class FlowSchema implements Kind {
 
     @Override
     public KindRules rules() {
-        return FairnessRules::flowSchema;
+        return new FlowSchemaRules();
     }
 
     @Override
     public Set<Trait> traits() {
-        return Set.of(Trait.REQUIRED_BY_RULES);
+        return Set.of(Trait.VALIDATED_BY_RULES);
     }
 
     @Override
@@ -36,7 +36,7 @@ public final class FlowSchema implements Kind {
                 FlowSchema::cells,
                 Column.named(),
                 Column.text("PriorityLevel", "The level that its requests go to."),
-                Column.number("MatchingPrecedence", "Which schema is tried first."),
+                Column.text("MatchingPrecedence", "Which schema is tried first."),
                 Column.text("DistinguisherMethod", "How flows are told apart."),
                 Column.age(),
                 Column.text("MissingPL", "Whether that level does not exist."));

@@ -10,6 +10,7 @@ import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.validation.KindRules;
 import io.kvorum.kinds.Kind;
 import io.kvorum.kinds.Trait;
+import java.util.List;
 import java.util.Set;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
@@ -35,12 +36,12 @@ public final class PriorityLevelConfiguration implements Kind {
 
     @Override
     public KindRules rules() {
-        return FairnessRules::priorityLevel;
+        return new PriorityLevelRules();
     }
 
     @Override
     public Set<Trait> traits() {
-        return Set.of(Trait.REQUIRED_BY_RULES);
+        return Set.of(Trait.VALIDATED_BY_RULES);
     }
 
     @Override
@@ -60,12 +61,18 @@ public final class PriorityLevelConfiguration implements Kind {
         JsonNode spec = Tree.at(row.object(), "spec");
         JsonNode limited = Tree.has(spec, "limited") ? Tree.at(spec, "limited") : Tree.at(spec, "exempt");
         JsonNode queuing = Tree.at(limited, "limitResponse", "queuing");
-        row.name()
-                .text(Tree.text(spec, "type"))
-                .text(Row.orElse(Tree.scalar(limited, "nominalConcurrencyShares"), Row.NONE))
-                .text(Row.orElse(Tree.scalar(queuing, "queues"), Row.NONE))
-                .text(Row.orElse(Tree.scalar(queuing, "handSize"), Row.NONE))
-                .text(Row.orElse(Tree.scalar(queuing, "queueLengthLimit"), Row.NONE))
-                .age();
+        row.name().text(Tree.text(spec, "type"));
+        for (JsonNode value : List.of(
+                Tree.at(limited, "nominalConcurrencyShares"),
+                Tree.at(queuing, "queues"),
+                Tree.at(queuing, "handSize"),
+                Tree.at(queuing, "queueLengthLimit"))) {
+            if (value.isMissingNode()) {
+                row.text(Row.NONE);
+            } else {
+                row.number(value.longValue());
+            }
+        }
+        row.age();
     }
 }

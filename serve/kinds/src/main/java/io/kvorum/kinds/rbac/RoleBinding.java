@@ -30,7 +30,7 @@ public final class RoleBinding implements Kind {
     public void setDefaults(ObjectNode binding) {
         fill(ensureObject(binding, "roleRef"), "apiGroup", RBAC);
         for (ObjectNode subject : objects(binding, "subjects")) {
-            if (!Tree.text(subject, "kind").equals("ServiceAccount")) {
+            if (List.of("User", "Group").contains(Tree.text(subject, "kind"))) {
                 fill(subject, "apiGroup", RBAC);
             }
         }
@@ -43,7 +43,7 @@ public final class RoleBinding implements Kind {
 
     @Override
     public Set<Trait> traits() {
-        return Set.of(Trait.REQUIRED_BY_RULES, Trait.WITHOUT_GENERATION, Trait.CREATED_BY_UPDATE);
+        return Set.of(Trait.VALIDATED_BY_RULES, Trait.WITHOUT_GENERATION, Trait.CREATED_BY_UPDATE);
     }
 
     @Override

@@ -1,9 +1,11 @@
 package io.kvorum.kinds.rbac;
 
 import io.kvorum.apimachinery.tree.Tree;
+import io.kvorum.apimachinery.validation.Field;
 import io.kvorum.apimachinery.validation.KindRules;
 import io.kvorum.apimachinery.validation.Place;
 import io.kvorum.apimachinery.validation.Problems;
+import io.kvorum.apimachinery.validation.SelectorRules;
 import java.util.List;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
@@ -21,6 +23,22 @@ final class RoleRules implements KindRules {
         List<ObjectNode> rules = Tree.objects(object, "rules");
         for (int i = 0; i < rules.size(); i++) {
             rule(rules.get(i), Place.of("rules").index(i), problems);
+        }
+        Field.root(object, problems)
+                .get("aggregationRule")
+                .ifPresent(rule -> aggregation(rule.get("clusterRoleSelectors")));
+    }
+
+    private static void aggregation(Field selectors) {
+        if (selectors.isEmpty()) {
+            selectors.required("at least one clusterRoleSelector required if aggregationRule is non-nil");
+        }
+        for (Field selector : selectors.items()) {
+            int before = selector.problems().count();
+            SelectorRules.labels(selector);
+            if (selector.problems().count() > before) {
+                selector.invalid("invalid label selector.");
+            }
         }
     }
 

@@ -4,9 +4,16 @@ import io.kvorum.apimachinery.table.Column;
 import io.kvorum.apimachinery.table.Layout;
 import io.kvorum.apimachinery.validation.KindRules;
 import io.kvorum.kinds.Kind;
+import io.kvorum.kinds.Trait;
+import java.util.Set;
 
 /** DeviceClasses: which devices claims may ask for by one name. */
 public final class DeviceClass implements Kind {
+    @Override
+    public Set<Trait> traits() {
+        return Set.of(Trait.VALIDATED_BY_RULES);
+    }
+
     @Override
     public KindRules rules() {
         return DeviceRules::deviceClass;

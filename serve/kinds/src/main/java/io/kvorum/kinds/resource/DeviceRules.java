@@ -1,131 +1,134 @@
 package io.kvorum.kinds.resource;
 
 import io.kvorum.apimachinery.naming.Names;
-import io.kvorum.apimachinery.tree.Tree;
-import io.kvorum.apimachinery.validation.Place;
+import io.kvorum.apimachinery.validation.Field;
 import io.kvorum.apimachinery.validation.Problems;
 import io.kvorum.expressions.DeviceExpression;
 import io.kvorum.expressions.ExpressionRefused;
+import java.nio.charset.StandardCharsets;
 import java.util.HashSet;
-import java.util.List;
+import java.util.Locale;
 import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Claims of devices, and what drivers offer. */
+/** Validates DeviceClasses, and the names, selectors and configuration that the other kinds share with them. Stateless. */
 final class DeviceRules {
-    private static final List<String> WHERE = List.of("nodeName", "nodeSelector", "allNodes", "perDeviceNodeSelection");
-    /** Of each list in a claim or a class: the scheduler goes through them for every device. */
-    private static final int MOST_ITEMS = 32;
+    /** The limit of most lists: the scheduler goes through them for every device. */
+    static final int MAX_ITEMS = 32;
 
-    private static final int MOST_ALTERNATIVES = 8;
+    static final int MAX_JSON_BYTES = 10 * 1024;
+
+    private static final Pattern IDENTIFIER = Pattern.compile("[A-Za-z_][A-Za-z0-9_]*");
+    private static final int MAX_DOMAIN_BYTES = 63;
+    private static final int MAX_IDENTIFIER_BYTES = 32;
+    private static final int MAX_POOL_BYTES = 253;
+    private static final int MAX_EXPRESSION_BYTES = 10 * 1024;
 
     private DeviceRules() {}
 
-    static void claim(ObjectNode object, Problems problems) {
-        devices(Tree.at(object, "spec", "devices"), Place.of("spec", "devices"), problems);
+    static void deviceClass(ObjectNode object, Problems problems) {
+        Field spec = Field.root(object, problems).get("spec");
+        selectors(spec.get("selectors"));
+        list(spec.get("config"), MAX_ITEMS, DeviceRules::configuration);
     }
 
-    static void claimTemplate(ObjectNode object, Problems problems) {
-        devices(Tree.at(object, "spec", "spec", "devices"), Place.of("spec", "spec", "devices"), problems);
-    }
-
-    private static void devices(JsonNode devices, Place at, Problems problems) {
-        for (String list : List.of("requests", "constraints", "config")) {
-            isAtMost(MOST_ITEMS, devices, list, at, problems);
-        }
-        Set<String> names = new HashSet<>();
-        List<ObjectNode> requests = Tree.objects(devices, "requests");
-        for (int i = 0; i < requests.size(); i++) {
-            ObjectNode request = requests.get(i);
-            Place here = at.field("requests").index(i);
-            String name = Tree.text(request, "name");
-            if (!name.isEmpty()) {
-                problems.invalid(here.field("name"), name, Names.dns1123Label(name));
-            }
-            if (!names.add(name)) {
-                problems.duplicate(here.field("name"), name);
-            }
-            List<ObjectNode> choices = Tree.objects(request, "firstAvailable");
-            if (Tree.has(request, "exactly") == !choices.isEmpty()) {
-                problems.required(here, "exactly one of `exactly` or `firstAvailable` is required");
-            }
-            isAtMost(MOST_ALTERNATIVES, request, "firstAvailable", here, problems);
-            Tree.objectAt(request, "exactly").ifPresent(each -> request(each, here.field("exactly"), problems));
-            for (int j = 0; j < choices.size(); j++) {
-                request(choices.get(j), here.field("firstAvailable").index(j), problems);
-            }
+    /** The items of a list that is too long are not validated. */
+    static void list(Field list, int most, Consumer<Field> rule) {
+        if (list.maxItems(most)) {
+            list.items().forEach(rule);
         }
     }
 
-    private static boolean isAtMost(int most, JsonNode holder, String list, Place at, Problems problems) {
-        int found = holder.path(list).size();
-        if (found > most) {
-            problems.tooMany(at.field(list), found, most);
+    /** Reports each item whose key an earlier item has. */
+    static void unique(Field list, UnaryOperator<Field> key) {
+        Set<JsonNode> seen = new HashSet<>();
+        list.items().stream().map(key).filter(each -> !seen.add(each.value())).forEach(Field::duplicate);
+    }
+
+    static void selectors(Field selectors) {
+        list(selectors, MAX_ITEMS, selector -> {
+            if (selector.get("cel").isPresent()) {
+                expression(selector.get("cel", "expression"));
+            } else {
+                selector.get("cel").required("");
+            }
+        });
+    }
+
+    private static void expression(Field expression) {
+        try {
+            if (expression.maxBytes(MAX_EXPRESSION_BYTES)) {
+                DeviceExpression.compile(expression.text()).checkNew();
+            }
+        } catch (ExpressionRefused e) {
+            expression.invalid(String.valueOf(e.getMessage()));
         }
-        return found <= most;
     }
 
-    private static void request(ObjectNode request, Place at, Problems problems) {
-        count(request, at, problems);
-        selectors(request, at, problems);
-    }
-
-    private static void selectors(JsonNode holder, Place at, Problems problems) {
-        if (!isAtMost(MOST_ITEMS, holder, "selectors", at, problems)) {
+    static void configuration(Field configuration) {
+        Field opaque = configuration.get("opaque");
+        if (!opaque.isPresent()) {
+            opaque.required("");
             return;
         }
-        List<ObjectNode> selectors = Tree.objects(holder, "selectors");
-        for (int i = 0; i < selectors.size(); i++) {
-            String expression = Tree.text(selectors.get(i), "cel", "expression");
-            try {
-                DeviceExpression.compile(expression);
-            } catch (ExpressionRefused e) {
-                Place here = at.field("selectors").index(i).fields("cel", "expression");
-                problems.invalid(here, expression, String.valueOf(e.getMessage()));
+        driver(opaque.get("driver"));
+        if (opaque.get("parameters").isPresent()) {
+            jsonObject(opaque.get("parameters"));
+        } else {
+            opaque.get("parameters").required("");
+        }
+    }
+
+    static void jsonObject(Field field) {
+        if (field.value().toString().getBytes(StandardCharsets.UTF_8).length > MAX_JSON_BYTES) {
+            field.problems().tooLong(field.place(), MAX_JSON_BYTES);
+        } else if (!field.value().isObject()) {
+            field.problems().invalid(field.place(), "must be a valid JSON object");
+        }
+    }
+
+    static void driver(Field name) {
+        name.require();
+        name.maxBytes(MAX_DOMAIN_BYTES);
+        name.check(text -> Names.dns1123Subdomain(text.toLowerCase(Locale.ROOT)));
+    }
+
+    static void pool(Field name) {
+        if (name.require()) {
+            name.maxBytes(MAX_POOL_BYTES);
+            name.check(text -> Stream.of(text.split("/", -1))
+                    .flatMap(part -> Names.dns1123Subdomain(part).stream())
+                    .toList());
+        }
+    }
+
+    /** Validates the name of an attribute or capacity, with or without a domain. */
+    static void qualifiedName(String name, Field at) {
+        String[] parts = name.split("/", -1);
+        if (parts.length > 2) {
+            return; // upstream accepts such a name
+        }
+        if (parts.length == 2) {
+            Field domain = text(parts[0], at);
+            if (domain.require()) {
+                driver(domain);
             }
         }
-    }
-
-    static void deviceClass(ObjectNode object, Problems problems) {
-        selectors(Tree.at(object, "spec"), Place.of("spec"), problems);
-    }
-
-    private static void count(ObjectNode request, Place at, Problems problems) {
-        long count = Tree.number(request, "count");
-        switch (Tree.text(request, "allocationMode")) {
-            case "ExactCount" -> {
-                if (count <= 0) {
-                    problems.invalid(at.field("count"), count, "must be greater than zero");
-                }
-            }
-            case "All" -> {
-                if (count != 0) {
-                    problems.invalid(at.field("count"), count, "must not be specified when allocationMode is 'All'");
-                }
-            }
-            default -> {} // the schema names the modes
+        Field identifier = text(parts[parts.length - 1], at);
+        identifier.maxBytes(MAX_IDENTIFIER_BYTES);
+        if (identifier.require() && !IDENTIFIER.matcher(identifier.text()).matches()) {
+            identifier.invalid(
+                    "a valid C identifier must start with alphabetic character or '_', followed by a string of alphanumeric characters or '_'");
         }
     }
 
-    static void slice(ObjectNode object, Problems problems) {
-        JsonNode spec = Tree.at(object, "spec");
-        Place at = Place.of("spec");
-        long chosen = WHERE.stream().filter(each -> isSet(Tree.at(spec, each))).count();
-        if (chosen != 1) {
-            problems.required(
-                    at, "exactly one of `nodeName`, `nodeSelector`, `allNodes`, `perDeviceNodeSelection` is required");
-        }
-        problems.notNegative(at.field("pool"), Tree.at(spec, "pool"), "generation");
-        long slices = Tree.number(spec, "pool", "resourceSliceCount");
-        if (slices <= 0) {
-            problems.invalid(at.fields("pool", "resourceSliceCount"), slices, "must be greater than zero");
-        }
-    }
-
-    private static boolean isSet(JsonNode value) {
-        return value.isBoolean()
-                ? value.booleanValue()
-                : value.isString() ? !value.stringValue().isEmpty() : value.isObject();
+    private static Field text(String text, Field at) {
+        return Field.of(JsonNodeFactory.instance.stringNode(text), at.place(), at.problems());
     }
 }

@@ -6,8 +6,10 @@ import io.kvorum.apimachinery.table.Row;
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.validation.KindRules;
 import io.kvorum.kinds.Kind;
+import io.kvorum.kinds.Trait;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import tools.jackson.databind.node.ObjectNode;
 
 /** ResourceClaims. */
@@ -18,8 +20,13 @@ public final class ResourceClaim implements Kind {
     }
 
     @Override
+    public Set<Trait> traits() {
+        return Set.of(Trait.VALIDATED_BY_RULES, Trait.WITHOUT_GENERATION);
+    }
+
+    @Override
     public KindRules rules() {
-        return DeviceRules::claim;
+        return new ClaimRules();
     }
 
     @Override

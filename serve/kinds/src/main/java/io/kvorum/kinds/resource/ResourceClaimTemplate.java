@@ -4,7 +4,9 @@ import io.kvorum.apimachinery.table.Column;
 import io.kvorum.apimachinery.table.Layout;
 import io.kvorum.apimachinery.validation.KindRules;
 import io.kvorum.kinds.Kind;
+import io.kvorum.kinds.Trait;
 import java.util.List;
+import java.util.Set;
 import tools.jackson.databind.node.ObjectNode;
 
 /** ResourceClaimTemplates. */
@@ -15,8 +17,13 @@ public final class ResourceClaimTemplate implements Kind {
     }
 
     @Override
+    public Set<Trait> traits() {
+        return Set.of(Trait.VALIDATED_BY_RULES, Trait.WITHOUT_GENERATION);
+    }
+
+    @Override
     public KindRules rules() {
-        return DeviceRules::claimTemplate;
+        return ClaimRules::template;
     }
 
     @Override

@@ -6,15 +6,23 @@ import io.kvorum.apimachinery.table.Layout;
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.validation.KindRules;
 import io.kvorum.kinds.Kind;
+import io.kvorum.kinds.Trait;
 import java.util.List;
+import java.util.Set;
 
 /** ResourceSlices: what drivers offer. */
 public final class ResourceSlice implements Kind {
-    private static final FieldLabels FIELDS = FieldLabels.own().plain("spec.nodeName", "spec.driver");
+    private static final FieldLabels FIELDS =
+            FieldLabels.own().plain("spec.nodeName", "spec.driver").without("metadata.namespace");
+
+    @Override
+    public Set<Trait> traits() {
+        return Set.of(Trait.VALIDATED_BY_RULES);
+    }
 
     @Override
     public KindRules rules() {
-        return DeviceRules::slice;
+        return SliceRules::check;
     }
 
     @Override

@@ -87,7 +87,7 @@ final class CustomKindTest {
             quoteCharacter = '~',
             value = {
                 "{'type':'integer'}|'x'|spec.a: Invalid value: \"string\": spec.a in body must be of type integer: \"string\"",
-                "{'type':'integer'}|1.5|spec.a: Invalid value: \"number\": spec.a in body must be of type integer: \"number\"",
+                "{'type':'integer'}|true|spec.a: Invalid value: \"boolean\": spec.a in body must be of type integer: \"boolean\"",
                 "{'type':'object'}|[]|spec.a: Invalid value: \"array\": spec.a in body must be of type object: \"array\"",
                 "{'type':'array','items':{'type':'string'}}|['x',null]|spec.a[1]: Invalid value: \"null\": spec.a[1] in body must be of type string: \"null\"",
                 "{'type':'object','additionalProperties':{'type':'string'}}|{'b':1}|spec.a.b: Invalid value: \"integer\": spec.a.b in body must be of type string: \"integer\"",
@@ -96,7 +96,7 @@ final class CustomKindTest {
                 "{'type':'array','x-kubernetes-list-type':'set','items':{'type':'string'}}|['x','x']|spec.a[1]: Duplicate value: \"x\"",
                 "{'type':'array','x-kubernetes-list-type':'map','x-kubernetes-list-map-keys':['k','p'],'items':{'type':'object','properties':{'k':{'type':'integer'},'p':{'type':'string','default':'TCP'}}}}|[{'k':1},{'k':2},{'k':1,'p':'TCP'}]|spec.a[2]: Duplicate value: {\"k\":1,\"p\":\"TCP\"}",
                 "{'type':'object','x-kubernetes-embedded-resource':true}|{'kind':'Pod'}|spec.a.apiVersion: Required value: must not be empty",
-                "{'type':'object','minProperties':1}|{}|spec.a: Invalid value: {}: spec.a in body should have at least 1 properties",
+                "{'type':'object','minProperties':1}|{}|spec.a: Invalid value: 0: spec.a in body should have at least 1 properties",
                 "{'type':'string','maxLength':2}|'\uD83D\uDE00\uD83D\uDE00\uD83D\uDE00'|spec.a: Too long: may not be more than 2 bytes",
                 "{'type':'string','pattern':'(?=x)'}|'x'|spec.a: Invalid value: \"x\": spec.a in body should match '(?=x)', but pattern is invalid: error parsing regexp: invalid or unsupported Perl syntax: `(?=`",
             })

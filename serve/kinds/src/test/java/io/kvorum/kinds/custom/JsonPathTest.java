@@ -25,7 +25,13 @@ final class JsonPathTest {
                 ".status.conditions[?(@.type==\"Ready\")].status|[\"True\"]",
                 ".status.conditions[?(@.type=='Nothing')].status|[]",
                 ".spec.missing.deeper|[]",
-                ".spec.list[0:1].n|[]",
+                ".spec.list[0:1].n|[\"x\"]",
+                ".spec.list[-1:].v|[2]",
+                ".spec.list[1,0].v|[2, 1]",
+                ".spec..v|[1, 2]",
+                ".spec.list[?(@.v>1)].v|[2]",
+                ".spec.list[?(@.n != 'y')].v|[1]",
+                ".spec.list[?(@.n)].v|[1, 2]",
                 ".spec.list[99999999999].n|[]"
             })
     void aPathLeadsToItsValues(String path, String values) {

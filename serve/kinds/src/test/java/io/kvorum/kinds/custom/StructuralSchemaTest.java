@@ -2,6 +2,7 @@ package io.kvorum.kinds.custom;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvorum.apimachinery.validation.Field;
 import io.kvorum.apimachinery.validation.Place;
 import io.kvorum.apimachinery.validation.Problems;
 import io.kvorum.kinds.Samples;
@@ -11,7 +12,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class StructuralSchemaTest {
     private static String problems(String schema) {
         Problems problems = new Problems();
-        StructuralSchema.check(Samples.json(schema), Place.of("s"), problems);
+        SchemaDefinition.check(Field.of(Samples.json(schema), Place.of("s"), problems), false);
         return String.join(
                 "; ",
                 problems.causes().stream()
@@ -32,8 +33,8 @@ final class StructuralSchemaTest {
                 "{'type':'object','properties':{'a':{'type':'array'}}}|s.properties[a].items: Required value: must be specified",
                 "{'type':'object','properties':{'a':{'x-kubernetes-embedded-resource':true,'x-kubernetes-preserve-unknown-fields':true}}}|s.properties[a].type: Required value: must be object if x-kubernetes-embedded-resource is true",
                 "{'type':'object','properties':{'a':{'type':'array','uniqueItems':true,'items':{'type':'string'}}}}|s.properties[a].uniqueItems: Forbidden: uniqueItems cannot be set to true since the runtime complexity becomes quadratic",
-                "{'type':'object','additionalProperties':false}|s.additionalProperties: Forbidden: additionalProperties cannot be set to false",
-                "{'type':'object','properties':{'a':{'type':'string'}},'additionalProperties':false}|s.additionalProperties: Forbidden: additionalProperties and properties are mutual exclusive",
+                "{'type':'object','additionalProperties':false}|s.additionalProperties: Forbidden: must not be used at the root",
+                "{'type':'object','properties':{'b':{'type':'object','properties':{'a':{'type':'string'}},'additionalProperties':false}}}|s.properties[b].additionalProperties: Forbidden: additionalProperties and properties are mutual exclusive",
                 "{'type':'object','anyOf':[{'description':'d'}]}|s.anyOf[0].description: Forbidden: must be empty to be structural",
                 "{'type':'object','properties':{'a':{'type':'string','pattern':'(a'}}}|s.properties[a].pattern: Invalid value: \"(a\": must be a valid regular expression, but isn't: error parsing regexp: missing closing ): `(a`",
             })
@@ -51,7 +52,7 @@ final class StructuralSchemaTest {
                 "{'type':'object','properties':{'a':{'x-kubernetes-int-or-string':true,'anyOf':[{'type':'integer'},{'type':'string'}]}}}",
                 "{'type':'object','properties':{'a':{'x-kubernetes-int-or-string':true,'allOf':[{'anyOf':[{'type':'integer'},{'type':'string'}]}]}}}",
                 "{'type':'object','properties':{'a':{'type':'string'},'b':{'type':'string'}},'oneOf':[{'required':['a']},{'required':['b']}]}",
-                "{'type':'object','additionalProperties':{'type':'string'}}",
+                "{'type':'object','properties':{'a':{'type':'object','additionalProperties':{'type':'string'}}}}",
             })
     void aStructuralSchemaIsTaken(String schema) {
         assertThat(problems(schema)).isEmpty();

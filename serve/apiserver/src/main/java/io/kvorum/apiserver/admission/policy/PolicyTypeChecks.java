@@ -58,7 +58,8 @@ public final class PolicyTypeChecks implements AutoCloseable {
     }
 
     private static boolean isChecked(ObjectNode policy) {
-        return Tree.has(policy, "status", PolicyTypeCheck.FIELD);
+        return Tree.has(policy, "status", PolicyTypeCheck.FIELD)
+                && Tree.number(policy, "status", "observedGeneration") >= Tree.number(policy, "metadata", "generation");
     }
 
     private void run() {
@@ -110,7 +111,9 @@ public final class PolicyTypeChecks implements AutoCloseable {
     private static ObjectNode withFindings(ObjectNode current, ObjectNode checked, ObjectNode findings) {
         boolean isSame = Tree.at(current, "spec").equals(Tree.at(checked, "spec"));
         if (isSame && !isChecked(current)) {
-            Tree.ensureObject(current, "status").set(PolicyTypeCheck.FIELD, findings);
+            Tree.ensureObject(current, "status")
+                    .put("observedGeneration", Tree.number(current, "metadata", "generation"))
+                    .set(PolicyTypeCheck.FIELD, findings);
         }
         return current;
     }

@@ -1,4 +1,4 @@
-package io.kvorum.kinds.custom;
+package io.kvorum.kinds.custom.rule;
 
 import io.kvorum.apimachinery.validation.Problems;
 import io.kvorum.expressions.Budget;

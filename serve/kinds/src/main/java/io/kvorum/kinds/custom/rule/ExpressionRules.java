@@ -1,4 +1,4 @@
-package io.kvorum.kinds.custom;
+package io.kvorum.kinds.custom.rule;
 
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.validation.Place;
@@ -19,7 +19,7 @@ import tools.jackson.databind.node.ObjectNode;
  * The rules that a schema has as expressions ({@code x-kubernetes-validations}), for a value and all in it; parts of the schema without
  * rules are left out. Immutable but for what is compiled on the way, any thread.
  */
-final class ExpressionRules {
+public final class ExpressionRules {
     private final JsonNode schema;
     private final List<ValidationRule> own = new ArrayList<>();
     private final List<ExpressionRules> combined = new ArrayList<>();
@@ -28,8 +28,8 @@ final class ExpressionRules {
     private final @Nullable ExpressionRules items;
 
     /** @return empty for a schema without such rules */
-    static Optional<ExpressionRules> of(JsonNode schema) {
-        return of(schema, schema, true);
+    public static Optional<ExpressionRules> of(JsonNode schema, boolean isResource) {
+        return of(schema, schema, isResource);
     }
 
     /** @param structure the schema that says the types; another one than that with the rules where they are part of an allOf */
@@ -67,14 +67,18 @@ final class ExpressionRules {
 
     /** The type of {@code self}, made when the first rule is compiled. */
     record SelfType(JsonNode schema, boolean isResource) {
+        boolean isKnown() {
+            return ValueType.of("object", schema, isResource).isPresent();
+        }
+
         ValueType type() {
             return ValueType.of("object", schema, isResource).orElse(ValueType.ANY);
         }
     }
 
     /** @param before null for a new object */
-    void check(ObjectNode object, @Nullable ObjectNode before, Problems problems) {
-        check(object, new Before(object, before, null), Place.ROOT, new Evaluation(problems));
+    public void check(JsonNode value, @Nullable JsonNode before, Place at, Problems problems) {
+        check(value, new Before(value, before, null), at, new Evaluation(problems));
     }
 
     /**

@@ -1,4 +1,4 @@
-package io.kvorum.kinds.custom;
+package io.kvorum.kinds.custom.rule;
 
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.validation.Place;
@@ -9,8 +9,8 @@ import io.kvorum.expressions.ExpressionRefused;
 import io.kvorum.expressions.Expressions;
 import io.kvorum.expressions.Scope;
 import io.kvorum.expressions.ValueType;
-import io.kvorum.kinds.custom.ExpressionRules.Before;
-import io.kvorum.kinds.custom.ExpressionRules.SelfType;
+import io.kvorum.kinds.custom.rule.ExpressionRules.Before;
+import io.kvorum.kinds.custom.rule.ExpressionRules.SelfType;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -70,7 +70,7 @@ final class ValidationRule {
 
     private @Nullable Expression message(Scope scope) {
         try {
-            return Tree.has(rule, "messageExpression") ? compileMessage(scope) : null;
+            return hasMessageExpression() ? compileMessage(scope) : null;
         } catch (ExpressionRefused e) {
             return null; // the definition was refused, or stored by a release with other functions
         }
@@ -78,6 +78,10 @@ final class ValidationRule {
 
     private Expression compileMessage(Scope scope) throws ExpressionRefused {
         return Expressions.compile(Tree.text(rule, "messageExpression"), scope, ValueType.TEXT);
+    }
+
+    private boolean hasMessageExpression() {
+        return !Tree.text(rule, "messageExpression").isEmpty();
     }
 
     private boolean isOldOptional() {
@@ -91,6 +95,7 @@ final class ValidationRule {
      */
     void compile(@Nullable Place list, Place at, Problems problems) {
         try {
+            compiled().test.checkNew();
             boolean usesOld = compiled().test.uses(OLD);
             if (usesOld && list != null) {
                 problems.invalid(
@@ -106,9 +111,9 @@ final class ValidationRule {
         } catch (ExpressionRefused e) {
             problems.invalid(at.field("rule"), rule, complaint(e, "cel expression must evaluate to a bool"));
         }
-        if (Tree.has(rule, "messageExpression")) {
+        if (hasMessageExpression()) {
             try {
-                compileMessage(scope(self.type()));
+                compileMessage(scope(self.type())).checkNew();
             } catch (ExpressionRefused e) {
                 problems.invalid(
                         at.field("messageExpression"),

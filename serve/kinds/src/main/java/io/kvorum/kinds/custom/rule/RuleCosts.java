@@ -1,4 +1,4 @@
-package io.kvorum.kinds.custom;
+package io.kvorum.kinds.custom.rule;
 
 import io.kvorum.apimachinery.validation.Place;
 import io.kvorum.apimachinery.validation.Problems;
@@ -47,7 +47,10 @@ final class RuleCosts {
                     at.field("messageExpression"),
                     complaint("estimated messageExpression cost", costs.ofMessage() / MOST_OF_RULE));
         }
-        total += cost;
+        total += cost + costs.ofMessage();
+        if (costs.ofMessage() >= LEAST_NAMED) {
+            expensive.add(new Contribution(at.field("messageExpression"), costs.ofMessage()));
+        }
         if (cost >= LEAST_NAMED) {
             expensive.add(new Contribution(at.field("rule"), cost));
         }

@@ -1,9 +1,11 @@
-package io.kvorum.kinds.custom;
+package io.kvorum.kinds.custom.rule;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvorum.apimachinery.validation.Field;
 import io.kvorum.apimachinery.validation.Place;
 import io.kvorum.apimachinery.validation.Problems;
+import io.kvorum.kinds.custom.SchemaDefinition;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -20,7 +22,7 @@ final class ExpressionRulesTest {
              'since':{'type':'string',RULES_OF_TIME 'format':'date-time'},
              'limits':{'type':'object','additionalProperties':{'type':'integer',RULES_OF_LIMIT 'minimum':0}},
              'ports':{'type':'array','x-kubernetes-list-type':'map','x-kubernetes-list-map-keys':['name'],'items':{'type':'object',
-              RULES_OF_PORT 'properties':{'name':{'type':'string'},'port':{'type':'integer'}}}},
+              RULES_OF_PORT 'required':['name'],'properties':{'name':{'type':'string'},'port':{'type':'integer'}}}},
              'words':{'type':'array','items':{'type':'string',RULES_OF_WORD 'maxLength':9}}}}}}""";
 
     private static ObjectNode json(String text) {
@@ -42,9 +44,9 @@ final class ExpressionRulesTest {
 
     private static List<String> check(String place, String rule, String spec, @Nullable String before) {
         Problems problems = new Problems();
-        ExpressionRules.of(schema(place, rule))
+        ExpressionRules.of(schema(place, rule), true)
                 .orElseThrow()
-                .check(object(spec), before == null ? null : object(before), problems);
+                .check(object(spec), before == null ? null : object(before), Place.ROOT, problems);
         return texts(problems);
     }
 
@@ -160,7 +162,7 @@ final class ExpressionRulesTest {
             })
     void aDefinitionIsRefusedForARuleThatCannotWork(String place, String rule, String problem) {
         Problems problems = new Problems();
-        RuleDefinitions.check(schema(place, rule), Place.of("schema"), problems);
+        SchemaDefinition.check(Field.of(schema(place, rule), Place.of("schema"), problems), false);
 
         assertThat(texts(problems))
                 .singleElement()

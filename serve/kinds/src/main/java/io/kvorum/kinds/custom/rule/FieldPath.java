@@ -1,4 +1,4 @@
-package io.kvorum.kinds.custom;
+package io.kvorum.kinds.custom.rule;
 
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.validation.Place;
@@ -9,15 +9,19 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import tools.jackson.databind.JsonNode;
 
-/** Where a rule's complaint belongs, seen from the value that it looks at: {@code .spec.replicas}, {@code ['a.b']}. Immutable. */
-record FieldPath(List<Step> steps) {
+/**
+ * A path to a field of a schema, such as {@code .spec.replicas} or {@code ['a.b']}. Immutable.
+ *
+ * @param schema of that field
+ */
+public record FieldPath(List<Step> steps, JsonNode schema) {
     private static final Pattern STEP = Pattern.compile("\\.([^.\\[\\]]+)|\\['((?:[^'\\\\]|\\\\.)*)'\\]");
 
     /** @param isField whether the schema names it, unlike the key of a map */
-    private record Step(String name, boolean isField) {}
+    public record Step(String name, boolean isField) {}
 
     /** @return empty for a path that the schema does not have */
-    static Optional<FieldPath> of(String text, JsonNode schema) {
+    public static Optional<FieldPath> of(String text, JsonNode schema) {
         List<Step> steps = new ArrayList<>();
         Matcher matcher = STEP.matcher(text);
         JsonNode here = schema;
@@ -32,7 +36,7 @@ record FieldPath(List<Step> steps) {
             steps.add(new Step(name, isField));
             end = matcher.end();
         }
-        return end < text.length() || steps.isEmpty() ? Optional.empty() : Optional.of(new FieldPath(steps));
+        return end < text.length() || steps.isEmpty() ? Optional.empty() : Optional.of(new FieldPath(steps, here));
     }
 
     Place below(Place place) {
