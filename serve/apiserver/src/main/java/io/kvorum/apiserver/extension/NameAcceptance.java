@@ -8,11 +8,11 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
@@ -24,11 +24,16 @@ import tools.jackson.databind.node.ObjectNode;
  */
 record NameAcceptance(Definition definition, Optional<Conflict> conflict) {
     private static final String ACCEPTED = "NamesAccepted";
-    private static final List<String> UNIQUE = List.of("plural", "singular", "kind", "listKind");
+    private static final List<String> UNIQUE = List.of("plural", "singular", "shortNames", "kind", "listKind");
 
     record Conflict(String field, String name) {}
 
-    private record Taken(String group, String field, String name) {}
+    /** The plural, singular and short names of a group must differ from each other, and so must its kinds and list kinds. */
+    private record Taken(String group, boolean isKind, String name) {
+        Taken(Definition definition, Conflict wanted) {
+            this(definition.group(), List.of("kind", "listKind").contains(wanted.field()), wanted.name());
+        }
+    }
 
     /** By definition: names once accepted stay so; of new definitions that want the same name the oldest gets it. */
     static Map<String, NameAcceptance> of(List<Definition> definitions) {
@@ -39,20 +44,27 @@ record NameAcceptance(Definition definition, Optional<Conflict> conflict) {
                         .thenComparing(each -> Tree.text(each.tree(), "metadata", "creationTimestamp"))
                         .thenComparing(Definition::name))
                 .forEach(each -> {
-                    Map<String, String> wanted = new LinkedHashMap<>();
-                    UNIQUE.forEach(field -> wanted.put(field, Tree.text(each.names(), field)));
-                    wanted.values().removeIf(String::isEmpty);
-                    Optional<Conflict> conflict = wanted.entrySet().stream()
-                            .filter(name -> !each.is(ACCEPTED)
-                                    && taken.contains(new Taken(each.group(), name.getKey(), name.getValue())))
-                            .map(name -> new Conflict(name.getKey(), name.getValue()))
-                            .findFirst();
+                    List<Conflict> wanted = names(each);
+                    Optional<Conflict> conflict = wanted.stream()
+                            .filter(name -> !each.is(ACCEPTED) && taken.contains(new Taken(each, name)))
+                            .reduce((_, last) -> last);
                     if (conflict.isEmpty()) {
-                        wanted.forEach((field, name) -> taken.add(new Taken(each.group(), field, name)));
+                        wanted.forEach(name -> taken.add(new Taken(each, name)));
                     }
+
                     acceptances.put(each.name(), new NameAcceptance(each, conflict));
                 });
         return acceptances;
+    }
+
+    private static List<Conflict> names(Definition definition) {
+        return UNIQUE.stream()
+                .flatMap(field -> Stream.concat(
+                                Stream.of(Tree.text(definition.names(), field)),
+                                Tree.texts(definition.names(), field).stream())
+                        .filter(name -> !name.isEmpty())
+                        .map(name -> new Conflict(field, name)))
+                .toList();
     }
 
     /** Whether the status does not say so yet. */

@@ -61,7 +61,8 @@ final class CustomKindTest {
 
     private static ObjectNode read(CustomResource resource, String value) {
         Kinds kinds = Samples.KINDS.with(List.of(resource));
-        String json = "{'metadata':{'name':'t'},'spec':{'a':%s}}".formatted(value);
+        String json = "{'apiVersion':'shop.example/v1','kind':'Till','metadata':{'name':'t'},'spec':{'a':%s}}"
+                .formatted(value);
         ObjectNode object = new ObjectCodec(kinds, Limits.UPSTREAM)
                 .decode(
                         json.replace('\'', '"').getBytes(StandardCharsets.UTF_8),
