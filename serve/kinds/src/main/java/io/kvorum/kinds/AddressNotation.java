@@ -17,8 +17,8 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * Refuses addresses and networks that one program reads otherwise than another, such as {@code 010.1.1.1}, which is octal
- * for some; what an object has already it may keep. IPv6 that is merely long-winded gets a warning. Any thread.
+ * Rejects IP addresses and CIDRs that programs parse differently, such as {@code 010.1.1.1}, unless the stored object has them.
+ * Warns of IPv6 values that are not in canonical form. Thread-safe.
  */
 public final class AddressNotation {
     private AddressNotation() {}

@@ -13,7 +13,7 @@ import io.kvorum.apimachinery.validation.KindRules;
 import io.kvorum.kinds.AddressField;
 import io.kvorum.kinds.Kind;
 import io.kvorum.kinds.Trait;
-import io.kvorum.kinds.core.PersistentVolumeClaim;
+import io.kvorum.kinds.core.volume.PersistentVolumeClaim;
 import io.kvorum.kinds.pod.PodColumns;
 import io.kvorum.kinds.pod.PodDefaults;
 import io.kvorum.kinds.pod.PodSpecRules;

@@ -21,7 +21,7 @@ import java.util.Optional;
 import java.util.Set;
 import tools.jackson.databind.node.ObjectNode;
 
-/** CertificateSigningRequests: what they ask for stays as it was made, and they are approved through their own URL alone. */
+/** CertificateSigningRequests. The spec is immutable, and only the approval subresource approves or denies one. */
 public final class CertificateSigningRequest implements Kind {
     private static final FieldLabels FIELDS =
             FieldLabels.own().plain("spec.signerName").without("metadata.namespace");

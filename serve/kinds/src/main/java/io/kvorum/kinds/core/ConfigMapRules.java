@@ -10,7 +10,7 @@ import java.util.List;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** ConfigMaps, and what they share with Secrets: keys, size, and being immutable. */
+/** Validates ConfigMaps, and the keys, size and immutability that Secrets share with them. */
 public final class ConfigMapRules implements KindRules {
     public static final int MAX_BYTES = 1 << 20;
     private static final String WHEN_SET = "field is immutable when `immutable` is set";

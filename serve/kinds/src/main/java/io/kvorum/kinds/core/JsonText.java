@@ -6,13 +6,13 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Parses JSON that is embedded in a string field. Thread-safe. */
-final class JsonText {
+public final class JsonText {
     private static final JsonMapper JSON = new JsonMapper();
 
     private JsonText() {}
 
     /** Empty if the text is malformed. The parser's message is dropped because it could quote credentials. */
-    static Optional<JsonNode> parse(String text) {
+    public static Optional<JsonNode> parse(String text) {
         try {
             return Optional.of(JSON.readTree(text));
         } catch (JacksonException e) {
@@ -20,7 +20,7 @@ final class JsonText {
         }
     }
 
-    static boolean isObject(String text) {
+    public static boolean isObject(String text) {
         return parse(text)
                 .filter(parsed -> parsed.isObject() || parsed.isNull())
                 .isPresent();

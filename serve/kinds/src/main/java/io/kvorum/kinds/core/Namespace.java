@@ -17,7 +17,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Namespaces: they carry their name as a label and stay, terminating, until their content is gone. */
+/** Namespaces. Each carries its name as a label, and stays Terminating until its content is deleted. */
 public final class Namespace implements Kind {
     private static final FieldLabels FIELDS = FieldLabels.own()
             .plain("status.phase")

@@ -10,7 +10,7 @@ import java.util.Set;
 import tools.jackson.databind.JsonNode;
 
 /** Validates maps from resource names to quantities. Thread-safe. */
-final class ResourceLists {
+public final class ResourceLists {
     private static final Set<String> OBJECT_COUNTS = Set.of(
             "pods",
             "resourcequotas",
@@ -26,12 +26,12 @@ final class ResourceLists {
     private ResourceLists() {}
 
     /** The value of a quantity field, or zero if it is absent. */
-    static Quantity quantity(JsonNode value) {
+    public static Quantity quantity(JsonNode value) {
         return ResourceRules.quantity(Tree.scalar(value)).orElse(Quantity.ZERO);
     }
 
     /** Validates a quantity: it is not negative, and whole if the resource is counted in units. */
-    static void checkQuantity(String resource, Field value) {
+    public static void checkQuantity(String resource, Field value) {
         Quantity quantity = quantity(value.value());
         if (quantity.isNegative()) {
             value.invalid(Problems.NOT_NEGATIVE);
@@ -41,7 +41,7 @@ final class ResourceLists {
         }
     }
 
-    static boolean isStandardForQuota(String resource) {
+    public static boolean isStandardForQuota(String resource) {
         return OBJECT_COUNTS.contains(resource)
                 || OF_CONTAINERS.contains(resource.replaceFirst("^(requests|limits)\\.", ""))
                 || resource.equals("requests.storage")
@@ -50,11 +50,11 @@ final class ResourceLists {
     }
 
     /** True if a request for the resource may be lower than its limit. */
-    static boolean allowsOvercommit(String resource) {
+    public static boolean allowsOvercommit(String resource) {
         return isNative(resource) && !resource.startsWith("hugepages-");
     }
 
-    static boolean isNative(String resource) {
+    public static boolean isNative(String resource) {
         return !resource.contains("/") || resource.contains("kubernetes.io/");
     }
 

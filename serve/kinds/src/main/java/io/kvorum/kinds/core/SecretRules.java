@@ -12,7 +12,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Secrets; what their data must hold depends on their type. */
+/** Validates Secrets. The required keys depend on the type. */
 final class SecretRules implements KindRules {
     private static final Place DATA = Place.of("data");
     private static final String TLS = "kubernetes.io/tls";

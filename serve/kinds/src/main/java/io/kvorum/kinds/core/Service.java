@@ -24,7 +24,7 @@ import java.util.stream.Collectors;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Services; their addresses and node ports are the allocator's. */
+/** Services. The registry allocates their cluster IPs and node ports. */
 public final class Service implements Kind {
     private static final int AFFINITY_SECONDS = 10_800;
     private static final FieldLabels FIELDS = FieldLabels.own().plain("spec.clusterIP", "spec.type");

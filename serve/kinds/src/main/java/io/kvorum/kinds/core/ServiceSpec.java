@@ -7,7 +7,7 @@ import java.util.Set;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** What a Service's spec asks of the cluster: addresses and node ports. Stateless. */
+/** Reads which cluster IPs and node ports a Service needs, and preserves them on update. Stateless. */
 public final class ServiceSpec {
     private ServiceSpec() {}
 

@@ -7,11 +7,11 @@ import io.kvorum.apimachinery.validation.KindRules;
 import io.kvorum.kinds.Kind;
 import io.kvorum.kinds.Trait;
 import io.kvorum.kinds.VersionConversion;
-import io.kvorum.kinds.core.Event;
-import io.kvorum.kinds.core.EventTable;
+import io.kvorum.kinds.core.event.Event;
+import io.kvorum.kinds.core.event.EventTable;
 import java.util.Set;
 
-/** Events as events.k8s.io has them; they are stored as the core group's. */
+/** Events of events.k8s.io, which are stored as core Events. */
 public final class GroupedEvent implements Kind {
     private static final FieldLabels FIELDS = renamed();
 

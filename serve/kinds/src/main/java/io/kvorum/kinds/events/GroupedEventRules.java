@@ -4,7 +4,7 @@ import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.validation.Field;
 import io.kvorum.apimachinery.validation.KindRules;
 import io.kvorum.apimachinery.validation.Problems;
-import io.kvorum.kinds.core.EventRules;
+import io.kvorum.kinds.core.event.EventRules;
 import java.util.List;
 import java.util.stream.Stream;
 import tools.jackson.databind.node.ObjectNode;

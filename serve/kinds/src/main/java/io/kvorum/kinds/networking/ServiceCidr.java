@@ -8,7 +8,7 @@ import io.kvorum.kinds.Kind;
 import io.kvorum.kinds.Trait;
 import java.util.Set;
 
-/** ServiceCIDRs: where addresses of Services come from. */
+/** ServiceCIDRs: the ranges that cluster IPs are allocated from. */
 public final class ServiceCidr implements Kind {
     @Override
     public KindRules rules() {

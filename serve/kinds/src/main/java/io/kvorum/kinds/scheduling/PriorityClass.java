@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.Set;
 import tools.jackson.databind.node.ObjectNode;
 
-/** PriorityClasses: pods keep the number they were made with. */
+/** PriorityClasses. */
 public final class PriorityClass implements Kind {
     /** The values of the classes that every cluster has, by name. */
     public static final Map<String, Integer> SYSTEM_VALUES =

@@ -8,7 +8,7 @@ import io.kvorum.apimachinery.validation.Problems;
 import java.util.List;
 import tools.jackson.databind.node.ObjectNode;
 
-/** PriorityClasses: pods keep the number they were made with. */
+/** Validates PriorityClasses. */
 final class PriorityClassRules implements KindRules {
     private static final int MAX_USER_VALUE = 1_000_000_000;
     private static final String RESERVED =

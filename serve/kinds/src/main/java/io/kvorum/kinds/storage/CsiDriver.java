@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** CSIDrivers: what drivers tell of themselves. */
+/** CSIDrivers. */
 public final class CsiDriver implements Kind {
     @Override
     public void setDefaults(ObjectNode driver) {

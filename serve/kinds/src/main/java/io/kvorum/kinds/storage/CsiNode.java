@@ -8,7 +8,7 @@ import io.kvorum.kinds.Kind;
 import io.kvorum.kinds.Trait;
 import java.util.Set;
 
-/** CSINodes: what drivers tell of a node. */
+/** CSINodes. */
 public final class CsiNode implements Kind {
     @Override
     public KindRules rules() {

@@ -5,7 +5,7 @@ import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.validation.Field;
 import io.kvorum.apimachinery.validation.KindRules;
 import io.kvorum.apimachinery.validation.Problems;
-import io.kvorum.kinds.core.VolumeSourceRules;
+import io.kvorum.kinds.core.volume.VolumeSourceRules;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;

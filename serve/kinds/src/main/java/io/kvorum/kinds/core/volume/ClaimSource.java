@@ -1,14 +1,11 @@
-package io.kvorum.kinds.core;
+package io.kvorum.kinds.core.volume;
 
 import io.kvorum.apimachinery.tree.Tree;
 import java.util.Set;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/**
- * What a claim's volume begins with: a snapshot, or another claim's data. Two fields say it, and programs read either:
- * {@code dataSource}, and {@code dataSourceRef}, which came later and takes any kind.
- */
+/** Keeps the {@code dataSource} and {@code dataSourceRef} of a claim consistent, because clients read either. */
 final class ClaimSource {
     private static final String OLD = "dataSource";
     private static final String NEW = "dataSourceRef";

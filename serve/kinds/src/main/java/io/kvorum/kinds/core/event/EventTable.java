@@ -1,4 +1,4 @@
-package io.kvorum.kinds.core;
+package io.kvorum.kinds.core.event;
 
 import static io.kvorum.apimachinery.table.Row.orElse;
 

@@ -1,4 +1,4 @@
-package io.kvorum.kinds.core;
+package io.kvorum.kinds.core.node;
 
 import static io.kvorum.apimachinery.tree.Tree.objectAt;
 
@@ -14,7 +14,7 @@ import java.util.Set;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Nodes: their agents register them with their status in one go. */
+/** Nodes. A kubelet registers its Node together with the status. */
 public final class Node implements Kind {
     private static final FieldLabels FIELDS =
             FieldLabels.own().withAbsent("false", "spec.unschedulable").without("metadata.namespace");

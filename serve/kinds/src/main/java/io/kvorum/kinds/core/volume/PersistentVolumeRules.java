@@ -1,4 +1,4 @@
-package io.kvorum.kinds.core;
+package io.kvorum.kinds.core.volume;
 
 import io.kvorum.apimachinery.naming.Names;
 import io.kvorum.apimachinery.tree.Tree;
@@ -8,6 +8,7 @@ import io.kvorum.apimachinery.validation.Place;
 import io.kvorum.apimachinery.validation.Problems;
 import io.kvorum.apimachinery.validation.SelectorRules;
 import io.kvorum.kinds.DeprecatedNodeLabels;
+import io.kvorum.kinds.core.ResourceLists;
 import io.kvorum.kinds.pod.volume.ClaimSpecRules;
 import io.kvorum.model.Quantity;
 import java.util.List;
@@ -129,7 +130,7 @@ public final class PersistentVolumeRules implements KindRules {
         List<ObjectNode> after = expressions(wanted);
         for (int i = 0; i < Math.min(before.size(), after.size()); i++) {
             String key = Tree.text(after.get(i), "key");
-            if (key.equals(STABLE_LABELS.get(Tree.text(before.get(i), "key")))) {
+            if (key.equals(STABLE_LABELS.getOrDefault(Tree.text(before.get(i), "key"), ""))) {
                 before.get(i).put("key", key);
             }
         }

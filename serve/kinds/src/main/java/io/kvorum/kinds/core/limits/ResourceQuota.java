@@ -1,4 +1,4 @@
-package io.kvorum.kinds.core;
+package io.kvorum.kinds.core.limits;
 
 import io.kvorum.apimachinery.table.Column;
 import io.kvorum.apimachinery.table.Layout;

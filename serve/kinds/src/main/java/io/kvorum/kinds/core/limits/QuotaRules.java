@@ -1,16 +1,15 @@
-package io.kvorum.kinds.core;
+package io.kvorum.kinds.core.limits;
 
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.validation.Field;
 import io.kvorum.apimachinery.validation.KindRules;
 import io.kvorum.apimachinery.validation.Problems;
+import io.kvorum.kinds.core.ResourceLists;
 import io.kvorum.kinds.pod.ResourceRules;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import org.jspecify.annotations.Nullable;
-import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /** Validates ResourceQuotas. */
@@ -116,24 +115,5 @@ final class QuotaRules implements KindRules {
         Field status = Field.root(object, problems).get("status");
         resources(status.get("hard"));
         resources(status.get("used"));
-    }
-
-    @Override
-    public void warn(ObjectNode object, @Nullable ObjectNode before, List<String> warnings) {
-        if (before != null) {
-            return;
-        }
-        JsonNode hard = Tree.at(object, "spec", "hard");
-        for (String resource : List.of("cpu", "memory", "ephemeral-storage")) {
-            boolean isShortForm = !hard.has("requests." + resource) && !resource.equals("ephemeral-storage");
-            String request = isShortForm ? resource : "requests." + resource;
-            String limit = "limits." + resource;
-            if (hard.has(limit)
-                    && ResourceLists.quantity(hard.path(request)).compareTo(ResourceLists.quantity(hard.path(limit)))
-                            > 0) {
-                warnings.add("ResourceQuota %s (%s) should be less than %s (%s)"
-                        .formatted(request, Tree.text(hard, request), limit, Tree.text(hard, limit)));
-            }
-        }
     }
 }

@@ -1,4 +1,4 @@
-package io.kvorum.kinds.core;
+package io.kvorum.kinds.core.limits;
 
 import io.kvorum.apimachinery.naming.Names;
 import io.kvorum.apimachinery.tree.Tree;
@@ -6,6 +6,7 @@ import io.kvorum.apimachinery.validation.Field;
 import io.kvorum.apimachinery.validation.KindRules;
 import io.kvorum.apimachinery.validation.Place;
 import io.kvorum.apimachinery.validation.Problems;
+import io.kvorum.kinds.core.ResourceLists;
 import io.kvorum.kinds.pod.ResourceRules;
 import io.kvorum.model.Quantity;
 import java.util.HashSet;
@@ -17,7 +18,7 @@ import java.util.TreeSet;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** LimitRanges. */
+/** Validates LimitRanges. */
 final class LimitRangeRules implements KindRules {
     /** @param words for messages */
     private record Bound(String field, String words) {

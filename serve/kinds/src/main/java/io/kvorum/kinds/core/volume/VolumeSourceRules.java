@@ -1,4 +1,4 @@
-package io.kvorum.kinds.core;
+package io.kvorum.kinds.core.volume;
 
 import io.kvorum.apimachinery.naming.Names;
 import io.kvorum.apimachinery.tree.Tree;

@@ -1,4 +1,4 @@
-package io.kvorum.kinds.core;
+package io.kvorum.kinds.core.node;
 
 import static io.kvorum.apimachinery.table.Row.NONE;
 import static io.kvorum.apimachinery.table.Row.UNKNOWN;

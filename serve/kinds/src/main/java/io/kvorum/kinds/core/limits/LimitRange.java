@@ -1,4 +1,4 @@
-package io.kvorum.kinds.core;
+package io.kvorum.kinds.core.limits;
 
 import static io.kvorum.apimachinery.tree.Tree.ensureObject;
 import static io.kvorum.apimachinery.tree.Tree.objectAt;

@@ -1,4 +1,4 @@
-package io.kvorum.kinds.core;
+package io.kvorum.kinds.core.event;
 
 import io.kvorum.apimachinery.naming.Names;
 import io.kvorum.apimachinery.selector.FieldLabels;
@@ -9,7 +9,7 @@ import io.kvorum.kinds.Trait;
 import java.util.List;
 import java.util.Set;
 
-/** Events as the core group has them: they stand beside what they tell of. */
+/** Events of the core group. */
 public final class Event implements Kind {
     /** Also with the names of events.k8s.io, whose objects are stored as these. */
     public static final FieldLabels FIELDS = selectableByObject()

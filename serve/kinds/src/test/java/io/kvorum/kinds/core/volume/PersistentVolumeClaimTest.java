@@ -1,4 +1,4 @@
-package io.kvorum.kinds.core;
+package io.kvorum.kinds.core.volume;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,10 +1,12 @@
-package io.kvorum.kinds.core;
+package io.kvorum.kinds.core.node;
 
 import io.kvorum.apimachinery.naming.Names;
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.validation.Field;
 import io.kvorum.apimachinery.validation.KindRules;
 import io.kvorum.apimachinery.validation.Problems;
+import io.kvorum.kinds.core.JsonText;
+import io.kvorum.kinds.core.ResourceLists;
 import io.kvorum.model.IpNetwork;
 import java.util.HashSet;
 import java.util.List;

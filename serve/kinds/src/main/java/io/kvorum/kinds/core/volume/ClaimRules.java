@@ -1,10 +1,11 @@
-package io.kvorum.kinds.core;
+package io.kvorum.kinds.core.volume;
 
 import io.kvorum.apimachinery.naming.Names;
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.validation.Field;
 import io.kvorum.apimachinery.validation.KindRules;
 import io.kvorum.apimachinery.validation.Problems;
+import io.kvorum.kinds.core.ResourceLists;
 import io.kvorum.kinds.pod.volume.ClaimSpecRules;
 import io.kvorum.kinds.pod.volume.VolumeWarnings;
 import io.kvorum.model.Quantity;

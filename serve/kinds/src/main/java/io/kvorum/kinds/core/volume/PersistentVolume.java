@@ -1,4 +1,4 @@
-package io.kvorum.kinds.core;
+package io.kvorum.kinds.core.volume;
 
 import static io.kvorum.apimachinery.table.Row.UNSET;
 import static io.kvorum.apimachinery.table.Row.orElse;
