@@ -90,12 +90,14 @@ public final class ControlLoop implements AutoCloseable {
     }
 
     private void report(ObjectKey key, int failures, RuntimeException failure) {
-        boolean conflict = failure instanceof KubernetesClientException refused && refused.getCode() == 409;
-        (conflict || failures < 3 ? LOG.atDebug() : LOG.atWarn())
+        int code = failure instanceof KubernetesClientException rejection ? rejection.getCode() : 0;
+        boolean isExpected = code == 409 || ApiErrors.isNamespaceTerminating(failure);
+        var entry = (isExpected || failures < 3 ? LOG.atDebug() : LOG.atWarn())
                 .addKeyValue("controller", name)
                 .addKeyValue("key", key)
-                .addKeyValue("failures", failures)
-                .setCause(failure)
+                .addKeyValue("failures", failures);
+        boolean isRejected = code >= 400 && code < 500;
+        (isRejected ? entry.addKeyValue("reason", ApiErrors.message(failure)) : entry.setCause(failure))
                 .log("reconcile failed and will be tried again");
     }
 }

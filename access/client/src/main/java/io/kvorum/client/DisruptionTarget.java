@@ -22,6 +22,7 @@ public record DisruptionTarget(String reason, String message) {
                 .addToConditions(new PodConditionBuilder()
                         .withType(TYPE)
                         .withStatus("True")
+                        .withObservedGeneration(pod.getMetadata().getGeneration())
                         .withReason(reason)
                         .withMessage(message)
                         .withLastTransitionTime(

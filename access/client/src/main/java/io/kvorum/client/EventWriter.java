@@ -10,7 +10,9 @@ import java.time.InstantSource;
 import java.time.format.DateTimeFormatter;
 import java.time.temporal.ChronoUnit;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -29,12 +31,33 @@ final class EventWriter implements AutoCloseable {
     private static final Duration MOST_SAVED = PER_EVENT.multipliedBy(25);
     private static final int MESSAGE_CHARS = 1024;
 
+    /** From the tenth distinct message of one reason on, events are combined until there is a pause of ten minutes. */
+    private static final int SIMILAR_MESSAGES = 10;
+
+    private static final Duration SIMILAR_PAUSE = Duration.ofMinutes(10);
+
     private record Happening(
             String component, ObjectReference about, String type, String reason, String message, Instant at) {}
 
-    private record Sameness(String uid, String kind, String type, String reason, String message) {}
+    /** The unit of rate limiting. */
+    private record Source(String component, String kind, String object, String type) {
+        static Source of(Happening happening) {
+            ObjectReference about = happening.about;
+            String object = about.getNamespace() + "/" + about.getName() + "/" + about.getUid();
+            return new Source(happening.component, about.getKind(), object, happening.type);
+        }
+    }
 
-    private record Written(ObjectKey key, int count, Instant first) {}
+    /** Occurrences with equal keys raise the count of one Event. The message is null for a combined Event. */
+    private record EventKey(
+            Source source,
+            String reason,
+            @Nullable String fieldPath,
+            @Nullable String message) {}
+
+    private record Similar(Set<Integer> messageHashes, Instant last) {}
+
+    private record Written(ObjectKey key, int count) {}
 
     private record Saved(Duration time, Instant at) {}
 
@@ -42,8 +65,9 @@ final class EventWriter implements AutoCloseable {
     private final String host;
     private final InstantSource clock;
     private final BlockingQueue<Happening> waiting = new ArrayBlockingQueue<>(WAITING);
-    private final Map<Sameness, Written> written = newest();
-    private final Map<String, Saved> saved = newest();
+    private final Map<EventKey, Written> written = newest();
+    private final Map<EventKey, Similar> similar = newest();
+    private final Map<Source, Saved> saved = newest();
     private final Thread writer;
     private volatile boolean closed;
 
@@ -83,7 +107,7 @@ final class EventWriter implements AutoCloseable {
     }
 
     private boolean isAllowed(Happening happening) {
-        String source = happening.about.getKind() + happening.about.getUid();
+        Source source = Source.of(happening);
         Saved before = saved.getOrDefault(source, new Saved(MOST_SAVED, happening.at));
         Duration since = Duration.between(before.at, happening.at);
         Duration now = since.isNegative() ? before.time : before.time.plus(since);
@@ -96,20 +120,42 @@ final class EventWriter implements AutoCloseable {
     }
 
     private void write(Happening happening) {
-        String uid = happening.about.getUid() == null ? happening.about.getName() : happening.about.getUid();
-        var sameness =
-                new Sameness(uid, happening.about.getKind(), happening.type, happening.reason, happening.message);
-        @Nullable Written before = written.get(sameness);
-        if (before != null && raiseCount(before, happening)) {
-            written.put(sameness, new Written(before.key, before.count + 1, before.first));
+        Source source = Source.of(happening);
+        EventKey combined = new EventKey(source, happening.reason, null, null);
+        boolean isCombined = hasManySimilar(combined, happening);
+        EventKey key = isCombined
+                ? combined
+                : new EventKey(source, happening.reason, happening.about.getFieldPath(), happening.message);
+        String message = (isCombined ? "(combined from similar events): " : "") + happening.message;
+        @Nullable Written before = written.get(key);
+        if (before != null && raiseCount(before, message, happening.at)) {
+            written.put(key, new Written(before.key, before.count + 1));
         } else {
-            Event event = api.create(event(happening));
-            written.put(sameness, new Written(ObjectKey.of(event), 1, happening.at));
+            written.put(key, new Written(ObjectKey.of(api.create(event(happening, message))), 1));
         }
     }
 
-    private boolean raiseCount(Written before, Happening happening) {
-        String patch = "{\"count\":%d,\"lastTimestamp\":\"%s\"}".formatted(before.count + 1, text(happening.at));
+    private boolean hasManySimilar(EventKey key, Happening happening) {
+        Similar before = similar.get(key);
+        Set<Integer> hashes = before == null || before.last.plus(SIMILAR_PAUSE).isBefore(happening.at)
+                ? new LinkedHashSet<>()
+                : before.messageHashes;
+        hashes.add(happening.message.hashCode());
+        similar.put(key, new Similar(hashes, happening.at));
+        if (hashes.size() < SIMILAR_MESSAGES) {
+            return false;
+        }
+        hashes.remove(hashes.iterator().next());
+        return true;
+    }
+
+    private boolean raiseCount(Written before, String message, Instant at) {
+        String patch = Json.object()
+                .put("count", before.count + 1)
+                .put("lastTimestamp", text(at))
+                .put("message", message)
+                .toString();
+
         try {
             return api.mergePatch(Event.class, before.key, patch).isPresent();
         } catch (KubernetesClientException e) {
@@ -117,7 +163,7 @@ final class EventWriter implements AutoCloseable {
         }
     }
 
-    private Event event(Happening happening) {
+    private Event event(Happening happening, String message) {
         String namespace = happening.about.getNamespace() == null ? "default" : happening.about.getNamespace();
         String suffix = Long.toHexString(happening.at.getEpochSecond() * 1_000_000_000L + happening.at.getNano());
         return new EventBuilder()
@@ -128,7 +174,7 @@ final class EventWriter implements AutoCloseable {
                 .withInvolvedObject(happening.about)
                 .withType(happening.type)
                 .withReason(happening.reason)
-                .withMessage(happening.message)
+                .withMessage(message)
                 .withFirstTimestamp(text(happening.at))
                 .withLastTimestamp(text(happening.at))
                 .withCount(1)

@@ -10,6 +10,7 @@ import io.fabric8.kubernetes.client.informers.cache.Cache;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -20,6 +21,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Informer<T extends HasMetadata> {
     private static final String BY_OWNER = "controller-uid";
+
+    /** Objects without a controller are indexed under this prefix and their namespace. */
+    private static final String ORPHANS = "orphans/";
 
     /** Told about each change on the informer's own thread, one at a time; must not block. */
     @FunctionalInterface
@@ -54,6 +58,22 @@ public final class Informer<T extends HasMetadata> {
     /** The objects whose controller has this uid. */
     public List<T> controlledBy(String ownerUid) {
         return source.getIndexer().byIndex(BY_OWNER, ownerUid);
+    }
+
+    /** The objects that this owner controls, and those in its namespace that have no controller. */
+    public List<T> claimableBy(HasMetadata owner) {
+        // Orphans first: an object that is adopted between the two reads is then in both lists rather than in neither.
+        Map<String, T> byName = new TreeMap<>();
+        for (String value : List.of(
+                ORPHANS + owner.getMetadata().getNamespace(),
+                owner.getMetadata().getUid())) {
+            byIndex(BY_OWNER, value).stream()
+                    .filter(object -> owner.getMetadata()
+                            .getNamespace()
+                            .equals(object.getMetadata().getNamespace()))
+                    .forEach(object -> byName.put(object.getMetadata().getName(), object));
+        }
+        return List.copyOf(byName.values());
     }
 
     public void addIndex(String name, Function<T, List<String>> valuesOf) {
@@ -121,10 +141,11 @@ public final class Informer<T extends HasMetadata> {
     }
 
     private static List<String> controllerUid(HasMetadata object) {
-        return object.getMetadata().getOwnerReferences().stream()
+        List<String> uids = object.getMetadata().getOwnerReferences().stream()
                 .filter(owner -> Boolean.TRUE.equals(owner.getController()))
                 .map(OwnerReference::getUid)
                 .toList();
+        return uids.isEmpty() ? List.of(ORPHANS + object.getMetadata().getNamespace()) : uids;
     }
 
     /** Completes after all listeners were told of the first list's objects, as their calls come in this order. */

@@ -52,7 +52,7 @@ class EventRecorderTest {
                 EventRecorder events = new EventRecorder(new ObjectApi(client), "kubelet", "h1", now::get)) {
             for (int i = 1; i <= 26; i++) {
                 now.updateAndGet(before -> before.plusMillis(1));
-                events.normal(WEB, "Burst", "number " + i);
+                events.normal(WEB, "Burst" + i, "number " + i);
             }
             for (int minute = 1; minute <= 10; minute++) {
                 now.updateAndGet(before -> before.plus(Duration.ofMinutes(1)));
@@ -61,8 +61,25 @@ class EventRecorderTest {
             events.normal(pod("last"), "Last", "of all");
 
             eventually(() -> assertThat(reasons(client)).contains("Last"));
-            assertThat(reasons(client)).filteredOn("Burst"::equals).hasSize(25);
+            assertThat(reasons(client))
+                    .filteredOn(reason -> reason.startsWith("Burst"))
+                    .hasSize(25);
             assertThat(reasons(client)).filteredOn("Later"::equals).hasSize(2);
+        }
+    }
+
+    @Test
+    void equalMessagesAboutTwoContainersAreTwoEvents() {
+        try (KubernetesClient client = Clients.inProcess(server, List.of());
+                EventRecorder events =
+                        new EventRecorder(new ObjectApi(client), "kubelet", "h1", InstantSource.system())) {
+            for (String container : List.of("spec.containers{a}", "spec.containers{b}")) {
+                var reference = EventRecorder.reference(WEB);
+                reference.setFieldPath(container);
+                events.record(reference, EventRecorder.NORMAL, "Pulled", "image is present");
+            }
+
+            eventually(() -> assertThat(reasons(client)).containsExactly("Pulled", "Pulled"));
         }
     }
 

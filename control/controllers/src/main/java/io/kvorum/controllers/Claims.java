@@ -6,6 +6,7 @@ import io.kvorum.client.ObjectApi;
 import io.kvorum.client.ObjectKey;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 
@@ -15,9 +16,12 @@ import java.util.function.Predicate;
  */
 public final class Claims {
     private final ObjectApi api;
+    private final List<String> finalizers;
 
-    public Claims(ObjectApi api) {
+    /** @param finalizers added to an object when it is adopted, and removed when it is released */
+    public Claims(ObjectApi api, String... finalizers) {
         this.api = api;
+        this.finalizers = List.of(finalizers);
     }
 
     /** Those of the candidates that are the owner's in the end. */
@@ -61,17 +65,20 @@ public final class Claims {
         owners.removeIf(
                 reference -> reference.getUid().equals(owner.getMetadata().getUid()));
         owners.add(Owners.controllerReference(owner));
-        return patchOwners(orphan, owners);
+        return patch(orphan, owners, finalizers);
     }
 
     private void release(HasMetadata owner, HasMetadata stranger) {
         List<OwnerReference> owners = new ArrayList<>(stranger.getMetadata().getOwnerReferences());
         owners.removeIf(
                 reference -> reference.getUid().equals(owner.getMetadata().getUid()));
-        patchOwners(stranger, owners);
+        patch(stranger, owners, List.of());
     }
 
-    private boolean patchOwners(HasMetadata object, List<OwnerReference> owners) {
-        return MetadataPatch.replace(api, object, "ownerReferences", owners);
+    private boolean patch(HasMetadata object, List<OwnerReference> owners, List<String> ownFinalizers) {
+        List<String> all = new ArrayList<>(object.getMetadata().getFinalizers());
+        all.removeAll(finalizers);
+        all.addAll(ownFinalizers);
+        return MetadataPatch.replace(api, object, Map.of("ownerReferences", owners, "finalizers", all));
     }
 }

@@ -8,6 +8,8 @@ import io.kvorum.client.ObjectKey;
 import io.kvorum.client.PodState;
 import io.kvorum.client.Result;
 import java.time.Duration;
+import java.util.Objects;
+import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /** A controller whose work is cut into keys, one worker at a time on each. */
@@ -42,6 +44,26 @@ public abstract class KeyedController implements Controller {
         });
     }
 
+    /** Reconciles the owners that could adopt an object, whenever an object without a controller appears or is relabelled. */
+    protected final <T extends HasMetadata, O extends HasMetadata> void followOrphans(
+            Informer<T> informer, Informer<O> owners, BiPredicate<O, T> selects) {
+        informer.onChange((before, after) -> {
+            if (after == null || Owners.controllerOf(after).isPresent()) {
+                return;
+            }
+            boolean isKnown = before != null
+                    && Owners.controllerOf(before).isEmpty()
+                    && Objects.equals(
+                            before.getMetadata().getLabels(),
+                            after.getMetadata().getLabels());
+            if (!isKnown) {
+                owners.inNamespace(after.getMetadata().getNamespace()).stream()
+                        .filter(owner -> selects.test(owner, after))
+                        .forEach(owner -> enqueue(ObjectKey.of(owner)));
+            }
+        });
+    }
+
     private void enqueueOwner(@Nullable HasMetadata object, String ownerKind) {
         if (object != null) {
             Owners.controllerOf(object)
@@ -55,6 +77,9 @@ public abstract class KeyedController implements Controller {
     protected final void podChanged(
             Expectations expectations, String ownerKind, @Nullable Pod before, @Nullable Pod after) {
         Pod pod = newest(before, after);
+        if (before != null && !Owners.controllerOf(before).equals(Owners.controllerOf(pod))) {
+            enqueueOwner(before, ownerKind);
+        }
         Owners.controllerOf(pod)
                 .filter(owner -> owner.getKind().equals(ownerKind))
                 .map(owner -> new ObjectKey(pod.getMetadata().getNamespace(), owner.getName()))

@@ -5,10 +5,10 @@ import io.kvorum.client.ApiResource;
 import io.kvorum.client.Json;
 import io.kvorum.client.ObjectApi;
 import io.kvorum.client.ObjectKey;
-import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.TreeMap;
 
-/** Replaces one field of an object's metadata. Safe from any thread. */
+/** Replaces fields of an object's metadata. Safe from any thread. */
 public final class MetadataPatch {
     private MetadataPatch() {}
 
@@ -17,10 +17,15 @@ public final class MetadataPatch {
      * controller looks again. False when it is gone.
      */
     public static boolean replace(ObjectApi api, HasMetadata object, String field, Object value) {
-        Map<String, Object> metadata = new LinkedHashMap<>();
+        return replace(api, object, Map.of(field, value));
+    }
+
+    /** The same for several fields. */
+    public static boolean replace(ObjectApi api, HasMetadata object, Map<String, Object> fields) {
+        Map<String, Object> metadata = new TreeMap<>(fields);
         metadata.put("uid", object.getMetadata().getUid());
         metadata.put("resourceVersion", object.getMetadata().getResourceVersion());
-        metadata.put(field, value);
+
         String path = ApiResource.of(object.getClass()).path(ObjectKey.of(object));
         return api.mergePatchAt(path, Json.text(Map.of("metadata", metadata)));
     }

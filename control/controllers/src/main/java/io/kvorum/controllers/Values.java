@@ -18,6 +18,11 @@ public final class Values {
         return value == null ? absent : value;
     }
 
+    /** Null for zero, for a count that the API omits when it is zero. */
+    public static @Nullable Integer omitZero(long count) {
+        return count == 0 ? null : (Integer) (int) count;
+    }
+
     public static boolean isTrue(@Nullable Boolean value) {
         return value != null && value;
     }

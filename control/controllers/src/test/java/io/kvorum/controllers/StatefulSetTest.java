@@ -155,7 +155,7 @@ class StatefulSetTest {
     }
 
     @Test
-    void anUpdateBeginsWithAPodThatIsUnavailableAnyway() {
+    void aParallelUpdateProceedsFromTheLastPodBesideAnUnavailableOne() {
         api.create(change(
                 set(3),
                 spec -> spec.editSpec().withPodManagementPolicy("Parallel").endSpec()));
@@ -179,7 +179,7 @@ class StatefulSetTest {
                         .filter(write -> write.startsWith("DELETE ") && write.contains("/pods/db-"))
                         .distinct()
                         .map(write -> write.substring(write.length() - 1)))
-                .containsExactly("0", "2", "1");
+                .containsExactly("2", "1", "0");
     }
 
     @Test

@@ -41,8 +41,7 @@ final class TestCluster implements AutoCloseable {
 
     TestCluster() {
         node = new PretendNode(client);
-        ControllersConfig config = ControllersConfig.defaults(
-                        AUTHORITY, new PretendSigners(), List.of("10.42.0.0/16"), "test")
+        ControllersConfig config = ControllersConfig.defaults(AUTHORITY, new PretendSigners(), List.of("10.42.0.0/16"))
                 .withNodeMonitorGrace(Duration.ofSeconds(2));
         controllers = new ControllerManager(client, informers, config, InstantSource.system());
         try {

@@ -13,6 +13,8 @@ import java.util.Set;
 
 /** How many volumes a node takes of each storage driver, which its CSINode says. Pure functions of the view. */
 final class DriverLimits {
+    static final String EXCEEDED = "node(s) exceed max volume count";
+
     private DriverLimits() {}
 
     static List<String> reasonsAgainst(PodView pod, NodeView node, ClusterView cluster) {
@@ -22,7 +24,7 @@ final class DriverLimits {
                         .filter(driver -> driver.getAllocatable() != null
                                 && driver.getAllocatable().getCount() != null)
                         .anyMatch(driver -> isExceeded(driver, pod, node, cluster.volumes()));
-        return isFull ? List.of("node(s) exceed max volume count") : List.of();
+        return isFull ? List.of(EXCEEDED) : List.of();
     }
 
     private static boolean isExceeded(CSINodeDriver driver, PodView pod, NodeView node, VolumesView view) {

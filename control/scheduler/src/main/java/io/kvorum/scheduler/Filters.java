@@ -10,6 +10,7 @@ import io.kvorum.client.Tolerations;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /** Why a pod cannot run on a node, in upstream's words. Pure functions of the view. */
 final class Filters {
@@ -19,7 +20,12 @@ final class Filters {
         List<String> reasonsAgainst(PodView pod, NodeView node, ClusterView cluster);
     }
 
+    private static final String TOO_MANY_PODS = "Too many pods";
+    private static final String INSUFFICIENT = "Insufficient ";
+    private static final String NO_FREE_PORTS = "node(s) didn't have free ports for the requested pod ports";
+
     private static final List<Filter> ALL = List.of(
+            (pod, node, cluster) -> namedNodes(pod, node),
             (pod, node, cluster) -> unschedulable(pod, node),
             (pod, node, cluster) -> nodeName(pod, node),
             (pod, node, cluster) -> taints(pod, node),
@@ -33,7 +39,29 @@ final class Filters {
             PodAffinities::reasonsAgainst,
             ResourceClaimFilters::reasonsAgainst);
 
+    /** The reasons that the removal of pods can eliminate, besides insufficient resources. */
+    private static final Set<String> CAUSED_BY_PODS = Set.of(
+            TOO_MANY_PODS,
+            NO_FREE_PORTS,
+            VolumeFilters.CLAIM_IN_USE,
+            NetworkDisks.IN_USE,
+            DriverLimits.EXCEEDED,
+            Spread.SKEWED,
+            PodAffinities.ANTI_AFFINITY,
+            PodAffinities.EXISTING_ANTI_AFFINITY);
+
     private Filters() {}
+
+    /** False if the pod would not fit for these reasons even on the empty node. */
+    static boolean mayPreemptionHelp(PodView pod, NodeView node, List<String> reasons) {
+        return reasons.stream().allMatch(reason -> {
+            if (!reason.startsWith(INSUFFICIENT)) {
+                return CAUSED_BY_PODS.contains(reason);
+            }
+            String resource = reason.substring(INSUFFICIENT.length());
+            return pod.requests().of(resource) <= node.allocatable().of(resource);
+        });
+    }
 
     /** A node must do as it is, and also when the pods are there for which others make room on it. */
     static List<String> reasonsAgainst(PodView pod, NodeView node, ClusterView cluster) {
@@ -65,6 +93,23 @@ final class Filters {
         return List.of();
     }
 
+    /** Excludes the other nodes first if each required term names its node, as those of a DaemonSet's pods do. */
+    private static List<String> namedNodes(PodView pod, NodeView node) {
+        boolean isExcluded = requiredTerms(pod)
+                .filter(required -> required.getNodeSelectorTerms().stream()
+                        .allMatch(term -> term.getMatchFields().stream()
+                                .anyMatch(field -> "In".equals(field.getOperator())
+                                        && !field.getValues().contains(node.name()))))
+                .isPresent();
+        return isExcluded ? List.of("node(s) didn't satisfy plugin(s) [NodeAffinity]") : List.of();
+    }
+
+    private static Optional<NodeSelector> requiredTerms(PodView pod) {
+        return pod.affinity()
+                .map(affinity -> affinity.getNodeAffinity())
+                .map(NodeAffinity::getRequiredDuringSchedulingIgnoredDuringExecution);
+    }
+
     private static List<String> unschedulable(PodView pod, NodeView node) {
         Taint cordon = new TaintBuilder()
                 .withKey("node.kubernetes.io/unschedulable")
@@ -86,8 +131,7 @@ final class Filters {
                 .filter(taint -> !"PreferNoSchedule".equals(taint.getEffect()))
                 .filter(taint -> !Tolerations.tolerate(pod.pod().getSpec().getTolerations(), taint))
                 .findFirst()
-                .map(taint -> List.of("node(s) had untolerated taint {%s: %s}"
-                        .formatted(taint.getKey(), taint.getValue() == null ? "" : taint.getValue())))
+                .map(_ -> List.of("node(s) had untolerated taint(s)"))
                 .orElse(List.of());
     }
 
@@ -102,9 +146,8 @@ final class Filters {
     }
 
     private static boolean matchesAffinity(PodView pod, NodeView node) {
-        Optional<NodeSelector> required = pod.affinity()
-                .map(affinity -> affinity.getNodeAffinity())
-                .map(NodeAffinity::getRequiredDuringSchedulingIgnoredDuringExecution);
+        Optional<NodeSelector> required = requiredTerms(pod);
+
         return required.isEmpty()
                 || required.get().getNodeSelectorTerms().stream().anyMatch(term -> Terms.matches(term, node));
     }
@@ -116,18 +159,18 @@ final class Filters {
                         || node.pods().stream()
                                 .flatMap(other -> other.hostPorts().stream())
                                 .anyMatch(wanted::collidesWith));
-        return collides ? List.of("node(s) didn't have free ports for the requested pod ports") : List.of();
+        return collides ? List.of(NO_FREE_PORTS) : List.of();
     }
 
     private static List<String> fit(PodView pod, NodeView node) {
         List<String> reasons = new ArrayList<>();
         if (node.pods().size() + 1 > node.allocatable().of("pods")) {
-            reasons.add("Too many pods");
+            reasons.add(TOO_MANY_PODS);
         }
         pod.requests().amounts().forEach((name, wanted) -> {
             long free = node.allocatable().of(name) - node.requested().of(name);
             if (wanted > 0 && wanted > free) {
-                reasons.add("Insufficient " + name);
+                reasons.add(INSUFFICIENT + name);
             }
         });
         return reasons;

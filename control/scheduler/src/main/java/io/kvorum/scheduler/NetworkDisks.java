@@ -16,6 +16,8 @@ import org.jspecify.annotations.Nullable;
  * driver attaches such a disk to one of them alone. Pure functions of the view.
  */
 final class NetworkDisks {
+    static final String IN_USE = "node(s) must not mount a disk that a pod on another node still has";
+
     /**
      * A disk as a pod has it.
      *
@@ -49,7 +51,7 @@ final class NetworkDisks {
                         .filter(other -> !other.name().equals(node.name()))
                         .anyMatch(other -> wanted.stream()
                                 .anyMatch(use -> isTaken(use, other, cluster) || isLeft(use, other, cluster)));
-        return isElsewhere ? List.of("node(s) must not mount a disk that a pod on another node still has") : List.of();
+        return isElsewhere ? List.of(IN_USE) : List.of();
     }
 
     /** Its mode may also be ReadOnlyMany: nodes may share it for that only if they mount it so, which the disk itself says. */

@@ -8,18 +8,23 @@ import java.util.function.Predicate;
 
 /** Pods that want to be near or far from others. Pure functions of the view. */
 final class PodAffinities {
+    static final String EXISTING_ANTI_AFFINITY = "node(s) didn't satisfy existing pods anti-affinity rules";
+
+    static final String ANTI_AFFINITY = "node(s) didn't match pod anti-affinity rules";
+
     private PodAffinities() {}
 
     static List<String> reasonsAgainst(PodView pod, NodeView node, ClusterView cluster) {
-        if (breaksOthersWish(pod, node, cluster)) {
-            return List.of("node(s) didn't satisfy existing pods anti-affinity rules");
+        if (!satisfiesAffinity(pod, node, cluster)) {
+            return List.of("node(s) didn't match pod affinity rules");
         }
+
         for (PodAffinityTerm term : pod.requiredAntiAffinity()) {
             if (anyInDomain(term, node, cluster, other -> Terms.selects(term, pod, other, cluster))) {
-                return List.of("node(s) didn't match pod anti-affinity rules");
+                return List.of(ANTI_AFFINITY);
             }
         }
-        return satisfiesAffinity(pod, node, cluster) ? List.of() : List.of("node(s) didn't match pod affinity rules");
+        return breaksOthersWish(pod, node, cluster) ? List.of(EXISTING_ANTI_AFFINITY) : List.of();
     }
 
     private static boolean satisfiesAffinity(PodView pod, NodeView node, ClusterView cluster) {
@@ -30,8 +35,10 @@ final class PodAffinities {
         if (terms.stream().anyMatch(term -> !node.labels().containsKey(term.getTopologyKey()))) {
             return false;
         }
-        boolean near = terms.stream()
-                .allMatch(term -> anyInDomain(term, node, cluster, other -> Terms.selects(term, pod, other, cluster)));
+        // A pod counts only if it matches all terms.
+        Predicate<PodView> matchesAll =
+                other -> terms.stream().allMatch(term -> Terms.selects(term, pod, other, cluster));
+        boolean near = terms.stream().allMatch(term -> anyInDomain(term, node, cluster, matchesAll));
         return near || isFirstOfItsKind(pod, terms, cluster);
     }
 
@@ -79,7 +86,9 @@ final class PodAffinities {
     }
 
     private static boolean hasPreferences(PodView pod) {
-        return !near(pod).isEmpty() || !far(pod).isEmpty();
+        return !near(pod).isEmpty()
+                || !far(pod).isEmpty()
+                || !pod.requiredAffinity().isEmpty();
     }
 
     /** The weights of wishes met minus those of wishes broken. */
@@ -94,6 +103,11 @@ final class PodAffinities {
             for (PodView other : place.pods()) {
                 sum += met(near(other), other, place, pod, node, cluster)
                         - met(far(other), other, place, pod, node, cluster);
+                // A required term of a running pod counts as a preference of weight 1.
+                sum += other.requiredAffinity().stream()
+                        .filter(term -> sameDomain(term.getTopologyKey(), node, place)
+                                && Terms.selects(term, other, pod, cluster))
+                        .count();
             }
         }
         return sum;

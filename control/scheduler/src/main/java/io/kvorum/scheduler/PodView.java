@@ -6,6 +6,7 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodAffinityTerm;
 import io.fabric8.kubernetes.api.model.PodStatus;
 import io.fabric8.kubernetes.api.model.TopologySpreadConstraint;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -78,6 +79,14 @@ record PodView(
 
     int priority() {
         return pod.getSpec().getPriority() == null ? 0 : pod.getSpec().getPriority();
+    }
+
+    /** The latest possible time for a pod that has not started. */
+    Instant startTime() {
+        return Optional.ofNullable(pod.getStatus())
+                .map(PodStatus::getStartTime)
+                .map(Instant::parse)
+                .orElse(Instant.MAX);
     }
 
     Optional<Affinity> affinity() {

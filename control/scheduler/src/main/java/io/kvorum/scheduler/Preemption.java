@@ -4,8 +4,10 @@ import io.kvorum.client.PodState;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
@@ -13,6 +15,8 @@ import java.util.stream.Stream;
  * A pure choice.
  */
 record Preemption(String node, List<PodView> victims, long broken) {
+    private static final Comparator<PodView> MOST_IMPORTANT_FIRST =
+            Comparator.comparingInt(PodView::priority).reversed().thenComparing(PodView::startTime);
     private static final Comparator<Preemption> MILDEST = Comparator.comparingLong(Preemption::broken)
             .thenComparingInt(choice ->
                     choice.victims.stream().mapToInt(PodView::priority).max().orElse(Integer.MIN_VALUE))
@@ -20,6 +24,12 @@ record Preemption(String node, List<PodView> victims, long broken) {
                     .mapToLong(victim -> (long) victim.priority() + Integer.MAX_VALUE)
                     .sum())
             .thenComparingInt(choice -> choice.victims.size())
+            .thenComparing(
+                    choice -> choice.victims.stream()
+                            .min(MOST_IMPORTANT_FIRST)
+                            .orElseThrow()
+                            .startTime(),
+                    Comparator.reverseOrder())
             .thenComparing(Preemption::node);
 
     /** The node whose loss is the mildest; empty when even the loss of all lesser pods would not help. */
@@ -40,11 +50,42 @@ record Preemption(String node, List<PodView> victims, long broken) {
                 .anyMatch(other -> other.priority() < pod.priority() && PodState.isDeleting(other.pod()));
     }
 
-    private static Optional<Preemption> on(PodView pod, NodeView node, ClusterView cluster, DisruptionBudgets budgets) {
-        List<PodView> lesser = node.pods().stream()
+    /** Why {@link #choose} found no victims, in upstream's words. */
+    static String explain(PodView pod, ClusterView cluster) {
+        if ("Never".equals(pod.pod().getSpec().getPreemptionPolicy())) {
+            return "not eligible due to preemptionPolicy=Never.";
+        }
+        if (isMakingRoom(pod, cluster)) {
+            return "not eligible due to a terminating pod on the nominated node.";
+        }
+        Map<String, Integer> reasons = new TreeMap<>();
+        cluster.nodes()
+                .forEach(node -> explain(pod, node, cluster).forEach(reason -> reasons.merge(reason, 1, Integer::sum)));
+        return new Placement.Nowhere(cluster.nodes().size(), reasons, List.of()).message();
+    }
+
+    private static List<String> explain(PodView pod, NodeView node, ClusterView cluster) {
+        if (!Filters.mayPreemptionHelp(pod, node, Filters.reasonsAgainst(pod, node, cluster))) {
+            return List.of("Preemption is not helpful for scheduling");
+        }
+        List<PodView> lesser = lesser(pod, node);
+        if (lesser.isEmpty()) {
+            return List.of("No preemption victims found for incoming pod");
+        }
+        NodeView freed = node.without(lesser);
+        return Filters.reasonsAgainst(pod, freed, cluster.with(freed));
+    }
+
+    private static List<PodView> lesser(PodView pod, NodeView node) {
+        return node.pods().stream()
                 .filter(other -> other.priority() < pod.priority())
-                .sorted(Comparator.comparingInt(PodView::priority).reversed())
+                .sorted(MOST_IMPORTANT_FIRST)
                 .toList();
+    }
+
+    private static Optional<Preemption> on(PodView pod, NodeView node, ClusterView cluster, DisruptionBudgets budgets) {
+        List<PodView> lesser = lesser(pod, node);
+
         if (lesser.isEmpty() || !fits(pod, node.without(lesser), cluster)) {
             return Optional.empty();
         }

@@ -10,7 +10,6 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.PodConditionBuilder;
 import io.fabric8.kubernetes.api.model.PodResourceClaimStatus;
-import io.fabric8.kubernetes.api.model.Status;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
 import io.fabric8.kubernetes.api.model.resource.v1.AllocationResult;
 import io.fabric8.kubernetes.api.model.resource.v1.DeviceClass;
@@ -22,6 +21,7 @@ import io.fabric8.kubernetes.api.model.storage.CSIStorageCapacity;
 import io.fabric8.kubernetes.api.model.storage.StorageClass;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
+import io.kvorum.client.ApiErrors;
 import io.kvorum.client.DisruptionTarget;
 import io.kvorum.client.EventRecorder;
 import io.kvorum.client.Informer;
@@ -164,10 +164,22 @@ public final class Scheduler implements AutoCloseable {
             queue.remove(key);
             boolean isFreed = PodState.isFinished(after) && (before == null || !PodState.isFinished(before));
             boolean isPlaced = PodState.isScheduled(after) && (before == null || !PodState.isScheduled(before));
-            if (isFreed || isPlaced) {
+            if (isFreed
+                    || isPlaced
+                    || (before != null && PodState.isScheduled(after) && affectsOthers(before, after))) {
                 queue.wakeAll(); // room was freed, or a pod to be near to has come
             }
         }
+    }
+
+    /** Affinity and spread depend on a pod's labels and on whether it terminates, and a resize may free resources. */
+    private boolean affectsOthers(Pod before, Pod after) {
+        return queue.size() > 0
+                && (!Objects.equals(
+                                before.getMetadata().getLabels(),
+                                after.getMetadata().getLabels())
+                        || PodState.isDeleting(before) != PodState.isDeleting(after)
+                        || !Resources.requestedBy(before).equals(Resources.requestedBy(after)));
     }
 
     private static List<PodResourceClaimStatus> resourceClaimStatuses(Pod pod) {
@@ -295,7 +307,12 @@ public final class Scheduler implements AutoCloseable {
                     writers.execute(() -> bind(pod, on.node(), allocations));
                 }
                 case Placement.Blocked blocked -> {
-                    writers.execute(() -> explain(pod, blocked.message(), Optional.empty(), Optional.empty()));
+                    // For a missing or unbound volume claim, upstream appends these two words.
+                    String message = blocked.message()
+                            + (VolumeFilters.obstacle(pod, cluster).isPresent()
+                                    ? " not found"
+                                    : remedies(pod, cluster));
+                    writers.execute(() -> explain(pod, message, Optional.empty(), Optional.empty()));
                     queue.failed(attempt);
                 }
                 case Placement.Nowhere nowhere -> {
@@ -304,7 +321,9 @@ public final class Scheduler implements AutoCloseable {
                     Optional<String> nominated = preemption
                             .map(Preemption::node)
                             .or(() -> pod.nominatedNode().filter(node -> Preemption.isMakingRoom(pod, cluster)));
-                    writers.execute(() -> explain(pod, nowhere.message(), preemption, nominated));
+                    String message = nowhere.message()
+                            + (preemption.isPresent() || cluster.nodes().isEmpty() ? "" : remedies(pod, cluster));
+                    writers.execute(() -> explain(pod, message, preemption, nominated));
                     if (nowhere.reasons().containsKey(ResourceClaimFilters.ELSEWHERE)) {
                         List<ObjectKey> withheld = devices.withhold(pod.pod());
                         writers.execute(() -> releaseDevices(pod, withheld));
@@ -316,6 +335,14 @@ public final class Scheduler implements AutoCloseable {
             LOG.atWarn().addKeyValue("pod", attempt.key()).setCause(e).log("scheduling a pod failed");
             queue.failed(attempt);
         }
+    }
+
+    /** The end of an unschedulable pod's message: why neither releasing devices nor preemption helps. */
+    private static String remedies(PodView pod, ClusterView cluster) {
+        String devices = pod.pod().getSpec().getResourceClaims().isEmpty()
+                ? "no new claims to deallocate"
+                : "still not schedulable";
+        return " " + devices + ", preemption: " + Preemption.explain(pod, cluster);
     }
 
     private void releaseDevices(PodView pod, List<ObjectKey> withheld) {
@@ -382,8 +409,7 @@ public final class Scheduler implements AutoCloseable {
         if (!(failure instanceof KubernetesClientException answer) || !REFUSALS.contains(answer.getCode())) {
             return Optional.empty();
         }
-        Status status = answer.getStatus();
-        return Optional.of(String.valueOf(status == null ? answer.getMessage() : status.getMessage()));
+        return Optional.of(ApiErrors.message(answer));
     }
 
     private void postpone(PodView pod, String why) {
@@ -437,6 +463,9 @@ public final class Scheduler implements AutoCloseable {
     private void markUnschedulable(PodView pod, String message, Optional<String> nominated) {
         boolean isKnown = PodState.condition(pod.pod(), "PodScheduled")
                 .filter(condition -> "False".equals(condition.getStatus()) && message.equals(condition.getMessage()))
+                .filter(condition -> Objects.equals(
+                        condition.getObservedGeneration(),
+                        pod.pod().getMetadata().getGeneration()))
                 .isPresent();
         if (isKnown && nominated.equals(pod.nominatedNode())) {
             return;
@@ -457,6 +486,8 @@ public final class Scheduler implements AutoCloseable {
                                 .addToConditions(new PodConditionBuilder()
                                         .withType("PodScheduled")
                                         .withStatus("False")
+                                        .withObservedGeneration(
+                                                pod.pod().getMetadata().getGeneration())
                                         .withReason("Unschedulable")
                                         .withMessage(message)
                                         .withLastTransitionTime(since)

@@ -21,8 +21,8 @@ final class Scores {
         add(total, 1, nodes, node -> leastAllocated(pod, node));
         add(total, 1, nodes, node -> balanced(pod, node));
         add(total, 1, nodes, node -> imageLocality(pod, node, nodes));
-        addSpread(total, 3, nodes, node -> -untolerated(pod, node));
-        addSpread(total, 2, nodes, node -> nodePreference(pod, node));
+        addRelative(total, -3, nodes, node -> untolerated(pod, node));
+        addRelative(total, 2, nodes, node -> nodePreference(pod, node));
         if (PodAffinities.hasPreferences(pod, cluster)) {
             addSpread(total, 2, nodes, node -> PodAffinities.preference(pod, node, cluster));
         }
@@ -33,6 +33,13 @@ final class Scores {
 
     private static void add(long[] total, long weight, List<NodeView> nodes, ToLongFunction<NodeView> score) {
         Arrays.setAll(total, index -> total[index] + weight * score.applyAsLong(nodes.get(index)));
+    }
+
+    /** Scales raw values so that the highest is 100. */
+    private static void addRelative(long[] total, long weight, List<NodeView> nodes, ToLongFunction<NodeView> raw) {
+        long[] values = nodes.stream().mapToLong(raw).toArray();
+        long most = Math.max(1, Arrays.stream(values).max().orElse(0));
+        Arrays.setAll(total, index -> total[index] + weight * (values[index] * MOST / most));
     }
 
     /** Stretches raw values over 0..100; equal ones all get the same. */

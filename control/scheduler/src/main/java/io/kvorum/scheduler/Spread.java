@@ -7,10 +7,13 @@ import io.kvorum.client.Tolerations;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 
 /** Topology spread constraints. Pure functions of the view. */
 final class Spread {
+    static final String SKEWED = "node(s) didn't match pod topology spread constraints";
+
     private Spread() {}
 
     static List<String> reasonsAgainst(PodView pod, NodeView node, ClusterView cluster) {
@@ -29,7 +32,7 @@ final class Spread {
                     : counts.values().stream().mapToInt(Integer::intValue).min().orElse(0);
             int self = isCounted(constraint, pod, pod) ? 1 : 0;
             if (counts.getOrDefault(domain, 0) + self - least > constraint.getMaxSkew()) {
-                return List.of("node(s) didn't match pod topology spread constraints");
+                return List.of(SKEWED);
             }
         }
         return List.of();
@@ -79,7 +82,10 @@ final class Spread {
                         .filter(taint -> !"PreferNoSchedule".equals(taint.getEffect()))
                         .allMatch(taint ->
                                 Tolerations.tolerate(pod.pod().getSpec().getTolerations(), taint));
-        return affinity && taints;
+        boolean hasAllKeys = pod.pod().getSpec().getTopologySpreadConstraints().stream()
+                .filter(other -> Objects.equals(other.getWhenUnsatisfiable(), constraint.getWhenUnsatisfiable()))
+                .allMatch(other -> node.labels().containsKey(other.getTopologyKey()));
+        return affinity && taints && hasAllKeys;
     }
 
     private static boolean isCounted(TopologySpreadConstraint constraint, PodView pod, PodView other) {

@@ -15,6 +15,9 @@ import java.util.stream.Stream;
 
 /** Whether a pod's claims are ready for it, and which nodes can reach their volumes. Pure functions of the view. */
 final class VolumeFilters {
+    static final String CLAIM_IN_USE =
+            "node has pod using PersistentVolumeClaim with the same name and ReadWriteOncePod access mode";
+
     private static final int NODES_NAMED = 5;
 
     private VolumeFilters() {}
@@ -65,8 +68,7 @@ final class VolumeFilters {
     /** Asked after {@link #obstacle}: each claim is there, and bound or waiting for the pod's node. */
     static List<String> reasonsAgainst(PodView pod, NodeView node, ClusterView cluster) {
         if (claims(pod, cluster).anyMatch(claim -> isTaken(claim, cluster))) {
-            return List.of(
-                    "node has pod using PersistentVolumeClaim with the same name and ReadWriteOncePod access mode");
+            return List.of(CLAIM_IN_USE);
         }
         if (!volumes(pod, cluster).allMatch(volume -> VolumeMatch.isReachable(volume, node.node()))) {
             return List.of("node(s) didn't match PersistentVolume's node affinity");

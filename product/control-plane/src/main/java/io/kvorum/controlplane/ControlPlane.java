@@ -88,8 +88,7 @@ public final class ControlPlane {
                 .applyTo(ControllersConfig.defaults(
                         certificates.serverCaPem(),
                         new ClusterSigners(certificates),
-                        List.of(settings.network().clusterCidr().toString()),
-                        settings.nodeName()));
+                        List.of(settings.network().clusterCidr().toString())));
         var tasks = parts.started(
                 "controllers and scheduler",
                 new LeaderTasks(

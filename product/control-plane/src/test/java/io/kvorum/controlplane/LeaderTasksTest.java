@@ -80,7 +80,7 @@ class LeaderTasksTest {
         return new LeaderTasks(
                 new LeaderTasks.ApiAccess(api, keys, keys, keys),
                 ControllersConfig.defaults(
-                        certificates.serverCaPem(), new ClusterSigners(certificates), List.of("10.42.0.0/16"), "box"),
+                        certificates.serverCaPem(), new ClusterSigners(certificates), List.of("10.42.0.0/16")),
                 SchedulerConfig.defaults(new SecureRandom(), "box", new DeviceExpressions()),
                 further,
                 CLOCK);

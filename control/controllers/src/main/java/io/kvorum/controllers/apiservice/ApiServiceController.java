@@ -9,6 +9,7 @@ import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.ServiceReference;
 import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSlice;
 import io.fabric8.kubernetes.client.KubernetesClientException;
+import io.kvorum.client.ApiErrors;
 import io.kvorum.client.Informer;
 import io.kvorum.client.ObjectKey;
 import io.kvorum.client.Result;
@@ -97,7 +98,7 @@ public final class ApiServiceController extends KeyedController {
                     ? Availability.failedDiscovery("bad status from %s: 404".formatted(path))
                     : Availability.PASSED;
         } catch (KubernetesClientException e) {
-            String why = e.getStatus() == null ? e.getMessage() : e.getStatus().getMessage();
+            String why = ApiErrors.message(e);
             return Availability.failedDiscovery("failing or missing response from %s: %s".formatted(path, why));
         }
     }

@@ -7,14 +7,16 @@ import io.fabric8.kubernetes.api.model.autoscaling.v2.HorizontalPodAutoscalerSpe
 import io.fabric8.kubernetes.api.model.autoscaling.v2.HorizontalPodAutoscalerStatus;
 import io.fabric8.kubernetes.api.model.autoscaling.v2.MetricSpec;
 import io.fabric8.kubernetes.client.KubernetesClientException;
+import io.kvorum.client.ApiErrors;
 import io.kvorum.client.Informer;
 import io.kvorum.client.ObjectKey;
 import io.kvorum.client.Result;
 import io.kvorum.controllers.ControllerContext;
 import io.kvorum.controllers.KeyedController;
+import io.kvorum.controllers.ScaleTarget;
+import io.kvorum.controllers.ScaleTarget.Scaled;
 import io.kvorum.controllers.Values;
 import io.kvorum.controllers.autoscaler.Metrics.Proposal;
-import io.kvorum.controllers.autoscaler.ScaleTarget.Scaled;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -74,9 +76,9 @@ public final class AutoscalerController extends KeyedController {
                     "the HPA controller was able to get the target's current scale");
             scale(key, autoscaler, scaled, report);
         } catch (MetricUnavailable | KubernetesClientException e) {
-            String message = "the HPA controller was unable to get the target's current scale: " + e.getMessage();
+            String message = "the HPA controller was unable to get the target's current scale: " + ApiErrors.message(e);
             report.condition("AbleToScale", false, "FailedGetScale", message);
-            context.events().warning(autoscaler, "FailedGetScale", String.valueOf(e.getMessage()));
+            context.events().warning(autoscaler, "FailedGetScale", ApiErrors.message(e));
         }
         write(autoscaler, report);
         return Result.again(PERIOD);

@@ -6,6 +6,7 @@ import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.autoscaling.v2.MetricIdentifier;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
+import io.kvorum.client.ApiErrors;
 import io.kvorum.client.Json;
 import io.kvorum.controllers.Values;
 import io.kvorum.model.GoDuration;
@@ -111,7 +112,7 @@ record MetricsApi(KubernetesClient client) {
             Json.parse(answer).path("items").forEach(items::add);
             return items;
         } catch (KubernetesClientException e) {
-            throw new MetricUnavailable("unable to fetch metrics from %s: %s".formatted(what, e.getMessage()));
+            throw new MetricUnavailable("unable to fetch metrics from %s: %s".formatted(what, ApiErrors.message(e)));
         }
     }
 

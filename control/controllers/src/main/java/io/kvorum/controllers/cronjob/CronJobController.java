@@ -7,6 +7,8 @@ import io.fabric8.kubernetes.api.model.batch.v1.CronJobStatus;
 import io.fabric8.kubernetes.api.model.batch.v1.CronJobStatusBuilder;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.api.model.batch.v1.JobBuilder;
+import io.fabric8.kubernetes.client.KubernetesClientException;
+import io.kvorum.client.ApiErrors;
 import io.kvorum.client.EventRecorder;
 import io.kvorum.client.Informer;
 import io.kvorum.client.ObjectApi;
@@ -20,15 +22,20 @@ import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
+import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Starts a CronJob's Jobs when they are due and removes old ones. Reads CronJobs and Jobs; writes Jobs and the status. */
 public final class CronJobController extends KeyedController {
     private static final String SCHEDULED_AT = "batch.kubernetes.io/cronjob-scheduled-timestamp";
+
+    private static final int TOO_MANY_MISSED = 100;
 
     private final ControllerContext context;
     private final ZoneId serverZone;
@@ -42,33 +49,53 @@ public final class CronJobController extends KeyedController {
         this.serverZone = serverZone;
         this.cronJobs = context.informers().of(CronJob.class);
         this.jobs = context.informers().of(Job.class);
-        follow(cronJobs);
+        cronJobs.onChange(this::cronJobChanged);
         followOwners(jobs, "CronJob");
+    }
+
+    /** A new schedule applies from its next time on. Its earlier times are not missed runs. */
+    private void cronJobChanged(@Nullable CronJob before, @Nullable CronJob after) {
+        if (after == null) {
+            return;
+        }
+        boolean isRescheduled = before != null
+                && !(Objects.equals(
+                                before.getSpec().getSchedule(), after.getSpec().getSchedule())
+                        && Objects.equals(
+                                before.getSpec().getTimeZone(), after.getSpec().getTimeZone()));
+        if (isRescheduled) {
+            schedule(after)
+                    .flatMap(schedule ->
+                            untilNext(after, schedule, context.clock().instant()))
+                    .ifPresent(wait -> enqueueAfter(ObjectKey.of(after), wait));
+        } else {
+            enqueue(ObjectKey.of(after));
+        }
+    }
+
+    private static Optional<Duration> untilNext(CronJob cronJob, Schedule schedule, Instant now) {
+        return schedule.next(lastTime(cronJob), now)
+                .map(next -> Duration.between(now, next).plusMillis(100));
     }
 
     @Override
     protected Result reconcile(ObjectKey key) {
         Optional<CronJob> found = cronJobs.find(key);
-        if (found.isEmpty() || found.get().getMetadata().getDeletionTimestamp() != null) {
+        if (found.isEmpty()) {
             return Result.done();
         }
-        CronJob cronJob = found.get();
-        List<Job> mine = jobs.controlledBy(cronJob.getMetadata().getUid());
-        CronJobStatus status = withEnded(cronJob, mine);
-        removeOld(cronJob, mine);
-        Optional<Schedule> readable = schedule(cronJob);
-        if (readable.isEmpty()) {
-            write(cronJob, status);
+        List<Job> mine = jobs.controlledBy(found.get().getMetadata().getUid());
+        List<Job> expired = expired(found.get(), mine);
+        CronJob cronJob = write(found.get(), observed(found.get(), mine, expired));
+        expired.forEach(job -> delete(cronJob, job));
+        if (cronJob.getMetadata().getDeletionTimestamp() != null
+                || Values.isTrue(cronJob.getSpec().getSuspend())) {
             return Result.done();
         }
-        Schedule schedule = readable.get();
         Instant now = context.clock().instant();
-        if (!Values.isTrue(cronJob.getSpec().getSuspend())) {
-            status = startIfDue(cronJob, mine, schedule, status, now);
-        }
-        write(cronJob, status);
-        return schedule.next(lastTime(cronJob, status), now)
-                .map(next -> Result.again(Duration.between(now, next).plusMillis(100)))
+        return schedule(cronJob)
+                .flatMap(schedule -> untilNext(startIfDue(cronJob, schedule, now), schedule, now))
+                .map(Result::again)
                 .orElse(Result.done());
     }
 
@@ -88,99 +115,152 @@ public final class CronJobController extends KeyedController {
         return Optional.empty();
     }
 
-    private static Instant lastTime(CronJob cronJob, CronJobStatus status) {
-        return status.getLastScheduleTime() == null
-                ? Values.time(cronJob.getMetadata().getCreationTimestamp())
-                : Values.time(status.getLastScheduleTime());
+    private static CronJobStatus status(CronJob cronJob) {
+        return cronJob.getStatus() == null ? new CronJobStatus() : cronJob.getStatus();
     }
 
-    /** Only the latest missed time is made up for, and only within the starting deadline. */
-    private CronJobStatus startIfDue(
-            CronJob cronJob, List<Job> mine, Schedule schedule, CronJobStatus status, Instant now) {
-        Optional<Instant> due = schedule.latest(lastTime(cronJob, status), now);
-        if (due.isEmpty()) {
-            return status;
-        }
+    private static Instant lastTime(CronJob cronJob) {
+        return Values.time(Values.or(
+                status(cronJob).getLastScheduleTime(), cronJob.getMetadata().getCreationTimestamp()));
+    }
+
+    /** Starts only the latest missed run, and only within the starting deadline. Returns the CronJob with its new status. */
+    private CronJob startIfDue(CronJob cronJob, Schedule schedule, Instant now) {
+        Instant since = lastTime(cronJob);
         Long deadline = cronJob.getSpec().getStartingDeadlineSeconds();
-        if (deadline != null && due.get().plusSeconds(deadline).isBefore(now)) {
-            context.events().warning(cronJob, "MissSchedule", "Missed scheduled time to start a job: " + due.get());
-            return status;
+        Instant earliest =
+                deadline != null && deadline < Duration.between(since, now).toSeconds()
+                        ? now.minusSeconds(deadline)
+                        : since;
+        Optional<Instant> due = schedule.latest(since, now).filter(earliest::isBefore);
+        if (due.isEmpty() || isStale(cronJob)) {
+            return cronJob;
         }
-        List<Job> running = mine.stream().filter(job -> !isFinished(job)).toList();
+        if (hasMissedTooMany(schedule, since, earliest, now)) {
+            context.events()
+                    .warning(
+                            cronJob,
+                            "TooManyMissedTimes",
+                            "too many missed start times. Set or decrease .spec.startingDeadlineSeconds or check clock skew");
+        }
+        List<ObjectReference> active = new ArrayList<>(status(cronJob).getActive());
         String policy = Values.or(cronJob.getSpec().getConcurrencyPolicy(), "Allow");
-        if (policy.equals("Forbid") && !running.isEmpty()) {
+        if (policy.equals("Forbid") && !active.isEmpty()) {
             context.events()
                     .normal(
                             cronJob,
                             "JobAlreadyActive",
                             "Not starting job because prior execution is running and concurrency policy is Forbid");
-            return status;
+            return cronJob;
         }
+        Job wanted = job(cronJob, due.get());
+        active.removeIf(listed -> listed.getName().equals(wanted.getMetadata().getName()));
         if (policy.equals("Replace")) {
-            running.forEach(job -> {
-                context.api().delete(job, ObjectApi.Dependents.BACKGROUND);
-                String name = job.getMetadata().getName();
-                context.events().normal(cronJob, "SuccessfulDelete", "Deleted job " + name);
-            });
+            active.forEach(listed -> fetch(cronJob, listed).ifPresent(job -> delete(cronJob, job)));
+            active.clear();
         }
-        return started(cronJob, due.get(), policy.equals("Replace") ? List.of() : running, status);
+        create(cronJob, wanted).map(EventRecorder::reference).ifPresent(active::add);
+        // Without this write the Job would be unknown to the concurrency policy, so it must not fail on a conflict.
+        return context.api()
+                .changeStatus(
+                        cronJob,
+                        live -> new CronJobBuilder(live)
+                                .editOrNewStatus()
+                                .withLastScheduleTime(Values.text(due.get()))
+                                .withActive(active)
+                                .endStatus()
+                                .build())
+                .orElse(cronJob);
     }
 
-    private CronJobStatus started(CronJob cronJob, Instant due, List<Job> running, CronJobStatus status) {
-        Job wanted = job(cronJob, due);
-        List<ObjectReference> active = new ArrayList<>(
-                running.stream().map(CronJobController::reference).toList());
-        if (context.api().createIfAbsent(wanted)) {
-            String name = wanted.getMetadata().getName();
-            context.events().normal(cronJob, "SuccessfulCreate", "Created job " + name);
-        }
-        context.api()
-                .find(Job.class, ObjectKey.of(wanted))
-                .filter(live -> Owners.isControlledBy(live, cronJob))
-                .ifPresent(live -> active.add(reference(live)));
-        return new CronJobStatusBuilder(status)
-                .withLastScheduleTime(Values.text(due))
-                .withActive(active)
-                .build();
+    /** A stale copy could start a run twice. The event for the newer version triggers another reconciliation. */
+    private boolean isStale(CronJob cronJob) {
+        return context.api()
+                .find(CronJob.class, ObjectKey.of(cronJob))
+                .filter(live -> live.getMetadata()
+                        .getResourceVersion()
+                        .equals(cronJob.getMetadata().getResourceVersion()))
+                .isEmpty();
     }
 
-    private static ObjectReference reference(Job job) {
-        return EventRecorder.reference(job);
+    private static boolean hasMissedTooMany(Schedule schedule, Instant since, Instant earliest, Instant now) {
+        Optional<Instant> time = Optional.of(earliest);
+        for (int missed = 0; missed <= TOO_MANY_MISSED && time.isPresent(); missed++) {
+            time = schedule.next(since, time.get()).filter(next -> !next.isAfter(now));
+        }
+        return time.isPresent();
+    }
+
+    /** Returns the new Job, or an unfinished one that an earlier attempt created. */
+    private Optional<Job> create(CronJob cronJob, Job wanted) {
+        try {
+            Job created = context.api().create(wanted);
+            context.events()
+                    .normal(
+                            cronJob,
+                            "SuccessfulCreate",
+                            "Created job " + created.getMetadata().getName());
+            return Optional.of(created);
+        } catch (KubernetesClientException e) {
+            if (e.getCode() == 409) {
+                return context.api()
+                        .find(Job.class, ObjectKey.of(wanted))
+                        .filter(job -> Owners.isControlledBy(job, cronJob) && !isFinished(job));
+            }
+            if (!ApiErrors.isNamespaceTerminating(e)) {
+                context.events().warning(cronJob, "FailedCreate", "Error creating job: " + ApiErrors.message(e));
+            }
+            throw e;
+        }
+    }
+
+    /** Asks the server, because the informer may not show a new Job yet. */
+    private Optional<Job> fetch(CronJob cronJob, ObjectReference listed) {
+        return context.api()
+                .find(Job.class, new ObjectKey(cronJob.getMetadata().getNamespace(), listed.getName()))
+                .filter(job -> job.getMetadata().getUid().equals(listed.getUid()));
     }
 
     private static Job job(CronJob cronJob, Instant due) {
         var template = cronJob.getSpec().getJobTemplate();
         var metadata = template.getMetadata();
+        ZoneId zone = Schedule.zone(Values.or(cronJob.getSpec().getTimeZone(), "UTC"));
         return new JobBuilder()
                 .withNewMetadata()
                 .withNamespace(cronJob.getMetadata().getNamespace())
                 .withName(cronJob.getMetadata().getName() + "-" + due.getEpochSecond() / 60)
                 .withLabels(metadata == null ? null : metadata.getLabels())
                 .withAnnotations(metadata == null ? null : metadata.getAnnotations())
-                .addToAnnotations(SCHEDULED_AT, Values.text(due))
+                .addToAnnotations(SCHEDULED_AT, DateTimeFormatter.ISO_OFFSET_DATE_TIME.format(due.atZone(zone)))
                 .withOwnerReferences(Owners.controllerReference(cronJob))
                 .endMetadata()
                 .withSpec(template.getSpec())
                 .build();
     }
 
-    private CronJobStatus withEnded(CronJob cronJob, List<Job> mine) {
-        CronJobStatus before = cronJob.getStatus() == null ? new CronJobStatus() : cronJob.getStatus();
-        for (ObjectReference listed : before.getActive()) {
-            mine.stream()
-                    .filter(job -> job.getMetadata().getUid().equals(listed.getUid()) && isFinished(job))
-                    .forEach(job -> context.events()
-                            .normal(
-                                    cronJob,
-                                    "SawCompletedJob",
-                                    "Saw completed job: " + listed.getName() + ", condition: "
-                                            + (isTrue(job, "Complete") ? "Complete" : "Failed")));
-        }
-        List<ObjectReference> active = mine.stream()
-                .filter(job -> !isFinished(job))
-                .sorted(Comparator.comparing(job -> job.getMetadata().getName()))
-                .map(CronJobController::reference)
+    /** Only Jobs that this controller started are active. One that a user created from the template is not. */
+    private CronJobStatus observed(CronJob cronJob, List<Job> mine, List<Job> expired) {
+        CronJobStatus before = status(cronJob);
+        List<ObjectReference> active = before.getActive().stream()
+                .filter(listed -> expired.stream()
+                        .noneMatch(job -> job.getMetadata().getUid().equals(listed.getUid())))
+                .filter(listed -> isStillActive(cronJob, listed, mine))
                 .toList();
+        mine.stream()
+                .filter(job ->
+                        !isFinished(job) && job.getMetadata().getDeletionTimestamp() == null && !isListed(cronJob, job))
+                .filter(job -> context.api()
+                        .find(CronJob.class, ObjectKey.of(cronJob))
+                        .filter(live -> !isListed(live, job))
+                        .isPresent())
+                .filter(job -> fetch(cronJob, EventRecorder.reference(job)).isPresent())
+                .forEach(job -> context.events()
+                        .warning(
+                                cronJob,
+                                "UnexpectedJob",
+                                "Saw a job that the controller did not create or forgot: "
+                                        + job.getMetadata().getName()));
+
         Optional<String> succeeded = mine.stream()
                 .filter(job -> isTrue(job, "Complete"))
                 .map(job -> Values.or(job.getStatus().getCompletionTime(), ""))
@@ -191,22 +271,54 @@ public final class CronJobController extends KeyedController {
         return status.build();
     }
 
-    private void removeOld(CronJob cronJob, List<Job> mine) {
-        Integer successes = cronJob.getSpec().getSuccessfulJobsHistoryLimit();
-        Integer failures = cronJob.getSpec().getFailedJobsHistoryLimit();
-        removeBeyond(cronJob, mine, job -> isTrue(job, "Complete"), Values.or(successes, 3));
-        removeBeyond(cronJob, mine, job -> isTrue(job, "Failed"), Values.or(failures, 1));
+    private static boolean isListed(CronJob cronJob, Job job) {
+        return status(cronJob).getActive().stream()
+                .anyMatch(listed -> job.getMetadata().getUid().equals(listed.getUid()));
     }
 
-    private void removeBeyond(CronJob cronJob, List<Job> mine, Predicate<Job> which, int kept) {
+    private boolean isStillActive(CronJob cronJob, ObjectReference listed, List<Job> mine) {
+        Optional<Job> found = mine.stream()
+                .filter(job -> job.getMetadata().getUid().equals(listed.getUid()))
+                .findFirst()
+                .or(() -> fetch(cronJob, listed));
+        if (found.isEmpty()) {
+            context.events().normal(cronJob, "MissingJob", "Active job went missing: " + listed.getName());
+            return false;
+        }
+        if (isFinished(found.get())) {
+            String condition = isTrue(found.get(), "Complete") ? "Complete" : "Failed";
+            context.events()
+                    .normal(
+                            cronJob,
+                            "SawCompletedJob",
+                            "Saw completed job: " + listed.getName() + ", condition: " + condition);
+            return false;
+        }
+        return true;
+    }
+
+    /** The finished Jobs beyond the history limits. */
+    private static List<Job> expired(CronJob cronJob, List<Job> mine) {
+        int successes = Values.or(cronJob.getSpec().getSuccessfulJobsHistoryLimit(), 3);
+        int failures = Values.or(cronJob.getSpec().getFailedJobsHistoryLimit(), 1);
+        return Stream.concat(beyond(mine, "Complete", successes), beyond(mine, "Failed", failures))
+                .toList();
+    }
+
+    private static Stream<Job> beyond(List<Job> mine, String condition, int kept) {
+
         List<Job> oldestFirst = mine.stream()
-                .filter(which)
+                .filter(job -> isTrue(job, condition))
                 .filter(job -> job.getMetadata().getDeletionTimestamp() == null)
                 .sorted(Comparator.comparing(
-                        job -> Values.time(job.getMetadata().getCreationTimestamp())))
+                                (Job job) -> Values.time(job.getStatus().getStartTime()))
+                        .thenComparing(job -> job.getMetadata().getName()))
                 .toList();
-        for (Job job : oldestFirst.subList(0, Math.max(0, oldestFirst.size() - kept))) {
-            context.api().delete(job, ObjectApi.Dependents.BACKGROUND);
+        return oldestFirst.stream().limit(Math.max(0, oldestFirst.size() - kept));
+    }
+
+    private void delete(CronJob cronJob, Job job) {
+        if (context.api().delete(job, ObjectApi.Dependents.BACKGROUND)) {
             context.events()
                     .normal(
                             cronJob,
@@ -215,19 +327,12 @@ public final class CronJobController extends KeyedController {
         }
     }
 
-    private void write(CronJob cronJob, CronJobStatus status) {
-        if (!withoutVersions(status)
-                .equals(cronJob.getStatus() == null ? null : withoutVersions(cronJob.getStatus()))) {
-            context.api()
-                    .updateStatus(new CronJobBuilder(cronJob).withStatus(status).build());
-        }
-    }
-
-    /** A running Job's own changes are no news for the list of active ones. */
-    private static CronJobStatus withoutVersions(CronJobStatus status) {
-        CronJobStatus copy = new CronJobStatusBuilder(status).build();
-        copy.getActive().forEach(reference -> reference.setResourceVersion(null));
-        return copy;
+    private CronJob write(CronJob cronJob, CronJobStatus status) {
+        return status.equals(status(cronJob))
+                ? cronJob
+                : context.api()
+                        .updateStatus(
+                                new CronJobBuilder(cronJob).withStatus(status).build());
     }
 
     private static boolean isFinished(Job job) {

@@ -1,12 +1,9 @@
 package io.kvorum.controllers.daemonset;
 
+import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.NodeSelector;
 import io.fabric8.kubernetes.api.model.NodeSelectorBuilder;
-import io.fabric8.kubernetes.api.model.NodeSelectorRequirement;
-import io.fabric8.kubernetes.api.model.NodeSelectorRequirementBuilder;
-import io.fabric8.kubernetes.api.model.NodeSelectorTerm;
-import io.fabric8.kubernetes.api.model.NodeSelectorTermBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.PodSpec;
@@ -25,6 +22,8 @@ import io.kvorum.controllers.ControllerContext;
 import io.kvorum.controllers.Expectations;
 import io.kvorum.controllers.IntOrPercent;
 import io.kvorum.controllers.KeyedController;
+import io.kvorum.controllers.MinReady;
+import io.kvorum.controllers.PodControl;
 import io.kvorum.controllers.PodTemplates;
 import io.kvorum.controllers.TemplateHistory;
 import io.kvorum.controllers.Values;
@@ -44,6 +43,8 @@ import java.util.stream.Collectors;
  * revisions; writes pods, revisions and the DaemonSets' status.
  */
 public final class DaemonSetController extends KeyedController {
+    private static final String TEMPLATE_GENERATION = "deprecated.daemonset.template.generation";
+
     private final ControllerContext context;
     private final Informer<DaemonSet> daemonSets;
     private final Informer<Pod> pods;
@@ -51,6 +52,8 @@ public final class DaemonSetController extends KeyedController {
     private final TemplateHistory history;
     private final Claims claims;
     private final Expectations expectations = new Expectations(this::enqueueAfter);
+    private final PodControl podControl;
+    private final FailedPodBackoff backoff = new FailedPodBackoff(System::nanoTime);
 
     public DaemonSetController(ControllerContext context) {
         super("daemonset", 2);
@@ -60,7 +63,12 @@ public final class DaemonSetController extends KeyedController {
         this.nodes = context.informers().of(Node.class);
         this.history = new TemplateHistory(context.api(), context.informers().of(ControllerRevision.class));
         this.claims = new Claims(context.api());
+        this.podControl = new PodControl(context, expectations);
         follow(daemonSets);
+        Informer<ControllerRevision> revisions = context.informers().of(ControllerRevision.class);
+        followOwners(revisions, "DaemonSet");
+        followOrphans(revisions, daemonSets, DaemonSetController::selects);
+        followOrphans(pods, daemonSets, DaemonSetController::selects);
         pods.onChange((before, after) -> podChanged(expectations, "DaemonSet", before, after));
         nodes.onChange((before, after) -> {
             boolean matters = before == null
@@ -75,11 +83,17 @@ public final class DaemonSetController extends KeyedController {
         });
     }
 
+    private static boolean selects(DaemonSet set, HasMetadata object) {
+        return LabelSelectors.matches(
+                set.getSpec().getSelector(), object.getMetadata().getLabels());
+    }
+
     @Override
     protected Result reconcile(ObjectKey key) {
         Optional<DaemonSet> found = daemonSets.find(key);
         if (found.isEmpty()) {
             expectations.forget(key);
+            backoff.forget(key);
             return Result.done();
         }
         DaemonSet set = found.get();
@@ -87,17 +101,22 @@ public final class DaemonSetController extends KeyedController {
             return Result.done();
         }
         boolean isUpToDate = expectations.areMet(key);
-        List<Pod> mine = claims.settle(
-                set,
-                pods.inNamespace(key.namespace()),
-                pod -> LabelSelectors.matches(
-                        set.getSpec().getSelector(), pod.getMetadata().getLabels()));
+        List<Pod> mine = claims.settle(set, pods.claimableBy(set), pod -> selects(set, pod));
         ControllerRevision current = history.current(set, set.getSpec().getTemplate());
         Map<String, List<Pod>> byNode = mine.stream()
+                .filter(pod -> !(PodState.isDeleting(pod) && PodState.isFinished(pod)))
+                .sorted(Comparator.comparing((Pod pod) -> !PodState.isScheduled(pod))
+                        .thenComparing(pod -> Values.time(pod.getMetadata().getCreationTimestamp())))
                 .collect(Collectors.groupingBy(DaemonSetController::target, TreeMap::new, Collectors.toList()));
-        if (isUpToDate && !manage(key, set, byNode, TemplateHistory.hash(current))) {
-            update(key, set, byNode, TemplateHistory.hash(current));
+        MinReady minReady = MinReady.of(set.getSpec().getMinReadySeconds(), context.clock());
+        try {
+            if (isUpToDate && !manage(set, byNode, TemplateHistory.hash(current))) {
+                update(set, byNode, TemplateHistory.hash(current));
+            }
+        } finally {
+            report(set, byNode, TemplateHistory.hash(current));
         }
+
         Set<String> used = mine.stream()
                 .map(pod -> Values.or(pod.getMetadata().getLabels()).getOrDefault(TemplateHistory.HASH_LABEL, ""))
                 .collect(Collectors.toSet());
@@ -106,7 +125,7 @@ public final class DaemonSetController extends KeyedController {
                 set,
                 revision -> used.contains(TemplateHistory.hash(revision)),
                 Values.or(set.getSpec().getRevisionHistoryLimit(), 10));
-        return report(set, byNode, TemplateHistory.hash(current));
+        return minReady.nextChange(mine);
     }
 
     /** The node a pod runs on or is bound for. */
@@ -127,7 +146,7 @@ public final class DaemonSetController extends KeyedController {
     }
 
     /** Returns whether it changed anything, of which the pods at hand know nothing yet. */
-    private boolean manage(ObjectKey key, DaemonSet set, Map<String, List<Pod>> byNode, String hash) {
+    private boolean manage(DaemonSet set, Map<String, List<Pod>> byNode, String hash) {
         PodSpec spec = set.getSpec().getTemplate().getSpec();
         List<Pod> unwanted = new ArrayList<>();
         List<String> missing = new ArrayList<>();
@@ -138,22 +157,41 @@ public final class DaemonSetController extends KeyedController {
                 unwanted.addAll(here);
                 continue;
             }
-            List<Pod> failed = here.stream().filter(PodState::isFinished).toList();
-            List<Pod> living = here.stream()
-                    .filter(PodState::isActive)
-                    .sorted(Comparator.comparing(
-                            pod -> Values.time(pod.getMetadata().getCreationTimestamp())))
-                    .toList();
-            unwanted.addAll(failed);
+            List<Pod> living = here.stream().filter(PodState::isActive).toList();
+            here.stream()
+                    .filter(pod -> PodState.isFinished(pod) && mayReplace(set, pod))
+                    .forEach(unwanted::add);
             unwanted.addAll(RollingUpdate.superfluous(living, isSurging, pod -> hasHash(pod, hash)));
-            if (here.isEmpty() && NodeFit.shouldRun(spec, node)) {
+            boolean isVacant = here.stream().allMatch(pod -> isSurging && PodState.isDeleting(pod));
+            if (isVacant && NodeFit.shouldRun(spec, node)) {
                 missing.add(node.getMetadata().getName());
             }
         }
+        byNode.forEach((node, here) -> {
+            if (!node.isEmpty() && nodes.find(ObjectKey.ofCluster(node)).isEmpty()) {
+                here.stream().filter(pod -> !PodState.isScheduled(pod)).forEach(unwanted::add);
+            }
+        });
         unwanted.removeIf(PodState::isDeleting);
-        delete(key, set, unwanted);
-        missing.forEach(node -> create(key, set, node, hash));
+        unwanted.forEach(pod -> podControl.delete(set, pod));
+        missing.forEach(node -> create(set, node, hash));
         return !unwanted.isEmpty() || !missing.isEmpty();
+    }
+
+    /** Failed pods are replaced with a back-off, because a kubelet may reject each new pod at once. */
+    private boolean mayReplace(DaemonSet set, Pod finished) {
+        String place = " daemon pod " + ObjectKey.of(finished) + " on node " + target(finished);
+        if (PodState.phase(finished).equals("Succeeded")) {
+            context.events().normal(set, "SucceededDaemonPod", "Found succeeded" + place + ", will try to delete it");
+            return true;
+        }
+        Duration wait = backoff.acquire(set, target(finished));
+        if (wait.isPositive()) {
+            enqueueAfter(ObjectKey.of(set), wait);
+            return false;
+        }
+        context.events().warning(set, "FailedDaemonPod", "Found failed" + place + ", will try to kill it");
+        return true;
     }
 
     private List<Node> sortedNodes() {
@@ -162,74 +200,45 @@ public final class DaemonSetController extends KeyedController {
                 .toList();
     }
 
-    private void create(ObjectKey key, DaemonSet set, String node, String hash) {
+    private void create(DaemonSet set, String node, String hash) {
         Pod template = PodTemplates.pod(set, set.getSpec().getTemplate());
         Pod pod = new PodBuilder(template)
                 .editMetadata()
                 .addToLabels(TemplateHistory.HASH_LABEL, hash)
                 .addToLabels(
                         "pod-template-generation",
-                        Long.toString(Values.or(set.getMetadata().getGeneration(), 1L)))
+                        Values.or(set.getMetadata().getAnnotations())
+                                .getOrDefault(
+                                        TEMPLATE_GENERATION,
+                                        Long.toString(
+                                                Values.or(set.getMetadata().getGeneration(), 1L))))
                 .endMetadata()
                 .editSpec()
                 .withTolerations(NodeFit.tolerations(template.getSpec()))
                 .editOrNewAffinity()
                 .editOrNewNodeAffinity()
-                .withRequiredDuringSchedulingIgnoredDuringExecution(pinned(template.getSpec(), node))
+                .withRequiredDuringSchedulingIgnoredDuringExecution(pinned(node))
                 .endNodeAffinity()
                 .endAffinity()
                 .endSpec()
                 .build();
-        expectations.expectCreation(key);
-        try {
-            Pod created = context.api().create(pod);
-            context.events()
-                    .normal(
-                            set,
-                            "SuccessfulCreate",
-                            "Created pod: " + created.getMetadata().getName());
-        } catch (RuntimeException e) {
-            expectations.creationEnded(key);
-            context.events().warning(set, "FailedCreate", "Error creating: " + e.getMessage());
-            throw e;
-        }
+        podControl.create(set, pod);
     }
 
-    /** The template's own terms, each narrowed down to the one node. */
-    private static NodeSelector pinned(PodSpec spec, String node) {
-        NodeSelectorRequirement name = new NodeSelectorRequirementBuilder()
+    /** Replaces the template's required terms, which this controller has already checked against the node. */
+    private static NodeSelector pinned(String node) {
+        return new NodeSelectorBuilder()
+                .addNewNodeSelectorTerm()
+                .addNewMatchField()
                 .withKey("metadata.name")
                 .withOperator("In")
                 .withValues(node)
-                .build();
-        List<NodeSelectorTerm> terms = Optional.ofNullable(spec.getAffinity())
-                .map(affinity -> affinity.getNodeAffinity())
-                .map(affinity -> affinity.getRequiredDuringSchedulingIgnoredDuringExecution())
-                .map(NodeSelector::getNodeSelectorTerms)
-                .filter(given -> !given.isEmpty())
-                .orElse(List.of(new NodeSelectorTerm()));
-        return new NodeSelectorBuilder()
-                .withNodeSelectorTerms(terms.stream()
-                        .map(term -> new NodeSelectorTermBuilder(term)
-                                .withMatchFields(name)
-                                .build())
-                        .toList())
+                .endMatchField()
+                .endNodeSelectorTerm()
                 .build();
     }
 
-    private void delete(ObjectKey key, DaemonSet set, List<Pod> unwanted) {
-        for (Pod pod : unwanted) {
-            if (expectations.delete(key, pod, context.api())) {
-                context.events()
-                        .normal(
-                                set,
-                                "SuccessfulDelete",
-                                "Deleted pod: " + pod.getMetadata().getName());
-            }
-        }
-    }
-
-    private void update(ObjectKey key, DaemonSet set, Map<String, List<Pod>> byNode, String hash) {
+    private void update(DaemonSet set, Map<String, List<Pod>> byNode, String hash) {
         var strategy = set.getSpec().getUpdateStrategy();
         if (strategy != null && "OnDelete".equals(strategy.getType())) {
             return;
@@ -246,8 +255,8 @@ public final class DaemonSetController extends KeyedController {
                 "1");
         RollingUpdate update =
                 surge > 0 ? RollingUpdate.surging(places, surge) : RollingUpdate.replacing(places, unavailable);
-        delete(key, set, update.outdated());
-        update.surging().forEach(node -> create(key, set, node, hash));
+        update.outdated().forEach(pod -> podControl.delete(set, pod));
+        update.surging().forEach(node -> create(set, node, hash));
     }
 
     private RollingUpdate.Place place(DaemonSet set, String node, List<Pod> pods, String hash) {
@@ -278,8 +287,7 @@ public final class DaemonSetController extends KeyedController {
     }
 
     private boolean isAvailable(DaemonSet set, Pod pod) {
-        Duration minimum = Duration.ofSeconds(Values.or(set.getSpec().getMinReadySeconds(), 0));
-        return PodState.isAvailable(pod, minimum, context.clock().instant());
+        return MinReady.of(set.getSpec().getMinReadySeconds(), context.clock()).isAvailable(pod);
     }
 
     private List<String> desired(DaemonSet set) {
@@ -289,7 +297,7 @@ public final class DaemonSetController extends KeyedController {
                 .toList();
     }
 
-    private Result report(DaemonSet set, Map<String, List<Pod>> byNode, String hash) {
+    private void report(DaemonSet set, Map<String, List<Pod>> byNode, String hash) {
         Set<String> desired = Set.copyOf(desired(set));
         int scheduled = 0;
         int misscheduled = 0;
@@ -297,36 +305,31 @@ public final class DaemonSetController extends KeyedController {
         int available = 0;
         int updated = 0;
         for (Map.Entry<String, List<Pod>> entry : byNode.entrySet()) {
-            List<Pod> living =
-                    entry.getValue().stream().filter(PodState::isActive).toList();
-            if (living.isEmpty()) {
-                continue;
-            }
             if (!desired.contains(entry.getKey())) {
-                misscheduled++;
+                misscheduled += nodes.find(ObjectKey.ofCluster(entry.getKey())).isPresent() ? 1 : 0;
                 continue;
             }
+            Pod oldest = entry.getValue().getFirst();
             scheduled++;
-            ready += living.stream().anyMatch(PodState::isReady) ? 1 : 0;
-            available += living.stream().anyMatch(pod -> isAvailable(set, pod)) ? 1 : 0;
-            updated += living.stream().anyMatch(pod -> hasHash(pod, hash)) ? 1 : 0;
+            ready += PodState.isReady(oldest) ? 1 : 0;
+            available += isAvailable(set, oldest) ? 1 : 0;
+            updated += hasHash(oldest, hash) ? 1 : 0;
         }
+
         DaemonSetStatus before = set.getStatus() == null ? new DaemonSetStatus() : set.getStatus();
         DaemonSetStatus status = new DaemonSetStatusBuilder(before)
                 .withDesiredNumberScheduled(desired.size())
                 .withCurrentNumberScheduled(scheduled)
                 .withNumberMisscheduled(misscheduled)
                 .withNumberReady(ready)
-                .withNumberAvailable(available)
-                .withNumberUnavailable(desired.size() - available)
-                .withUpdatedNumberScheduled(updated)
+                .withNumberAvailable(Values.omitZero(available))
+                .withNumberUnavailable(Values.omitZero(desired.size() - available))
+                .withUpdatedNumberScheduled(Values.omitZero(updated))
                 .withObservedGeneration(set.getMetadata().getGeneration())
                 .build();
         if (!status.equals(before)) {
             context.api()
                     .updateStatus(new DaemonSetBuilder(set).withStatus(status).build());
         }
-        int wait = Values.or(set.getSpec().getMinReadySeconds(), 0);
-        return wait > 0 && ready != available ? Result.again(Duration.ofSeconds(wait)) : Result.done();
     }
 }

@@ -40,6 +40,10 @@ final class NodeFit {
                 .withOperator("Exists")
                 .withEffect(effect)
                 .build();
+        all.replaceAll(given ->
+                key.equals(given.getKey()) && effect.equals(given.getEffect()) && "Exists".equals(given.getOperator())
+                        ? added
+                        : given);
         if (!all.contains(added)) {
             all.add(added);
         }

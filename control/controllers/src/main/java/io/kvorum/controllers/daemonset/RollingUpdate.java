@@ -1,6 +1,7 @@
 package io.kvorum.controllers.daemonset;
 
 import io.fabric8.kubernetes.api.model.Pod;
+import io.kvorum.client.PodState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -38,7 +39,8 @@ record RollingUpdate(List<Pod> outdated, List<String> surging) {
             if (place.old.isEmpty()) {
                 continue;
             }
-            if (place.isNewAvailable) {
+            boolean isOldUnready = !place.isOldAvailable && !PodState.isReady(place.old.get());
+            if (place.isNewAvailable || (place.hasNew && isOldUnready)) {
                 outdated.add(place.old.get());
             } else if (place.hasNew) {
                 doubled += place.isOldAvailable ? 1 : 0;

@@ -8,6 +8,7 @@ import io.fabric8.kubernetes.api.model.apps.DeploymentStatus;
 import io.fabric8.kubernetes.api.model.apps.ReplicaSet;
 import io.fabric8.kubernetes.api.model.apps.ReplicaSetBuilder;
 import io.fabric8.kubernetes.client.KubernetesClientException;
+import io.kvorum.client.ApiErrors;
 import io.kvorum.client.Informer;
 import io.kvorum.client.LabelSelectors;
 import io.kvorum.client.ObjectApi;
@@ -51,23 +52,18 @@ public final class DeploymentController extends KeyedController {
         this.claims = new Claims(context.api());
         follow(deployments);
         followOwners(replicaSets, "Deployment");
-        replicaSets.onChange((before, after) -> {
-            if (after != null && Owners.controllerOf(after).isEmpty()) {
-                enqueueAdopters(after);
-            }
-        });
+        followOrphans(replicaSets, deployments, DeploymentController::selects);
+
         pods.onChange((before, after) -> {
-            if (after == null && before != null) {
+            if (before != null && (after == null || PodState.isFinished(after))) {
                 enqueueRecreating(before); // the last old pod's end lets the new ones start
             }
         });
     }
 
-    private void enqueueAdopters(ReplicaSet orphan) {
-        deployments.inNamespace(orphan.getMetadata().getNamespace()).stream()
-                .filter(deployment -> LabelSelectors.matches(
-                        deployment.getSpec().getSelector(), orphan.getMetadata().getLabels()))
-                .forEach(deployment -> enqueue(ObjectKey.of(deployment)));
+    private static boolean selects(Deployment deployment, ReplicaSet set) {
+        return LabelSelectors.matches(
+                deployment.getSpec().getSelector(), set.getMetadata().getLabels());
     }
 
     private void enqueueRecreating(Pod gone) {
@@ -89,49 +85,49 @@ public final class DeploymentController extends KeyedController {
             return Result.done(); // gone, or a selector that takes everything, which the API refuses
         }
         Deployment deployment = found.get();
-        List<ReplicaSet> sets = claims.settle(
-                deployment,
-                replicaSets.inNamespace(key.namespace()),
-                set -> LabelSelectors.matches(
-                        deployment.getSpec().getSelector(), set.getMetadata().getLabels()));
+        List<ReplicaSet> sets =
+                claims.settle(deployment, replicaSets.claimableBy(deployment), set -> selects(deployment, set));
+
         Optional<ReplicaSet> current = Revisions.current(deployment, sets);
         if (deployment.getMetadata().getDeletionTimestamp() != null) {
             return report(deployment, current, sets, Progress.counted(deployment, current, sets, now()));
         }
-        if (Values.isTrue(deployment.getSpec().getPaused())) {
-            return pause(deployment, current, sets);
+        Optional<DeploymentStatus> toggled = Progress.pausedOrResumed(deployment, now());
+        if (toggled.isPresent()) {
+            // The write triggers the next reconciliation.
+            context.api()
+                    .updateStatus(new DeploymentBuilder(deployment)
+                            .withStatus(toggled.get())
+                            .build());
+            return Result.done();
         }
-        if (isRescaled(deployment, sets)) {
+        if (Values.isTrue(deployment.getSpec().getPaused()) || isRescaled(deployment, sets)) {
             return rescale(deployment, current, sets);
         }
+
         return Rollout.isRolling(deployment) ? roll(deployment, current, sets) : recreate(deployment, current, sets);
     }
 
-    private Result pause(Deployment deployment, Optional<ReplicaSet> current, List<ReplicaSet> sets) {
-        apply(deployment, sets, Rollout.rescale(deployment, current, without(sets, current)));
-        DeploymentStatus status = Progress.counted(deployment, current, sets, now());
-        boolean isTold = Progress.condition(status, Progress.PROGRESSING)
-                .filter(condition -> "DeploymentPaused".equals(condition.getReason()))
-                .isPresent();
-        if (Progress.hasDeadline(deployment) && !isTold && !isTimedOut(status)) {
-            status = Progress.with(
-                    status, Progress.PROGRESSING, "Unknown", "DeploymentPaused", "Deployment is paused", now());
+    /** Applies the number of replicas without advancing the rollout. */
+    private Result rescale(Deployment deployment, Optional<ReplicaSet> found, List<ReplicaSet> sets) {
+        Optional<ReplicaSet> current = found.map(_ -> currentOrNew(deployment, found, sets));
+        List<ReplicaSet> old = without(sets, current);
+        List<ReplicaSet> all = current.map(set -> with(old, set)).orElse(old);
+        Map<String, Integer> counts = Rollout.rescale(deployment, current, old).replicas();
+        for (ReplicaSet set : all) {
+            int count = counts.getOrDefault(set.getMetadata().getName(), Rollout.count(set));
+            if (count != Rollout.count(set) || isRescaled(deployment, List.of(set))) {
+                scale(deployment, set, count);
+            }
         }
-        return report(deployment, current, sets, status);
-    }
-
-    private static boolean isTimedOut(DeploymentStatus status) {
-        return Progress.condition(status, Progress.PROGRESSING)
-                .filter(condition -> Progress.TIMED_OUT.equals(condition.getReason()))
-                .isPresent();
-    }
-
-    private Result rescale(Deployment deployment, Optional<ReplicaSet> current, List<ReplicaSet> sets) {
-        apply(deployment, sets, Rollout.rescale(deployment, current, without(sets, current)));
-        for (ReplicaSet set : sets) {
-            annotate(deployment, set, Revisions.of(set));
+        if (Values.isTrue(deployment.getSpec().getPaused())) {
+            removeHistory(
+                    deployment,
+                    old.stream()
+                            .filter(set -> !counts.containsKey(set.getMetadata().getName()))
+                            .toList());
         }
-        return report(deployment, current, sets, Progress.counted(deployment, current, sets, now()));
+        return report(deployment, current, all, Progress.counted(deployment, current, all, now()));
     }
 
     private Result roll(Deployment deployment, Optional<ReplicaSet> found, List<ReplicaSet> sets) {
@@ -216,15 +212,16 @@ public final class DeploymentController extends KeyedController {
         try {
             return context.api().create(wanted);
         } catch (KubernetesClientException e) {
-            if (e.getCode() != 409) {
-                context.events()
-                        .warning(
-                                deployment,
-                                "ReplicaSetCreateError",
-                                "Failed to create new replica set: " + e.getMessage());
-                throw e;
+            if (e.getCode() == 409) {
+                return existingOrCollision(deployment, wanted);
             }
-            return existingOrCollision(deployment, wanted);
+            if (!ApiErrors.isNamespaceTerminating(e)) {
+                String message = "Failed to create new replica set \"%s\": %s"
+                        .formatted(wanted.getMetadata().getName(), ApiErrors.message(e));
+                context.events().warning(deployment, "ReplicaSetCreateError", message);
+                setProgress(deployment, "False", "ReplicaSetCreateError", message);
+            }
+            throw e;
         }
     }
 
@@ -259,14 +256,13 @@ public final class DeploymentController extends KeyedController {
                     deployment.getSpec().getTemplate().getMetadata().getLabels()));
         }
         labels.put(Revisions.HASH_LABEL, hash);
-        int desired = Rollout.replicas(deployment);
         return new ReplicaSetBuilder()
                 .withNewMetadata()
                 .withNamespace(deployment.getMetadata().getNamespace())
-                .withName(deployment.getMetadata().getName() + "-" + hash)
+                .withName(Revisions.name(deployment, hash))
                 .withLabels(labels)
-                .withAnnotations(Revisions.annotations(
-                        deployment, Map.of(), revision, desired, desired + Rollout.maxSurge(deployment)))
+                .withAnnotations(Revisions.annotations(deployment, Map.of(), revision))
+                .addToAnnotations(Revisions.sizeAnnotations(deployment))
                 .withOwnerReferences(Owners.controllerReference(deployment))
                 .endMetadata()
                 .withNewSpec()
@@ -285,10 +281,8 @@ public final class DeploymentController extends KeyedController {
     }
 
     private ReplicaSet annotate(Deployment deployment, ReplicaSet set, long revision) {
-        int desired = Rollout.replicas(deployment);
         Map<String, String> present = Values.or(set.getMetadata().getAnnotations());
-        Map<String, String> wanted =
-                Revisions.annotations(deployment, present, revision, desired, desired + Rollout.maxSurge(deployment));
+        Map<String, String> wanted = Revisions.annotations(deployment, present, revision);
         boolean sameReadiness = Values.or(set.getSpec().getMinReadySeconds(), 0)
                 == Values.or(deployment.getSpec().getMinReadySeconds(), 0);
         if (wanted.equals(present) && sameReadiness) {
@@ -307,8 +301,9 @@ public final class DeploymentController extends KeyedController {
 
     private void noteRevision(Deployment deployment, long revision) {
         if (Revisions.of(deployment) != revision) {
+            // Through the status subresource, which does not raise the generation.
             context.api()
-                    .mergePatch(
+                    .mergePatchStatus(
                             Deployment.class,
                             ObjectKey.of(deployment),
                             "{\"metadata\":{\"annotations\":{\"%s\":\"%d\"}}}".formatted(Revisions.REVISION, revision));
@@ -316,20 +311,18 @@ public final class DeploymentController extends KeyedController {
     }
 
     private void noteProgress(Deployment deployment, String reason, String words, ReplicaSet set) {
+        setProgress(
+                deployment, "True", reason, words + " \"" + set.getMetadata().getName() + "\"");
+    }
+
+    private void setProgress(Deployment deployment, String value, String reason, String message) {
         if (Progress.hasDeadline(deployment)) {
-            String message = words + " \"" + set.getMetadata().getName() + "\"";
             context.api()
                     .changeStatus(
-                            Deployment.class,
-                            ObjectKey.of(deployment),
+                            deployment,
                             live -> new DeploymentBuilder(live)
                                     .withStatus(Progress.with(
-                                            Progress.before(live),
-                                            Progress.PROGRESSING,
-                                            "True",
-                                            reason,
-                                            message,
-                                            now()))
+                                            Progress.before(live), Progress.PROGRESSING, value, reason, message, now()))
                                     .build());
         }
     }
@@ -343,17 +336,18 @@ public final class DeploymentController extends KeyedController {
     }
 
     private void scale(Deployment deployment, ReplicaSet set, int count) {
-        int desired = Rollout.replicas(deployment);
         context.api()
                 .update(new ReplicaSetBuilder(set)
                         .editMetadata()
-                        .addToAnnotations(Revisions.DESIRED, Integer.toString(desired))
-                        .addToAnnotations(Revisions.MAX, Integer.toString(desired + Rollout.maxSurge(deployment)))
+                        .addToAnnotations(Revisions.sizeAnnotations(deployment))
                         .endMetadata()
                         .editSpec()
                         .withReplicas(count)
                         .endSpec()
                         .build());
+        if (count == Rollout.count(set)) {
+            return;
+        }
         context.events()
                 .normal(
                         deployment,

@@ -10,6 +10,7 @@ import io.kvorum.controllers.Values;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
@@ -18,6 +19,7 @@ final class Progress {
     static final String PROGRESSING = "Progressing";
     static final String AVAILABLE = "NewReplicaSetAvailable";
     static final String TIMED_OUT = "ProgressDeadlineExceeded";
+    private static final String PAUSED = "DeploymentPaused";
     private static final int NO_DEADLINE = Integer.MAX_VALUE;
 
     private Progress() {}
@@ -39,16 +41,16 @@ final class Progress {
         DeploymentStatus before = before(deployment);
         DeploymentStatus counted = new DeploymentStatusBuilder(before)
                 .withObservedGeneration(deployment.getMetadata().getGeneration())
-                .withReplicas(total)
+                .withReplicas(Values.omitZero(total))
                 .withUpdatedReplicas(
-                        current.map(set -> Rollout.running(List.of(set))).orElse(0))
-                .withReadyReplicas(all.stream()
+                        Values.omitZero(Rollout.running(current.stream().toList())))
+                .withReadyReplicas(Values.omitZero(all.stream()
                         .mapToInt(set -> set.getStatus() == null
                                 ? 0
                                 : Values.or(set.getStatus().getReadyReplicas(), 0))
-                        .sum())
-                .withAvailableReplicas(available)
-                .withUnavailableReplicas(Math.max(0, Rollout.count(all) - available))
+                        .sum()))
+                .withAvailableReplicas(Values.omitZero(available))
+                .withUnavailableReplicas(Values.omitZero(Math.max(0, Rollout.count(all) - available)))
                 .build();
         return enough
                 ? with(
@@ -94,13 +96,30 @@ final class Progress {
         return counted;
     }
 
+    /** The status to write if {@code spec.paused} has changed. Resuming restarts the progress deadline. */
+    static Optional<DeploymentStatus> pausedOrResumed(Deployment deployment, Instant now) {
+        DeploymentStatus status = before(deployment);
+        String reason = condition(status, PROGRESSING)
+                .map(DeploymentCondition::getReason)
+                .orElse("");
+        boolean isPaused = Values.isTrue(deployment.getSpec().getPaused());
+        if (!hasDeadline(deployment) || reason.equals(TIMED_OUT) || isPaused == reason.equals(PAUSED)) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                isPaused
+                        ? with(status, PROGRESSING, "Unknown", PAUSED, "Deployment is paused", now)
+                        : with(status, PROGRESSING, "Unknown", "DeploymentResumed", "Deployment is resumed", now));
+    }
+
     /** When a rollout that makes no progress runs out of time, if it can. */
     static Optional<Duration> untilDeadline(Deployment deployment, DeploymentStatus status, Instant now) {
         Optional<DeploymentCondition> known = condition(status, PROGRESSING);
         if (!hasDeadline(deployment)
                 || known.isEmpty()
                 || isComplete(deployment, status)
-                || TIMED_OUT.equals(known.get().getReason())) {
+                || Arrays.asList(TIMED_OUT, PAUSED, AVAILABLE)
+                        .contains(known.get().getReason())) {
             return Optional.empty();
         }
         Instant deadline = Values.time(known.get().getLastUpdateTime())

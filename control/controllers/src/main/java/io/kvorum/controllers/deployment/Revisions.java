@@ -20,6 +20,8 @@ final class Revisions {
     static final String DESIRED = "deployment.kubernetes.io/desired-replicas";
     static final String MAX = "deployment.kubernetes.io/max-replicas";
     private static final String HISTORY = "deployment.kubernetes.io/revision-history";
+    private static final int HISTORY_CHARS = 2000;
+    private static final int NAME_CHARS = 253;
     private static final Set<String> OWN = Set.of(
             REVISION,
             DESIRED,
@@ -57,8 +59,7 @@ final class Revisions {
     }
 
     /** The annotations a ReplicaSet takes over from its Deployment, with its own beside them. */
-    static Map<String, String> annotations(
-            Deployment deployment, Map<String, String> present, long revision, int desired, int max) {
+    static Map<String, String> annotations(Deployment deployment, Map<String, String> present, long revision) {
         Map<String, String> all = new LinkedHashMap<>(present);
         Values.or(deployment.getMetadata().getAnnotations()).forEach((name, value) -> {
             if (!OWN.contains(name)) {
@@ -68,11 +69,29 @@ final class Revisions {
         String before = present.getOrDefault(REVISION, "");
         String text = Long.toString(revision);
         if (!before.isEmpty() && !before.equals(text)) {
-            all.merge(HISTORY, before, (older, newest) -> older + "," + newest);
+            all.merge(HISTORY, before, Revisions::appendToHistory);
         }
         all.put(REVISION, text);
-        all.put(DESIRED, Integer.toString(desired));
-        all.put(MAX, Integer.toString(max));
         return all;
+    }
+
+    private static String appendToHistory(String history, String revision) {
+        String all = history + "," + revision;
+        return all.length() <= HISTORY_CHARS
+                ? all
+                : all.substring(all.indexOf(',', all.length() - HISTORY_CHARS - 1) + 1);
+    }
+
+    /** The Deployment's size when a ReplicaSet is scaled. Proportional scaling starts from it. */
+    static Map<String, String> sizeAnnotations(Deployment deployment) {
+        int desired = Rollout.replicas(deployment);
+        return Map.of(
+                DESIRED, Integer.toString(desired), MAX, Integer.toString(desired + Rollout.maxSurge(deployment)));
+    }
+
+    /** The name of a ReplicaSet, shortened to a valid length. */
+    static String name(Deployment deployment, String hash) {
+        String name = deployment.getMetadata().getName();
+        return name.substring(0, Math.min(name.length(), NAME_CHARS - hash.length() - 1)) + "-" + hash;
     }
 }

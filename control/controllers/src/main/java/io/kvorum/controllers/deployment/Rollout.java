@@ -158,7 +158,9 @@ final class Rollout {
         current.ifPresent(active::add);
         active.removeIf(set -> count(set) == 0);
         if (active.size() <= 1) {
-            Optional<ReplicaSet> only = active.isEmpty() ? current : Optional.of(active.getFirst());
+            Optional<ReplicaSet> only = active.isEmpty()
+                    ? current.or(() -> old.stream().max(Revisions.OLDEST_FIRST))
+                    : Optional.of(active.getFirst());
             return only.filter(set -> count(set) != wanted)
                     .map(set -> new Plan(Map.of(set.getMetadata().getName(), wanted)))
                     .orElse(Plan.NOTHING);
@@ -217,6 +219,9 @@ final class Rollout {
         int grown = formerly == 0 ? count(set) : (int) Math.round((double) count(set) * allowed / formerly);
         int share = grown - count(set);
         int left = toAdd - added;
-        return toAdd > 0 ? Math.min(Math.max(share, 0), left) : Math.max(Math.min(share, 0), left);
+        if (left == 0) {
+            return 0;
+        }
+        return toAdd > 0 ? Math.min(share, left) : Math.max(share, left);
     }
 }

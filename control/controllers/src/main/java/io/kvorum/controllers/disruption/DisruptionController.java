@@ -3,12 +3,8 @@ package io.kvorum.controllers.disruption;
 import io.fabric8.kubernetes.api.model.Condition;
 import io.fabric8.kubernetes.api.model.ConditionBuilder;
 import io.fabric8.kubernetes.api.model.IntOrString;
-import io.fabric8.kubernetes.api.model.OwnerReference;
+import io.fabric8.kubernetes.api.model.LabelSelector;
 import io.fabric8.kubernetes.api.model.Pod;
-import io.fabric8.kubernetes.api.model.ReplicationController;
-import io.fabric8.kubernetes.api.model.apps.Deployment;
-import io.fabric8.kubernetes.api.model.apps.ReplicaSet;
-import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudgetBuilder;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudgetStatus;
@@ -24,173 +20,191 @@ import io.kvorum.controllers.KeyedController;
 import io.kvorum.controllers.Owners;
 import io.kvorum.controllers.Values;
 import java.time.Duration;
-import java.time.Instant;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
-/** Keeps the numbers of PodDisruptionBudgets. Reads budgets, pods and what controls them; writes the budgets' status. */
+/** Maintains the status of PodDisruptionBudgets. Reads budgets, pods and their controllers; writes the budgets' status. */
 public final class DisruptionController extends KeyedController {
+    private static final String ALLOWED = "DisruptionAllowed";
     private static final Duration FORGET_EVICTION = Duration.ofMinutes(2);
+
+    /** The interval for a budget whose number of expected pods may change without an event. */
+    private static final Duration RESYNC = Duration.ofSeconds(30);
 
     private final ControllerContext context;
     private final Informer<PodDisruptionBudget> budgets;
     private final Informer<Pod> pods;
-    private final Informer<ReplicaSet> replicaSets;
-    private final Informer<Deployment> deployments;
-    private final Informer<StatefulSet> statefulSets;
-    private final Informer<ReplicationController> replicationControllers;
+    private final ControllerScales scales;
 
     public DisruptionController(ControllerContext context) {
         super("disruption", 1);
         this.context = context;
         this.budgets = context.informers().of(PodDisruptionBudget.class);
         this.pods = context.informers().of(Pod.class);
-        this.replicaSets = context.informers().of(ReplicaSet.class);
-        this.deployments = context.informers().of(Deployment.class);
-        this.statefulSets = context.informers().of(StatefulSet.class);
-        this.replicationControllers = context.informers().of(ReplicationController.class);
+        this.scales = new ControllerScales(context);
         follow(budgets);
-        pods.onChange((before, after) -> {
-            Pod pod = newest(before, after);
-            budgets.inNamespace(pod.getMetadata().getNamespace()).stream()
-                    .filter(budget -> LabelSelectors.matches(
-                            budget.getSpec().getSelector(), pod.getMetadata().getLabels()))
-                    .forEach(budget -> enqueue(ObjectKey.of(budget)));
-        });
+        pods.onChange((before, after) ->
+                budgets.inNamespace(newest(before, after).getMetadata().getNamespace()).stream()
+                        .filter(budget -> selects(budget, before) || selects(budget, after))
+                        .forEach(budget -> enqueue(ObjectKey.of(budget))));
+    }
+
+    private static boolean selects(PodDisruptionBudget budget, @Nullable Pod pod) {
+        return pod != null
+                && LabelSelectors.matches(
+                        budget.getSpec().getSelector(), pod.getMetadata().getLabels());
     }
 
     @Override
     protected Result reconcile(ObjectKey key) {
         Optional<PodDisruptionBudget> found = budgets.find(key);
-        if (found.isEmpty() || found.get().getMetadata().getDeletionTimestamp() != null) {
+        if (found.isEmpty()) {
             return Result.done();
         }
         PodDisruptionBudget budget = found.get();
         List<Pod> mine = pods.inNamespace(key.namespace()).stream()
-                .filter(pod -> !PodState.isFinished(pod))
-                .filter(pod -> LabelSelectors.matches(
-                        budget.getSpec().getSelector(), pod.getMetadata().getLabels()))
+                .filter(pod -> selects(budget, pod))
                 .toList();
+        if (mine.isEmpty()) {
+            context.events().normal(budget, "NoPods", "No matching pods found");
+        }
+        try {
+            ControllerScales.Total expected = expected(budget, mine);
+            PodDisruptionBudgetStatus status = counted(budget, mine, expected.replicas());
+            write(budget, status, status.getDisruptionsAllowed() > 0 ? "SufficientPods" : "InsufficientPods", "");
+            return expected.isWatched() && status.getDisruptedPods().isEmpty() ? Result.done() : Result.again(RESYNC);
+        } catch (ControllerScales.UnknownScale e) {
+            String message = String.valueOf(e.getMessage());
+            context.events()
+                    .warning(
+                            budget,
+                            "CalculateExpectedPodCountFailed",
+                            "Failed to calculate the number of expected pods: " + message);
+            write(
+                    budget,
+                    new PodDisruptionBudgetStatusBuilder(status(budget))
+                            .withDisruptionsAllowed(0)
+                            .build(),
+                    "SyncFailed",
+                    message);
+            return Result.again(RESYNC);
+        }
+    }
+
+    private ControllerScales.Total expected(PodDisruptionBudget budget, List<Pod> mine) {
+        IntOrString least = budget.getSpec().getMinAvailable();
+        if (budget.getSpec().getMaxUnavailable() == null && (least == null || least.getIntVal() != null)) {
+            return new ControllerScales.Total(least == null ? 0 : mine.size(), true);
+        }
+        ControllerScales.Total total = scales.of(mine);
+        if (mine.stream().anyMatch(pod -> Owners.controllerOf(pod).isEmpty())) {
+            context.events()
+                    .warning(
+                            budget,
+                            "UnmanagedPods",
+                            "Pods selected by this PodDisruptionBudget (selector: "
+                                    + describe(budget.getSpec().getSelector())
+                                    + ") were found to be unmanaged. As a result, the status of the PDB cannot be calculated correctly, which may result in undefined behavior."
+                                    + " To account for these pods please set \".spec.minAvailable\" field of the PDB to an integer value.");
+        }
+        return total;
+    }
+
+    /** In the format of upstream's event. */
+    private static String describe(LabelSelector selector) {
+        String labels = new TreeMap<>(Values.or(selector.getMatchLabels()))
+                .entrySet().stream()
+                        .map(label -> label.getKey() + ": " + label.getValue() + ",")
+                        .collect(Collectors.joining());
+        String expressions = selector.getMatchExpressions().stream()
+                .map(each -> "LabelSelectorRequirement{Key:%s,Operator:%s,Values:[%s],},"
+                        .formatted(each.getKey(), each.getOperator(), String.join(" ", each.getValues())))
+                .collect(Collectors.joining());
+        return "&LabelSelector{MatchLabels:map[string]string{%s},MatchExpressions:[]LabelSelectorRequirement{%s},}"
+                .formatted(labels, expressions);
+    }
+
+    private PodDisruptionBudgetStatus counted(PodDisruptionBudget budget, List<Pod> mine, int expected) {
         Map<String, String> evicted = stillEvicted(budget, mine);
         int healthy = (int) mine.stream()
-                .filter(pod -> PodState.isReady(pod) && !PodState.isDeleting(pod))
-                .filter(pod -> !evicted.containsKey(pod.getMetadata().getName()))
+                .filter(pod -> PodState.isReady(pod)
+                        && PodState.isActive(pod)
+                        && !evicted.containsKey(pod.getMetadata().getName()))
                 .count();
-        int expected = expected(budget, mine);
-        int desired = desired(budget, expected);
-        int allowed = expected <= 0 ? 0 : Math.max(0, healthy - desired);
-        write(budget, evicted, new int[] {healthy, desired, expected, allowed});
-        return evicted.isEmpty() ? Result.done() : Result.again(FORGET_EVICTION);
-    }
-
-    private static int expected(PodDisruptionBudget budget, List<Pod> mine, Map<String, Integer> scales) {
-        boolean isPlainCount = budget.getSpec().getMaxUnavailable() == null
-                && budget.getSpec().getMinAvailable() != null
-                && budget.getSpec().getMinAvailable().getIntVal() != null;
-        return isPlainCount
-                ? mine.size()
-                : scales.values().stream().mapToInt(Integer::intValue).sum();
-    }
-
-    private int expected(PodDisruptionBudget budget, List<Pod> mine) {
-        Map<String, Integer> scales = new TreeMap<>();
-        mine.forEach(pod -> Owners.controllerOf(pod)
-                .ifPresent(owner -> scale(pod.getMetadata().getNamespace(), owner, scales)));
-        return expected(budget, mine, scales);
-    }
-
-    /** How many pods the controller in charge wants, each controller counted once. */
-    private void scale(String namespace, OwnerReference owner, Map<String, Integer> scales) {
-        ObjectKey key = new ObjectKey(namespace, owner.getName());
-        switch (owner.getKind()) {
-            case "ReplicaSet" ->
-                replicaSets.find(key).ifPresent(set -> {
-                    Optional<Deployment> deployment = Owners.controllerOf(set)
-                            .filter(above -> above.getKind().equals("Deployment"))
-                            .flatMap(above -> deployments.find(new ObjectKey(namespace, above.getName())));
-                    if (deployment.isPresent()) {
-                        scales.put(
-                                deployment.get().getMetadata().getUid(),
-                                Values.or(deployment.get().getSpec().getReplicas(), 1));
-                    } else {
-                        scales.put(owner.getUid(), Values.or(set.getSpec().getReplicas(), 1));
-                    }
-                });
-            case "StatefulSet" ->
-                statefulSets
-                        .find(key)
-                        .ifPresent(set -> scales.put(
-                                owner.getUid(), Values.or(set.getSpec().getReplicas(), 1)));
-            case "ReplicationController" ->
-                replicationControllers
-                        .find(key)
-                        .ifPresent(set -> scales.put(
-                                owner.getUid(), Values.or(set.getSpec().getReplicas(), 1)));
-            default -> {}
-        }
-    }
-
-    private static int desired(PodDisruptionBudget budget, int expected) {
         IntOrString most = budget.getSpec().getMaxUnavailable();
-        if (most != null) {
-            return Math.max(0, expected - IntOrPercent.roundedUp(most, expected, "0"));
-        }
-        return IntOrPercent.roundedUp(budget.getSpec().getMinAvailable(), expected, "0");
+        int desired = most == null
+                ? IntOrPercent.roundedUp(budget.getSpec().getMinAvailable(), expected, "0")
+                : Math.max(0, expected - IntOrPercent.roundedUp(most, expected, "0"));
+        return new PodDisruptionBudgetStatusBuilder(status(budget))
+                .withCurrentHealthy(healthy)
+                .withDesiredHealthy(desired)
+                .withExpectedPods(expected)
+                .withDisruptionsAllowed(expected <= 0 ? 0 : Math.max(0, healthy - desired))
+                .withDisruptedPods(evicted)
+                .withObservedGeneration(budget.getMetadata().getGeneration())
+                .build();
     }
 
-    /** Evictions the API server noted a moment ago and whose pods are not yet on their way out. */
+    /** Recent evictions whose pods are not terminating yet. */
     private Map<String, String> stillEvicted(PodDisruptionBudget budget, List<Pod> mine) {
         Map<String, String> evicted = new LinkedHashMap<>();
-        Instant now = context.clock().instant();
-        if (budget.getStatus() != null) {
-            Values.or(budget.getStatus().getDisruptedPods()).forEach((name, at) -> {
-                boolean isLiving = mine.stream()
-                        .anyMatch(pod -> pod.getMetadata().getName().equals(name) && !PodState.isDeleting(pod));
-                if (isLiving && Values.time(at).plus(FORGET_EVICTION).isAfter(now)) {
-                    evicted.put(name, at);
-                }
-            });
+        Map<String, String> listed = Values.or(status(budget).getDisruptedPods());
+        for (Pod pod : mine) {
+            String at = listed.get(pod.getMetadata().getName());
+            if (at == null || PodState.isDeleting(pod)) {
+                continue;
+            }
+            if (Values.time(at).plus(FORGET_EVICTION).isAfter(context.clock().instant())) {
+                evicted.put(pod.getMetadata().getName(), at);
+            } else {
+                context.events()
+                        .warning(
+                                pod,
+                                "NotDeleted",
+                                "Pod was expected by PDB " + ObjectKey.of(budget) + " to be deleted but it wasn't");
+            }
         }
         return evicted;
     }
 
-    private void write(PodDisruptionBudget budget, Map<String, String> evicted, int[] numbers) {
-        PodDisruptionBudgetStatus before =
-                budget.getStatus() == null ? new PodDisruptionBudgetStatus() : budget.getStatus();
-        PodDisruptionBudgetStatus status = new PodDisruptionBudgetStatusBuilder(before)
-                .withCurrentHealthy(numbers[0])
-                .withDesiredHealthy(numbers[1])
-                .withExpectedPods(numbers[2])
-                .withDisruptionsAllowed(numbers[3])
-                .withDisruptedPods(evicted.isEmpty() ? null : evicted)
-                .withObservedGeneration(budget.getMetadata().getGeneration())
-                .withConditions(condition(budget, before, numbers[3] > 0))
+    private static PodDisruptionBudgetStatus status(PodDisruptionBudget budget) {
+        return budget.getStatus() == null ? new PodDisruptionBudgetStatus() : budget.getStatus();
+    }
+
+    private void write(PodDisruptionBudget budget, PodDisruptionBudgetStatus counted, String reason, String message) {
+        String value = counted.getDisruptionsAllowed() > 0 ? "True" : "False";
+        List<Condition> conditions = new ArrayList<>(counted.getConditions());
+        Optional<Condition> known = conditions.stream()
+                .filter(condition -> ALLOWED.equals(condition.getType()))
+                .findFirst();
+        int position = known.map(conditions::indexOf).orElse(conditions.size());
+        known.ifPresent(conditions::remove);
+        conditions.add(
+                position,
+                new ConditionBuilder()
+                        .withType(ALLOWED)
+                        .withStatus(value)
+                        .withReason(reason)
+                        .withMessage(message)
+                        .withLastTransitionTime(known.filter(condition -> value.equals(condition.getStatus()))
+                                .map(Condition::getLastTransitionTime)
+                                .orElse(Values.now(context.clock())))
+                        .withObservedGeneration(counted.getObservedGeneration())
+                        .build());
+        PodDisruptionBudgetStatus status = new PodDisruptionBudgetStatusBuilder(counted)
+                .withConditions(conditions)
                 .build();
-        if (!status.equals(before)) {
+        if (!status.equals(status(budget))) {
             context.api()
                     .updateStatus(new PodDisruptionBudgetBuilder(budget)
                             .withStatus(status)
                             .build());
         }
-    }
-
-    private Condition condition(PodDisruptionBudget budget, PodDisruptionBudgetStatus before, boolean allowed) {
-        String value = allowed ? "True" : "False";
-        String since = before.getConditions().stream()
-                .filter(known -> "DisruptionAllowed".equals(known.getType()) && value.equals(known.getStatus()))
-                .map(Condition::getLastTransitionTime)
-                .findFirst()
-                .orElse(Values.now(context.clock()));
-        return new ConditionBuilder()
-                .withType("DisruptionAllowed")
-                .withStatus(value)
-                .withReason(allowed ? "SufficientPods" : "InsufficientPods")
-                .withMessage("")
-                .withLastTransitionTime(since)
-                .withObservedGeneration(budget.getMetadata().getGeneration())
-                .build();
     }
 }

@@ -25,6 +25,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Deletes objects all of whose owners are gone, and carries out foreground and orphaning deletions. Reads the metadata of
@@ -288,8 +289,27 @@ public final class GarbageCollector implements Controller {
             }
             return;
         }
-        boolean hasDependents = !graph.dependentsOf(node.object().uid()).isEmpty();
-        delete(node, live, anyWaiting && hasDependents);
+        List<OwnerGraph.Node> dependents = graph.dependentsOf(node.object().uid());
+        boolean mayBeCycle = anyWaiting && dependents.stream().anyMatch(OwnerGraph.Node::isWaitingForDependents);
+        if (mayBeCycle
+                && references
+                        .valueStream()
+                        .anyMatch(owner -> owner.path("blockOwnerDeletion").asBoolean(false))) {
+            unblockOwners(node, live);
+        } else {
+            delete(node, live, anyWaiting && !dependents.isEmpty());
+        }
+    }
+
+    /** In a cycle of owners each object would wait for the next one's deletion forever. */
+    private void unblockOwners(OwnerGraph.Node node, JsonNode live) {
+        ArrayNode references = Json.array();
+        live.path("metadata")
+                .path("ownerReferences")
+                .forEach(reference ->
+                        references.add(((ObjectNode) reference.deepCopy()).put("blockOwnerDeletion", false)));
+        patch(node, live, "ownerReferences", references);
+        queue.add(node.object().uid());
     }
 
     /** Whether the owner is there cannot be told. */

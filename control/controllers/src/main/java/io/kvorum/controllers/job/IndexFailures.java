@@ -2,10 +2,8 @@ package io.kvorum.controllers.job;
 
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
-import io.kvorum.client.Backoff;
 import io.kvorum.client.PodState;
 import io.kvorum.controllers.Values;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
@@ -19,19 +17,20 @@ import java.util.TreeSet;
  * number of failures before it, so that the last failed one has to stay until its successor is there. Pure.
  */
 record IndexFailures(Job job, Map<Integer, Pod> latest, NavigableSet<Integer> running) {
-    static final String COUNT = "batch.kubernetes.io/job-index-failure-count";
+    private static final String COUNT = "batch.kubernetes.io/job-index-failure-count";
+    private static final String IGNORED_COUNT = "batch.kubernetes.io/job-index-ignored-failure-count";
 
     static IndexFailures of(Job job, List<Pod> pods) {
         Map<Integer, Pod> latest = new TreeMap<>();
         NavigableSet<Integer> running = new TreeSet<>();
         if (job.getSpec().getBackoffLimitPerIndex() != null) {
             Comparator<Pod> later =
-                    Comparator.comparingInt((Pod pod) -> failures(job, pod)).thenComparing(Jobs::finishedAt);
+                    Comparator.comparingInt(IndexFailures::attempt).thenComparing(Jobs::finishedAt);
             for (Pod pod : pods) {
-                int index = Jobs.index(pod).orElse(-1);
+                int index = Jobs.index(job, pod).orElse(-1);
                 if (PodState.isActive(pod)) {
                     running.add(index);
-                } else if (index >= 0 && Jobs.isFailed(pod) && !Jobs.isGivenUp(pod)) {
+                } else if (index >= 0 && Jobs.isFailed(job, pod) && !Jobs.isGivenUp(pod)) {
                     latest.merge(index, pod, (one, other) -> later.compare(one, other) >= 0 ? one : other);
                 }
             }
@@ -39,15 +38,32 @@ record IndexFailures(Job job, Map<Integer, Pod> latest, NavigableSet<Integer> ru
         return new IndexFailures(job, latest, running);
     }
 
+    /** The failures of the pod's index that count against the limit, including this pod's. */
     private static int failures(Job job, Pod pod) {
-        String before = Values.or(pod.getMetadata().getAnnotations()).getOrDefault(COUNT, "0");
-        int count = before.matches("\\d{1,9}") ? Integer.parseInt(before) : 0;
-        return count + (FailurePolicy.on(job, pod).is("Ignore") ? 0 : 1);
+        return annotation(pod, COUNT) + (FailurePolicy.on(job, pod).is("Ignore") ? 0 : 1);
     }
 
-    int of(int index) {
-        Pod pod = latest.get(index);
-        return pod == null ? 0 : failures(job, pod);
+    /** One for the first pod of an index. */
+    private static int attempt(Pod pod) {
+        return annotation(pod, COUNT) + annotation(pod, IGNORED_COUNT) + 1;
+    }
+
+    private static int annotation(Pod pod, String name) {
+        String text = Values.or(pod.getMetadata().getAnnotations()).getOrDefault(name, "0");
+        return text.matches("\\d{1,9}") ? Integer.parseInt(text) : 0;
+    }
+
+    /** The annotations of the next pod of this index. */
+    Map<String, String> annotations(int index) {
+        if (job.getSpec().getBackoffLimitPerIndex() == null) {
+            return Map.of();
+        }
+        Pod last = latest.get(index);
+        int counted = last == null ? 0 : failures(job, last);
+        int ignored = last == null ? 0 : attempt(last) - counted;
+        return ignored == 0
+                ? Map.of(COUNT, Integer.toString(counted))
+                : Map.of(COUNT, Integer.toString(counted), IGNORED_COUNT, Integer.toString(ignored));
     }
 
     /** The indexes that are not tried again. */
@@ -64,24 +80,18 @@ record IndexFailures(Job job, Map<Integer, Pod> latest, NavigableSet<Integer> ru
 
     /** Whether this pod alone still knows how often its index has failed. */
     boolean isNeeded(Pod pod, PodCounts tally) {
-        int index = Jobs.index(pod).orElse(-1);
+        int index = Jobs.index(job, pod).orElse(-1);
         Pod last = latest.get(index);
         return last != null
                 && last.getMetadata().getUid().equals(pod.getMetadata().getUid())
                 && !running.contains(index)
                 && !tally.completedIndexes().contains(index)
-                && !tally.failedIndexes().contains(index)
-                && !Jobs.isDecided(Jobs.status(job));
+                && !tally.failedIndexes().contains(index);
     }
 
-    /** How long to wait before the index is tried again. */
-    Duration wait(int index, Backoff backoff, Instant now) {
+    /** The earliest time at which to create the next pod of this index. */
+    Instant backoffEnd(int index) {
         Pod last = latest.get(index);
-        int failures = of(index);
-        if (last == null || failures == 0) {
-            return Duration.ZERO;
-        }
-        Duration left = Duration.between(now, Jobs.finishedAt(last).plus(backoff.after(failures)));
-        return left.isNegative() ? Duration.ZERO : left;
+        return last == null ? Instant.EPOCH : Jobs.finishedAt(last).plus(JobMemory.POD_BACKOFF.after(attempt(last)));
     }
 }

@@ -11,39 +11,37 @@ import java.util.Map;
 
 /** The pods of a Job, not yet created. Pure functions. */
 final class JobPods {
+
+    /** The server cuts a longer generateName, which would remove the index. */
+    private static final int GENERATE_NAME_CHARS = 58;
+
     private JobPods() {}
 
     static Pod any(Job job) {
-        String uid = job.getMetadata().getUid();
-        String name = job.getMetadata().getName();
         return new PodBuilder(PodTemplates.pod(job, job.getSpec().getTemplate()))
                 .editMetadata()
                 .addToFinalizers(Jobs.FINALIZER)
-                .addToLabels(Map.of(
-                        "batch.kubernetes.io/job-name", name,
-                        "batch.kubernetes.io/controller-uid", uid,
-                        "job-name", name,
-                        "controller-uid", uid))
                 .endMetadata()
                 .build();
     }
 
-    /** @param failures how often this index has failed already */
-    static Pod indexed(Job job, int index, int failures) {
-        String name = job.getMetadata().getName() + "-" + index;
+    static Pod indexed(Job job, int index, Map<String, String> annotations) {
+        String jobName = job.getMetadata().getName();
+        String suffix = "-" + index + "-";
         Pod pod = new PodBuilder(any(job))
                 .editMetadata()
-                .withGenerateName(name + "-")
+                .withGenerateName(
+                        jobName.substring(0, Math.min(jobName.length(), GENERATE_NAME_CHARS - suffix.length()))
+                                + suffix)
+                .addToAnnotations(annotations)
                 .addToAnnotations(Jobs.INDEX, Integer.toString(index))
                 .addToLabels(Jobs.INDEX, Integer.toString(index))
                 .endMetadata()
                 .editSpec()
-                .withHostname(name)
+                .withHostname(jobName + "-" + index)
                 .endSpec()
                 .build();
-        if (job.getSpec().getBackoffLimitPerIndex() != null) {
-            pod.getMetadata().getAnnotations().put(IndexFailures.COUNT, Integer.toString(failures));
-        }
+
         EnvVar number = new EnvVarBuilder()
                 .withName("JOB_COMPLETION_INDEX")
                 .withNewValueFrom()

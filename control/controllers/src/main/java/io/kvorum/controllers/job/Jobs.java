@@ -1,7 +1,11 @@
 package io.kvorum.controllers.job;
 
+import io.fabric8.kubernetes.api.model.ContainerState;
+import io.fabric8.kubernetes.api.model.ContainerStateTerminated;
 import io.fabric8.kubernetes.api.model.ContainerStatus;
+import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodCondition;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.api.model.batch.v1.JobCondition;
 import io.fabric8.kubernetes.api.model.batch.v1.JobConditionBuilder;
@@ -14,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.stream.Stream;
 
 /** Reads a Job's wishes and its pods' marks. Pure functions. */
 final class Jobs {
@@ -48,9 +53,27 @@ final class Jobs {
         return isTrue(status(job), "Complete") || isTrue(status(job), "Failed");
     }
 
-    /** On its way to being complete or failed. */
-    static boolean isDecided(JobStatus status) {
-        return isTrue(status, "SuccessCriteriaMet") || isTrue(status, "FailureTarget");
+    /** Neither finished nor being deleted. */
+    static boolean isRunning(Job job) {
+        return !isFinished(job) && job.getMetadata().getDeletionTimestamp() == null;
+    }
+
+    static boolean isManagedHere(Job job) {
+        String manager = job.getSpec().getManagedBy();
+        return manager == null || manager.equals("kubernetes.io/job-controller");
+    }
+
+    static boolean replacesOnlyFailedPods(Job job) {
+        return "Failed".equals(job.getSpec().getPodReplacementPolicy())
+                || job.getSpec().getPodFailurePolicy() != null;
+    }
+
+    /** The time at which {@code activeDeadlineSeconds} expire. */
+    static Optional<Instant> deadline(Job job, JobStatus status) {
+        Long seconds = job.getSpec().getActiveDeadlineSeconds();
+        return seconds == null || status.getStartTime() == null || isSuspended(job)
+                ? Optional.empty()
+                : Optional.of(Values.time(status.getStartTime()).plusSeconds(Math.min(seconds, Integer.MAX_VALUE)));
     }
 
     static boolean isTrue(JobStatus status, String type) {
@@ -73,22 +96,27 @@ final class Jobs {
             return status;
         }
         List<JobCondition> all = new ArrayList<>(status.getConditions());
-        all.removeIf(condition -> type.equals(condition.getType()));
-        all.add(new JobConditionBuilder()
-                .withType(type)
-                .withStatus(value)
-                .withReason(reason)
-                .withMessage(message)
-                .withLastProbeTime(Values.text(now))
-                .withLastTransitionTime(Values.text(now))
-                .build());
+        int position = known.map(all::indexOf).orElse(all.size());
+        known.ifPresent(all::remove);
+        all.add(
+                position,
+                new JobConditionBuilder()
+                        .withType(type)
+                        .withStatus(value)
+                        .withReason(reason)
+                        .withMessage(message)
+                        .withLastProbeTime(Values.text(now))
+                        .withLastTransitionTime(Values.text(now))
+                        .build());
         return new JobStatusBuilder(status).withConditions(all).build();
     }
 
-    static OptionalInt index(Pod pod) {
+    /** Empty if the pod has no index below the Job's completions. */
+    static OptionalInt index(Job job, Pod pod) {
         String text = Values.or(pod.getMetadata().getAnnotations()).get(INDEX);
         try {
-            return text == null ? OptionalInt.empty() : OptionalInt.of(Integer.parseInt(text));
+            int index = text == null ? -1 : Integer.parseInt(text);
+            return index >= 0 && index < completions(job).orElse(0) ? OptionalInt.of(index) : OptionalInt.empty();
         } catch (NumberFormatException e) {
             return OptionalInt.empty();
         }
@@ -107,9 +135,10 @@ final class Jobs {
         return PodState.phase(pod).equals("Succeeded");
     }
 
-    /** Failed, or taken away before it could end: both count against the back-off limit. */
-    static boolean isFailed(Pod pod) {
-        return PodState.phase(pod).equals("Failed") || (PodState.isDeleting(pod) && !isSucceeded(pod));
+    /** A terminating pod counts as failed too, unless the Job waits for its final phase. */
+    static boolean isFailed(Job job, Pod pod) {
+        return PodState.phase(pod).equals("Failed")
+                || (PodState.isDeleting(pod) && !isSucceeded(pod) && !replacesOnlyFailedPods(job));
     }
 
     /** How often the containers of a running pod were started again. */
@@ -127,18 +156,36 @@ final class Jobs {
         return sum;
     }
 
-    /** When the pod's last container ended. */
+    /** When the last container ended; failing that, when the pod was deleted, became unready, or was created. */
     static Instant finishedAt(Pod pod) {
-        Instant latest = Values.time(pod.getMetadata().getDeletionTimestamp());
-        if (pod.getStatus() != null) {
-            for (ContainerStatus container : pod.getStatus().getContainerStatuses()) {
-                if (container.getState() != null && container.getState().getTerminated() != null) {
-                    Instant at =
-                            Values.time(container.getState().getTerminated().getFinishedAt());
-                    latest = at.isAfter(latest) ? at : latest;
-                }
-            }
+        ObjectMeta metadata = pod.getMetadata();
+        return containersEnd(pod)
+                .or(() -> Optional.ofNullable(metadata.getDeletionTimestamp())
+                        .map(time -> Values.time(time)
+                                .minusSeconds(Values.or(metadata.getDeletionGracePeriodSeconds(), 0L))))
+                .or(() -> PodState.condition(pod, "Ready")
+                        .filter(ready -> "False".equals(ready.getStatus()))
+                        .map(PodCondition::getLastTransitionTime)
+                        .map(Values::time))
+                .orElseGet(() -> Values.time(metadata.getCreationTimestamp()));
+    }
+
+    private static Optional<Instant> containersEnd(Pod pod) {
+        List<ContainerStatus> containers =
+                pod.getStatus() == null ? List.of() : pod.getStatus().getContainerStatuses();
+        if (containers.isEmpty()
+                || containers.stream().anyMatch(container -> end(container).isEmpty())) {
+            return Optional.empty();
         }
-        return latest;
+        return Stream.concat(containers.stream(), pod.getStatus().getInitContainerStatuses().stream())
+                .flatMap(container -> end(container).stream())
+                .max(Instant::compareTo);
+    }
+
+    private static Optional<Instant> end(ContainerStatus container) {
+        return Optional.ofNullable(container.getState())
+                .map(ContainerState::getTerminated)
+                .map(ContainerStateTerminated::getFinishedAt)
+                .map(Values::time);
     }
 }

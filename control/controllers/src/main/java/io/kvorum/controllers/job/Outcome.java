@@ -56,12 +56,10 @@ record Outcome(boolean isSuccess, String reason, String message) {
             return Optional.of(
                     new Outcome(false, "BackoffLimitExceeded", "Job has reached the specified backoff limit"));
         }
-        Long deadline = job.getSpec().getActiveDeadlineSeconds();
-        boolean isLate = deadline != null
-                && evidence.status.getStartTime() != null
-                && !Jobs.isSuspended(job)
-                && !evidence.now.isBefore(
-                        Values.time(evidence.status.getStartTime()).plusSeconds(deadline));
+        boolean isLate = Jobs.deadline(job, evidence.status)
+                .filter(deadline -> !evidence.now.isBefore(deadline))
+                .isPresent();
+
         return isLate
                 ? Optional.of(new Outcome(false, "DeadlineExceeded", "Job was active longer than specified deadline"))
                 : Optional.empty();

@@ -5,7 +5,6 @@ import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.api.model.batch.v1.JobStatus;
 import io.fabric8.kubernetes.api.model.batch.v1.JobStatusBuilder;
 import io.fabric8.kubernetes.api.model.batch.v1.UncountedTerminatedPods;
-import io.kvorum.client.PodState;
 import io.kvorum.controllers.Values;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -13,7 +12,7 @@ import java.util.List;
 import java.util.NavigableSet;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The counts of a Job's ended pods. Each pod is counted exactly once: first its uid is written down as uncounted, then its
@@ -35,8 +34,13 @@ record PodCounts(
                 Values.or(status.getFailed(), 0),
                 new LinkedHashSet<>(uncounted == null ? List.of() : uncounted.getSucceeded()),
                 new LinkedHashSet<>(uncounted == null ? List.of() : uncounted.getFailed()),
-                Indexes.parse(status.getCompletedIndexes()),
-                Indexes.parse(status.getFailedIndexes()));
+                inRange(job, status.getCompletedIndexes()),
+                inRange(job, status.getFailedIndexes()));
+    }
+
+    /** The completions of an Indexed Job may have been lowered. */
+    private static NavigableSet<Integer> inRange(Job job, @Nullable String indexes) {
+        return Indexes.parse(indexes).headSet(Jobs.completions(job).orElse(0), false);
     }
 
     /** With the pods that ended and are not yet written down. */
@@ -52,7 +56,7 @@ record PodCounts(
                 if (!Jobs.isIndexed(job)) {
                     newlySucceeded.add(pod.getMetadata().getUid());
                 } else {
-                    Jobs.index(pod).ifPresent(indexes::add);
+                    Jobs.index(job, pod).ifPresent(indexes::add);
                 }
             }
         }
@@ -61,23 +65,22 @@ record PodCounts(
         failedForGood.removeAll(indexes);
         int total = Jobs.isIndexed(job) ? indexes.size() : succeeded;
         PodCounts noted = new PodCounts(total, failed, newlySucceeded, uncountedFailed, indexes, failedForGood);
+        return noted.failingAll(
+                job,
+                open.stream()
+                        .filter(pod -> Jobs.isFailed(job, pod) && !failures.isNeeded(pod, noted))
+                        .toList());
+    }
+
+    /** With each of these pods as failed, unless it succeeded, its index is out of range, or the failure policy ignores it. */
+    PodCounts failingAll(Job job, List<Pod> pods) {
         Set<String> newlyFailed = new LinkedHashSet<>(uncountedFailed);
-        open.stream()
-                .filter(pod -> isLost(job, pod) && !failures.isNeeded(pod, noted))
+        pods.stream()
+                .filter(pod -> !Jobs.isSucceeded(pod)
+                        && (!Jobs.isIndexed(job) || Jobs.index(job, pod).isPresent()))
                 .filter(pod -> !FailurePolicy.on(job, pod).is("Ignore"))
                 .forEach(pod -> newlyFailed.add(pod.getMetadata().getUid()));
-        return new PodCounts(total, failed, newlySucceeded, newlyFailed, indexes, failedForGood);
-    }
-
-    /** Failed, or deleted before it could end. */
-    static boolean isLost(Job job, Pod pod) {
-        return PodState.phase(pod).equals("Failed") || isTakenAway(job, pod);
-    }
-
-    /** Deleted by somebody else: lost unless the Job wants to wait for its end; one that never ran has no end. */
-    private static boolean isTakenAway(Job job, Pod pod) {
-        boolean waits = "Failed".equals(job.getSpec().getPodReplacementPolicy()) && PodState.isScheduled(pod);
-        return PodState.isDeleting(pod) && !waits;
+        return new PodCounts(succeeded, failed, uncountedSucceeded, newlyFailed, completedIndexes, failedIndexes);
     }
 
     /** With the uids moved into the numbers whose pods have lost their finalizer or are gone. */
@@ -95,13 +98,8 @@ record PodCounts(
                 failedIndexes);
     }
 
-    boolean hasUncounted() {
-        return !uncountedSucceeded.isEmpty() || !uncountedFailed.isEmpty();
-    }
-
     boolean isUncounted(String uid) {
-        return Stream.concat(uncountedSucceeded.stream(), uncountedFailed.stream())
-                .anyMatch(uid::equals);
+        return uncountedSucceeded.contains(uid) || uncountedFailed.contains(uid);
     }
 
     int allSucceeded() {
@@ -112,12 +110,13 @@ record PodCounts(
         return failed + uncountedFailed.size();
     }
 
-    JobStatus into(JobStatus status) {
+    JobStatus into(Job job, JobStatus status) {
         return new JobStatusBuilder(status)
-                .withSucceeded(succeeded == 0 ? null : (Integer) succeeded)
-                .withFailed(failed == 0 ? null : (Integer) failed)
+                .withSucceeded(Values.omitZero(succeeded))
+                .withFailed(Values.omitZero(failed))
                 .withCompletedIndexes(completedIndexes.isEmpty() ? null : Indexes.format(completedIndexes))
-                .withFailedIndexes(failedIndexes.isEmpty() ? status.getFailedIndexes() : Indexes.format(failedIndexes))
+                .withFailedIndexes(
+                        job.getSpec().getBackoffLimitPerIndex() == null ? null : Indexes.format(failedIndexes))
                 .withNewUncountedTerminatedPods()
                 .withSucceeded(new ArrayList<>(uncountedSucceeded))
                 .withFailed(new ArrayList<>(uncountedFailed))

@@ -17,11 +17,13 @@ import io.kvorum.controllers.cronjob.CronJobController;
 import io.kvorum.controllers.daemonset.DaemonSetController;
 import io.kvorum.controllers.deployment.DeploymentController;
 import io.kvorum.controllers.disruption.DisruptionController;
+import io.kvorum.controllers.disruption.StaleDisruptionController;
 import io.kvorum.controllers.endpoints.EndpointMirrorController;
 import io.kvorum.controllers.endpoints.EndpointSliceController;
 import io.kvorum.controllers.endpoints.EndpointsController;
 import io.kvorum.controllers.garbagecollector.GarbageCollector;
 import io.kvorum.controllers.job.JobController;
+import io.kvorum.controllers.job.TrackingFinalizerController;
 import io.kvorum.controllers.loadbalancer.LoadBalancerCleanupController;
 import io.kvorum.controllers.namespace.NamespaceController;
 import io.kvorum.controllers.nodeipam.NodeIpamController;
@@ -65,7 +67,7 @@ public final class ControllerManager implements AutoCloseable {
             KubernetesClient client, Informers informers, ControllersConfig config, InstantSource clock) {
         this.informers = informers;
         ObjectApi api = new ObjectApi(client);
-        this.events = new EventRecorder(api, "controllermanager", config.host(), clock);
+        this.events = new EventRecorder(api, "controllermanager", "", clock);
         ControllerContext context = new ControllerContext(api, informers, events, clock);
         controllers.add(new ServiceAccountController(context));
         controllers.add(new TokenSecretController(context, config.clusterAuthorityPem()));
@@ -80,11 +82,13 @@ public final class ControllerManager implements AutoCloseable {
         controllers.add(ReplicaController.ofReplicationControllers(context.as("replication-controller")));
         controllers.add(new DeploymentController(context.as("deployment-controller")));
         controllers.add(new JobController(context.as("job-controller")));
+        controllers.add(new TrackingFinalizerController(context));
         controllers.add(new FinishedJobController(context));
         controllers.add(new CronJobController(context.as("cronjob-controller"), config.zone()));
         controllers.add(new DaemonSetController(context.as("daemonset-controller")));
         controllers.add(new StatefulSetController(context.as("statefulset-controller")));
         controllers.add(new DisruptionController(context));
+        controllers.add(new StaleDisruptionController(context));
         controllers.add(new ClusterRoleController(context));
         controllers.add(new EndpointsController(context));
         controllers.add(new EndpointSliceController(context));

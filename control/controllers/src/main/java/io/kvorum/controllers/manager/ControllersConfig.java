@@ -14,43 +14,26 @@ public record ControllersConfig(
         int nodeMaskIpv6,
         Duration nodeMonitorGrace,
         int endedPodsKept,
-        ZoneId zone,
-        String host) {
+        ZoneId zone) {
     public ControllersConfig {
         clusterCidrs = List.copyOf(clusterCidrs);
     }
 
     /** Upstream's defaults: /24 (/64) per node, 40 s of silence, 12500 ended pods, this machine's time zone. */
     public static ControllersConfig defaults(
-            String clusterAuthorityPem, CertificateSigners signers, List<String> clusterCidrs, String host) {
+            String clusterAuthorityPem, CertificateSigners signers, List<String> clusterCidrs) {
         Duration grace = Duration.ofSeconds(40);
         ZoneId zone = ZoneId.systemDefault();
-        return new ControllersConfig(clusterAuthorityPem, signers, clusterCidrs, 24, 64, grace, 12_500, zone, host);
+        return new ControllersConfig(clusterAuthorityPem, signers, clusterCidrs, 24, 64, grace, 12_500, zone);
     }
 
     public ControllersConfig withNodeMaskIpv4(int mask) {
         return new ControllersConfig(
-                clusterAuthorityPem,
-                signers,
-                clusterCidrs,
-                mask,
-                nodeMaskIpv6,
-                nodeMonitorGrace,
-                endedPodsKept,
-                zone,
-                host);
+                clusterAuthorityPem, signers, clusterCidrs, mask, nodeMaskIpv6, nodeMonitorGrace, endedPodsKept, zone);
     }
 
     public ControllersConfig withNodeMonitorGrace(Duration grace) {
         return new ControllersConfig(
-                clusterAuthorityPem,
-                signers,
-                clusterCidrs,
-                nodeMaskIpv4,
-                nodeMaskIpv6,
-                grace,
-                endedPodsKept,
-                zone,
-                host);
+                clusterAuthorityPem, signers, clusterCidrs, nodeMaskIpv4, nodeMaskIpv6, grace, endedPodsKept, zone);
     }
 }

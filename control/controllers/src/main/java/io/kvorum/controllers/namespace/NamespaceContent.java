@@ -1,6 +1,7 @@
 package io.kvorum.controllers.namespace;
 
 import io.fabric8.kubernetes.client.KubernetesClientException;
+import io.kvorum.client.ApiErrors;
 import io.kvorum.client.ApiResource;
 import io.kvorum.client.ObjectApi;
 import io.kvorum.client.ObjectMetadata;
@@ -72,7 +73,7 @@ final class NamespaceContent {
             }
         } catch (KubernetesClientException e) {
             if (e.getCode() != 404 && e.getCode() != 405) {
-                left.failures.add(resource.groupResource() + ": " + e.getMessage());
+                left.failures.add(resource.groupResource() + ": " + ApiErrors.message(e));
             }
         }
     }

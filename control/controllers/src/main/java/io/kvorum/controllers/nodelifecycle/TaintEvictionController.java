@@ -3,7 +3,6 @@ package io.kvorum.controllers.nodelifecycle;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Taint;
-import io.fabric8.kubernetes.api.model.Toleration;
 import io.kvorum.client.DisruptionTarget;
 import io.kvorum.client.Informer;
 import io.kvorum.client.ObjectApi;
@@ -13,13 +12,12 @@ import io.kvorum.client.Result;
 import io.kvorum.client.Tolerations;
 import io.kvorum.controllers.ControllerContext;
 import io.kvorum.controllers.KeyedController;
-import io.kvorum.controllers.Values;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 
 /** Deletes pods from nodes whose NoExecute taints they tolerate no longer. Reads pods and nodes; deletes pods. */
 public final class TaintEvictionController extends KeyedController {
@@ -31,8 +29,11 @@ public final class TaintEvictionController extends KeyedController {
     private final Informer<Pod> pods;
     private final Informer<Node> nodes;
 
-    /** When a taint that does not say since when was first seen, by node and key. */
-    private final Map<String, Instant> firstSeen = new ConcurrentHashMap<>();
+    /** Scheduled evictions by pod. An entry is removed when the pod or the reason for the eviction is gone. */
+    private final Map<ObjectKey, Countdown> countdowns = new ConcurrentHashMap<>();
+
+    /** {@code tolerationSeconds} count from the time when this controller first saw the pod on the tainted node. */
+    private record Countdown(String uid, long startNanos) {}
 
     public TaintEvictionController(ControllerContext context) {
         super("taint-eviction", 2);
@@ -43,16 +44,16 @@ public final class TaintEvictionController extends KeyedController {
                 BY_NODE,
                 pod -> PodState.isScheduled(pod) ? List.of(pod.getSpec().getNodeName()) : List.of());
         pods.onChange((before, after) -> {
-            if (after != null && PodState.isScheduled(after) && (before == null || !PodState.isScheduled(before))) {
-                enqueue(ObjectKey.of(after));
+            boolean matters = before == null
+                    || after == null
+                    || !PodState.isScheduled(before)
+                    || !before.getSpec().getTolerations().equals(after.getSpec().getTolerations());
+            Pod pod = newest(before, after);
+            if (matters && PodState.isScheduled(pod)) {
+                enqueue(ObjectKey.of(pod));
             }
         });
         nodes.onChange((before, after) -> {
-            Node changed = newest(before, after);
-            if (after == null || noExecute(after).isEmpty()) {
-                String prefix = changed.getMetadata().getName() + "/";
-                firstSeen.keySet().removeIf(seen -> seen.startsWith(prefix));
-            }
             if (after != null && !noExecute(after).equals(before == null ? List.of() : noExecute(before))) {
                 pods.byIndex(BY_NODE, after.getMetadata().getName()).forEach(pod -> enqueue(ObjectKey.of(pod)));
             }
@@ -67,49 +68,42 @@ public final class TaintEvictionController extends KeyedController {
 
     @Override
     protected Result reconcile(ObjectKey key) {
-        Optional<Pod> found = pods.find(key).filter(pod -> PodState.isScheduled(pod) && PodState.isActive(pod));
-        Optional<Node> node = found.flatMap(
-                pod -> nodes.find(ObjectKey.ofCluster(pod.getSpec().getNodeName())));
-        if (found.isEmpty() || node.isEmpty()) {
+        Optional<Pod> found = pods.find(key).filter(pod -> PodState.isScheduled(pod) && !PodState.isDeleting(pod));
+        Optional<Duration> tolerated = found.flatMap(
+                pod -> nodes.find(ObjectKey.ofCluster(pod.getSpec().getNodeName()))
+                        .flatMap(node -> tolerated(pod, noExecute(node))));
+        if (found.isEmpty() || tolerated.isEmpty()) {
+            if (countdowns.remove(key) != null) {
+                found.ifPresent(pod ->
+                        context.events().normal(pod, "TaintManagerEviction", "Cancelling deletion of Pod " + key));
+            }
             return Result.done();
         }
         Pod pod = found.get();
-        Optional<Instant> end = end(pod, noExecute(node.get()));
-        if (end.isEmpty()) {
-            return Result.done();
-        }
-        Duration left = Duration.between(context.clock().instant(), end.get());
+        String uid = pod.getMetadata().getUid();
+        Countdown countdown = countdowns.merge(
+                key, new Countdown(uid, System.nanoTime()), (known, fresh) -> known.uid.equals(uid) ? known : fresh);
+        Duration left = tolerated.get().minusNanos(System.nanoTime() - countdown.startNanos);
+
         if (left.isPositive()) {
             return Result.again(left);
         }
         context.events().normal(pod, "TaintManagerEviction", "Marking for deletion Pod " + key);
         EVICTED.mark(context.api(), pod, context.clock().instant());
         context.api().delete(pod, ObjectApi.Dependents.BACKGROUND);
+        countdowns.remove(key);
         return Result.done();
     }
 
-    /** When the pod must go: at once if a taint is not tolerated, never if all are tolerated for ever. */
-    private Optional<Instant> end(Pod pod, List<Taint> taints) {
-        Optional<Instant> end = Optional.empty();
-        for (Taint taint : taints) {
-            Instant since = taint.getTimeAdded() == null
-                    ? firstSeen.computeIfAbsent(
-                            pod.getSpec().getNodeName() + "/" + taint.getKey(),
-                            fresh -> context.clock().instant())
-                    : Values.time(taint.getTimeAdded().toString());
-            List<Toleration> fitting = pod.getSpec().getTolerations().stream()
-                    .filter(toleration -> Tolerations.tolerates(toleration, taint))
-                    .toList();
-            Optional<Instant> until = fitting.isEmpty()
-                    ? Optional.of(since)
-                    : fitting.stream()
-                            .filter(toleration -> toleration.getTolerationSeconds() != null)
-                            .map(toleration -> since.plusSeconds(Math.max(0, toleration.getTolerationSeconds())))
-                            .min(Instant::compareTo);
-            if (until.isPresent() && (end.isEmpty() || until.get().isBefore(end.get()))) {
-                end = until;
-            }
-        }
-        return end;
+    /** How long the pod may stay; empty if there is no limit. For each taint the first matching toleration applies. */
+    private static Optional<Duration> tolerated(Pod pod, List<Taint> taints) {
+        return taints.stream()
+                .flatMap(taint -> pod.getSpec().getTolerations().stream()
+                        .filter(toleration -> Tolerations.tolerates(toleration, taint))
+                        .findFirst()
+                        .map(toleration -> Stream.ofNullable(toleration.getTolerationSeconds()))
+                        .orElse(Stream.of(0L)))
+                .min(Long::compare)
+                .map(seconds -> Duration.ofSeconds(Math.clamp(seconds, 0, Integer.MAX_VALUE)));
     }
 }

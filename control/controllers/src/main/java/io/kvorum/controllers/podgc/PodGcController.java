@@ -19,6 +19,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
 /**
@@ -58,10 +59,10 @@ public final class PodGcController extends KeyedController {
         List<Pod> all = pods.all();
         removeEnded(all);
         removeOrphaned(all);
-        leftOnSwitchedOff(all, nodes.all()).forEach(this::failAndDelete);
+        leftOnSwitchedOff(all, nodes.all()).forEach(pod -> failAndDelete(pod, UnaryOperator.identity()));
         all.stream()
                 .filter(pod -> PodState.isDeleting(pod) && !PodState.isScheduled(pod))
-                .forEach(pod -> context.api().deleteNow(pod));
+                .forEach(pod -> failAndDelete(pod, UnaryOperator.identity()));
         return Result.again(PERIOD);
     }
 
@@ -96,7 +97,8 @@ public final class PodGcController extends KeyedController {
         all.stream()
                 .filter(pod ->
                         PodState.isScheduled(pod) && gone.contains(pod.getSpec().getNodeName()))
-                .forEach(this::failAndDelete);
+                .forEach(pod -> failAndDelete(
+                        pod, live -> NODE_GONE.marked(live, context.clock().instant())));
     }
 
     /** Whoever sets the taint out-of-service vouches that the node is off, so that nothing of its pods runs on. */
@@ -112,18 +114,19 @@ public final class PodGcController extends KeyedController {
                 .toList();
     }
 
-    private void failAndDelete(Pod pod) {
+    /** A finalizer may keep the pod, and its controller then waits for a final phase that no kubelet will report. */
+    private void failAndDelete(Pod pod, UnaryOperator<Pod> explain) {
         if (!PodState.isFinished(pod)) {
             context.api()
                     .changeStatus(
-                            Pod.class,
-                            ObjectKey.of(pod),
-                            live -> new PodBuilder(NODE_GONE.marked(
-                                            live, context.clock().instant()))
-                                    .editStatus()
-                                    .withPhase("Failed")
-                                    .endStatus()
-                                    .build());
+                            pod,
+                            live -> PodState.isFinished(live)
+                                    ? live
+                                    : new PodBuilder(explain.apply(live))
+                                            .editOrNewStatus()
+                                            .withPhase("Failed")
+                                            .endStatus()
+                                            .build());
         }
         context.api().deleteNow(pod);
     }

@@ -1,9 +1,9 @@
 package io.kvorum.controllers.replicaset;
 
 import io.fabric8.kubernetes.api.model.HasMetadata;
-import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.KubernetesClientException;
+import io.kvorum.client.ApiErrors;
 import io.kvorum.client.Informer;
 import io.kvorum.client.LabelSelectors;
 import io.kvorum.client.ObjectKey;
@@ -14,16 +14,15 @@ import io.kvorum.controllers.Controller;
 import io.kvorum.controllers.ControllerContext;
 import io.kvorum.controllers.Expectations;
 import io.kvorum.controllers.KeyedController;
+import io.kvorum.controllers.MinReady;
 import io.kvorum.controllers.Owners;
+import io.kvorum.controllers.PodControl;
 import io.kvorum.controllers.PodRank;
 import io.kvorum.controllers.PodTemplates;
 import io.kvorum.controllers.Values;
-import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps as many active pods as an object of one replicated kind asks for. Reads that kind and pods; writes pods and the
@@ -38,6 +37,7 @@ public final class ReplicaController<T extends HasMetadata> extends KeyedControl
     private final Informer<Pod> pods;
     private final Claims claims;
     private final Expectations expectations = new Expectations(this::enqueueAfter);
+    private final PodControl podControl;
 
     private ReplicaController(String name, Replicated<T> replicated, ControllerContext context) {
         super(name, 5);
@@ -46,8 +46,10 @@ public final class ReplicaController<T extends HasMetadata> extends KeyedControl
         this.owners = context.informers().of(replicated.kind());
         this.pods = context.informers().of(Pod.class);
         this.claims = new Claims(context.api());
+        this.podControl = new PodControl(context, expectations);
         follow(owners);
-        pods.onChange(this::podChanged);
+        pods.onChange((before, after) -> podChanged(expectations, replicated.kindName(), before, after));
+        followOrphans(pods, owners, this::selects);
     }
 
     public static Controller ofReplicaSets(ControllerContext context) {
@@ -58,29 +60,8 @@ public final class ReplicaController<T extends HasMetadata> extends KeyedControl
         return new ReplicaController<>("replicationcontroller", new ReplicationControllers(), context);
     }
 
-    private void podChanged(@Nullable Pod before, @Nullable Pod after) {
-        podChanged(expectations, replicated.kindName(), before, after);
-        Optional<ObjectKey> owner = ownerOf(newest(before, after));
-        if (after != null && Owners.controllerOf(after).isEmpty() && PodState.isActive(after)) {
-            enqueueAdopters(after);
-        }
-        if (before != null && after != null) {
-            ownerOf(before).filter(old -> !Optional.of(old).equals(owner)).ifPresent(this::enqueue);
-        }
-    }
-
-    private Optional<ObjectKey> ownerOf(Pod pod) {
-        return Owners.controllerOf(pod)
-                .filter(owner -> owner.getKind().equals(replicated.kindName()))
-                .map(OwnerReference::getName)
-                .map(name -> new ObjectKey(pod.getMetadata().getNamespace(), name));
-    }
-
-    private void enqueueAdopters(Pod orphan) {
-        Map<String, String> labels = Values.or(orphan.getMetadata().getLabels());
-        owners.inNamespace(orphan.getMetadata().getNamespace()).stream()
-                .filter(owner -> replicated.selects(owner, labels))
-                .forEach(owner -> enqueue(ObjectKey.of(owner)));
+    private boolean selects(T owner, Pod pod) {
+        return replicated.selects(owner, Values.or(pod.getMetadata().getLabels()));
     }
 
     @Override
@@ -92,100 +73,56 @@ public final class ReplicaController<T extends HasMetadata> extends KeyedControl
         }
         T owner = found.get();
         boolean isUpToDate = expectations.areMet(key);
-        List<Pod> active = claims
-                .settle(
-                        owner,
-                        pods.inNamespace(key.namespace()).stream()
-                                .filter(pod -> !PodState.isFinished(pod))
-                                .toList(),
-                        pod -> replicated.selects(
-                                owner, Values.or(pod.getMetadata().getLabels())))
-                .stream()
-                .filter(PodState::isActive)
-                .toList();
-        Optional<ReplicaStatus.Failure> failure = Optional.empty();
-        boolean isDeleting = owner.getMetadata().getDeletionTimestamp() != null;
-        if (isUpToDate && !isDeleting) {
-            failure = bringToCount(key, owner, active);
-        }
-        ReplicaStatus status = status(owner, active, failure);
-        report(owner, status);
-        if (failure.isPresent() && !isDeleting) {
-            throw new IllegalStateException(
-                    "replicas of " + key + ": " + failure.get().message());
-        }
-        int wait = replicated.minReadySeconds(owner);
-        return wait > 0 && status.ready() == replicated.replicas(owner) && status.available() != status.ready()
-                ? Result.again(Duration.ofSeconds(wait))
-                : Result.done();
-    }
-
-    private Optional<ReplicaStatus.Failure> bringToCount(ObjectKey key, T owner, List<Pod> active) {
+        List<Pod> candidates =
+                pods.claimableBy(owner).stream().filter(PodState::isActive).toList();
+        List<Pod> active = claims.settle(owner, candidates, pod -> selects(owner, pod));
+        MinReady minReady = MinReady.of(replicated.minReadySeconds(owner), context.clock());
         int missing = replicated.replicas(owner) - active.size();
-        return missing > 0
-                ? create(key, owner, Math.min(missing, BURST))
-                : delete(key, owner, active, Math.min(-missing, BURST));
-    }
-
-    /** One after the other: the first refusal (a quota, a terminating namespace) saves the rest. */
-    private Optional<ReplicaStatus.Failure> create(ObjectKey key, T owner, int count) {
-        for (int created = 0; created < count; created++) {
-            expectations.expectCreation(key);
-            try {
-                Pod pod = context.api().create(PodTemplates.pod(owner, replicated.template(owner)));
-                context.events()
-                        .normal(
-                                owner,
-                                "SuccessfulCreate",
-                                "Created pod: " + pod.getMetadata().getName());
-            } catch (KubernetesClientException e) {
-                expectations.creationEnded(key);
-                if (e.getCode() == 403
-                        && e.getMessage() != null
-                        && e.getMessage().contains("being terminated")) {
-                    return Optional.empty();
-                }
-                context.events().warning(owner, "FailedCreate", "Error creating: " + e.getMessage());
-                return Optional.of(new ReplicaStatus.Failure("FailedCreate", Values.or(e.getMessage(), "")));
+        try {
+            if (isUpToDate && owner.getMetadata().getDeletionTimestamp() == null) {
+                scale(owner, active, missing);
+            }
+        } catch (KubernetesClientException e) {
+            if (!ApiErrors.isNamespaceTerminating(e)) {
+                // Each rejection names another pod. Writing each one would trigger the next attempt without a back-off.
+                ReplicaStatus.Failure failure = replicated
+                        .status(owner)
+                        .failure()
+                        .orElse(new ReplicaStatus.Failure(
+                                missing > 0 ? "FailedCreate" : "FailedDelete", ApiErrors.message(e)));
+                report(owner, status(owner, active, minReady, Optional.of(failure)));
+                throw e;
             }
         }
-        return Optional.empty();
+        report(owner, status(owner, active, minReady, Optional.empty()));
+        return minReady.nextChange(active);
     }
 
-    private Optional<ReplicaStatus.Failure> delete(ObjectKey key, T owner, List<Pod> active, int count) {
-        if (count == 0) {
-            return Optional.empty();
+    /** Stops at the first rejection, because a quota would reject the other pods as well. */
+    private void scale(T owner, List<Pod> active, int missing) {
+        for (int created = 0; created < Math.min(missing, BURST); created++) {
+            podControl.create(owner, PodTemplates.pod(owner, replicated.template(owner)));
         }
-        for (Pod pod : PodRank.leastWantedFirst(active, related(owner, active)).subList(0, count)) {
-            try {
-                if (expectations.delete(key, pod, context.api())) {
-                    context.events()
-                            .normal(
-                                    owner,
-                                    "SuccessfulDelete",
-                                    "Deleted pod: " + pod.getMetadata().getName());
-                }
-            } catch (KubernetesClientException e) {
-                context.events().warning(owner, "FailedDelete", "Error deleting: " + e.getMessage());
-                return Optional.of(new ReplicaStatus.Failure("FailedDelete", Values.or(e.getMessage(), "")));
-            }
+        if (missing < 0) {
+            PodRank.leastWantedFirst(active, related(owner))
+                    .subList(0, Math.min(-missing, BURST))
+                    .forEach(pod -> podControl.delete(owner, pod));
         }
-        return Optional.empty();
     }
 
     /** The pods of all ReplicaSets of a Deployment, so that a rolling update first removes a pod whose node has a new one. */
-    private List<Pod> related(T owner, List<Pod> active) {
+    private List<Pod> related(T owner) {
         return Owners.controllerOf(owner)
                 .map(parent -> owners.controlledBy(parent.getUid()).stream()
                         .flatMap(sibling ->
                                 pods.controlledBy(sibling.getMetadata().getUid()).stream())
                         .toList())
-                .orElse(active);
+                .orElse(List.of());
     }
 
-    private ReplicaStatus status(T owner, List<Pod> active, Optional<ReplicaStatus.Failure> failure) {
-        Instant now = context.clock().instant();
-        Duration minReady = Duration.ofSeconds(replicated.minReadySeconds(owner));
+    private ReplicaStatus status(
+            T owner, List<Pod> active, MinReady minReady, Optional<ReplicaStatus.Failure> failure) {
+
         var template = replicated.template(owner);
         Map<String, String> wanted = template.getMetadata() == null
                 ? Map.of()
@@ -197,9 +134,7 @@ public final class ReplicaController<T extends HasMetadata> extends KeyedControl
                                 LabelSelectors.matches(wanted, pod.getMetadata().getLabels()))
                         .count(),
                 (int) active.stream().filter(PodState::isReady).count(),
-                (int) active.stream()
-                        .filter(pod -> PodState.isAvailable(pod, minReady, now))
-                        .count(),
+                (int) active.stream().filter(minReady::isAvailable).count(),
                 Values.or(owner.getMetadata().getGeneration(), 0L),
                 failure);
     }

@@ -80,6 +80,10 @@ final class ReplicaSets implements Replicated<ReplicaSet> {
         if (object.getStatus() != null) {
             conditions.addAll(object.getStatus().getConditions());
         }
+        if (failure.isPresent()
+                && conditions.stream().anyMatch(condition -> "ReplicaFailure".equals(condition.getType()))) {
+            return conditions;
+        }
         conditions.removeIf(condition -> "ReplicaFailure".equals(condition.getType()));
         failure.ifPresent(why -> conditions.add(new ReplicaSetConditionBuilder()
                 .withType("ReplicaFailure")

@@ -82,6 +82,10 @@ final class ReplicationControllers implements Replicated<ReplicationController> 
         if (object.getStatus() != null) {
             conditions.addAll(object.getStatus().getConditions());
         }
+        if (failure.isPresent()
+                && conditions.stream().anyMatch(condition -> "ReplicaFailure".equals(condition.getType()))) {
+            return conditions;
+        }
         conditions.removeIf(condition -> "ReplicaFailure".equals(condition.getType()));
         failure.ifPresent(why -> conditions.add(new ReplicationControllerConditionBuilder()
                 .withType("ReplicaFailure")

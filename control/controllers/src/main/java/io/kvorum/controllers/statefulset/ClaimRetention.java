@@ -69,6 +69,7 @@ final class ClaimRetention {
                 .withName(name)
                 .withUid(uid)
                 .withController(true)
+                .withBlockOwnerDeletion(true)
                 .build();
     }
 }

@@ -40,10 +40,8 @@ final class Identity {
         Pod pod = PodTemplates.pod(set, template);
         return new PodBuilder(pod)
                 .editMetadata()
-                .withGenerateName(null)
                 .withName(name)
-                .addToLabels("statefulset.kubernetes.io/pod-name", name)
-                .addToLabels("apps.kubernetes.io/pod-index", Integer.toString(ordinal))
+                .addToLabels(labels(set, ordinal))
                 .addToLabels(TemplateHistory.HASH_LABEL, revision)
                 .endMetadata()
                 .editSpec()
@@ -54,6 +52,14 @@ final class Identity {
                 .build();
     }
 
+    static Map<String, String> labels(StatefulSet set, int ordinal) {
+        return Map.of(
+                "statefulset.kubernetes.io/pod-name",
+                name(set, ordinal),
+                "apps.kubernetes.io/pod-index",
+                Integer.toString(ordinal));
+    }
+
     /** Whether the pod was made from this revision; pods of before have but the end of its name. */
     static boolean isOf(Pod pod, String revision) {
         String label = Values.or(pod.getMetadata().getLabels()).getOrDefault(TemplateHistory.HASH_LABEL, "");
@@ -62,7 +68,7 @@ final class Identity {
 
     private static List<Volume> volumes(StatefulSet set, List<Volume> given, int ordinal) {
         Map<String, Volume> byName = new LinkedHashMap<>();
-        given.forEach(volume -> byName.put(volume.getName(), volume));
+
         for (PersistentVolumeClaim claim : set.getSpec().getVolumeClaimTemplates()) {
             String volume = claim.getMetadata().getName();
             byName.put(
@@ -72,6 +78,7 @@ final class Identity {
                             .withNewPersistentVolumeClaim(claimName(set, volume, ordinal), null)
                             .build());
         }
+        given.forEach(volume -> byName.putIfAbsent(volume.getName(), volume));
         return new ArrayList<>(byName.values());
     }
 
@@ -101,6 +108,7 @@ final class Identity {
                         .withLabels(PodTemplates.copy(template.getMetadata().getLabels()))
                         .addToLabels(Values.or(set.getSpec().getSelector().getMatchLabels()))
                         .withAnnotations(template.getMetadata().getAnnotations())
+                        .withFinalizers(template.getMetadata().getFinalizers())
                         .endMetadata()
                         .withSpec(template.getSpec())
                         .build())

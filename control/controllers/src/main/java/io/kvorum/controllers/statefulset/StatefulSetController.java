@@ -1,5 +1,6 @@
 package io.kvorum.controllers.statefulset;
 
+import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -20,10 +21,11 @@ import io.kvorum.controllers.Expectations;
 import io.kvorum.controllers.IntOrPercent;
 import io.kvorum.controllers.KeyedController;
 import io.kvorum.controllers.MetadataPatch;
+import io.kvorum.controllers.MinReady;
 import io.kvorum.controllers.TemplateHistory;
 import io.kvorum.controllers.Values;
-import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -40,6 +42,7 @@ public final class StatefulSetController extends KeyedController {
     private final Informer<PersistentVolumeClaim> volumeClaims;
     private final TemplateHistory history;
     private final Claims claims;
+    private final StatefulPods statefulPods;
     private final Expectations expectations = new Expectations(this::enqueueAfter);
 
     public StatefulSetController(ControllerContext context) {
@@ -50,16 +53,27 @@ public final class StatefulSetController extends KeyedController {
         this.history = new TemplateHistory(context.api(), context.informers().of(ControllerRevision.class));
         this.claims = new Claims(context.api());
         this.volumeClaims = context.informers().of(PersistentVolumeClaim.class);
+        this.statefulPods = new StatefulPods(context, expectations, volumeClaims);
         follow(sets);
         pods.onChange((before, after) -> podChanged(expectations, "StatefulSet", before, after));
+        followOrphans(pods, sets, StatefulSetController::selects);
+        Informer<ControllerRevision> revisions = context.informers().of(ControllerRevision.class);
+        followOwners(revisions, "StatefulSet");
+        followOrphans(revisions, sets, StatefulSetController::selects);
         volumeClaims.onChange((before, after) -> {
-            if (after == null && before != null) {
-                String name = before.getMetadata().getName();
-                sets.inNamespace(before.getMetadata().getNamespace()).stream()
+            if (after == null || before == null) {
+                PersistentVolumeClaim claim = newest(before, after);
+                String name = claim.getMetadata().getName();
+                sets.inNamespace(claim.getMetadata().getNamespace()).stream()
                         .filter(set -> Identity.ordinalOfClaim(set, name) >= 0)
                         .forEach(set -> enqueue(ObjectKey.of(set)));
             }
         });
+    }
+
+    private static boolean selects(StatefulSet set, HasMetadata object) {
+        return LabelSelectors.matches(
+                set.getSpec().getSelector(), object.getMetadata().getLabels());
     }
 
     @Override
@@ -75,25 +89,20 @@ public final class StatefulSetController extends KeyedController {
         }
         boolean isUpToDate = expectations.areMet(key);
         NavigableMap<Integer, Pod> mine = new TreeMap<>();
-        claims.settle(
-                        set,
-                        pods.inNamespace(key.namespace()),
-                        pod -> Identity.ordinal(set, pod) >= 0
-                                && LabelSelectors.matches(
-                                        set.getSpec().getSelector(),
-                                        pod.getMetadata().getLabels()))
+        claims.settle(set, pods.claimableBy(set), pod -> Identity.ordinal(set, pod) >= 0 && selects(set, pod))
                 .forEach(pod -> mine.put(Identity.ordinal(set, pod), pod));
         ControllerRevision update = history.current(set, set.getSpec().getTemplate());
         Round round = new Round(key, set, mine, update.getMetadata().getName());
         round.settleClaims();
-        if (isUpToDate) {
-            round.play();
+        try {
+            if (isUpToDate) {
+                round.play();
+            }
+        } finally {
+            round.report();
         }
-        round.report();
         round.prune();
-        return round.awaitsTime()
-                ? Result.again(Duration.ofSeconds(Values.or(set.getSpec().getMinReadySeconds(), 0)))
-                : Result.done();
+        return round.minReady.nextChange(mine.values());
     }
 
     /** One look at one set. */
@@ -106,6 +115,7 @@ public final class StatefulSetController extends KeyedController {
         private final int first;
         private final int end;
         private final boolean inOrder;
+        private final MinReady minReady;
 
         Round(ObjectKey key, StatefulSet set, NavigableMap<Integer, Pod> mine, String updateName) {
             this.key = key;
@@ -118,6 +128,7 @@ public final class StatefulSetController extends KeyedController {
                     ? 0
                     : Values.or(set.getSpec().getOrdinals().getStart(), 0);
             this.end = first + Values.or(set.getSpec().getReplicas(), 1);
+            this.minReady = MinReady.of(set.getSpec().getMinReadySeconds(), context.clock());
             this.inOrder = !"Parallel".equals(set.getSpec().getPodManagementPolicy());
         }
 
@@ -128,9 +139,9 @@ public final class StatefulSetController extends KeyedController {
                 if (ordinal < 0 || claim.getMetadata().getDeletionTimestamp() != null) {
                     continue;
                 }
-                boolean isWanted = ordinal >= first && ordinal < end;
+
                 List<OwnerReference> owners =
-                        ClaimRetention.owners(set, claim, isWanted, Optional.ofNullable(mine.get(ordinal)));
+                        ClaimRetention.owners(set, claim, isWanted(ordinal), Optional.ofNullable(mine.get(ordinal)));
                 if (!owners.equals(claim.getMetadata().getOwnerReferences()) && claims.isStillWanted(set)) {
                     MetadataPatch.replace(context.api(), claim, "ownerReferences", owners);
                 }
@@ -139,8 +150,13 @@ public final class StatefulSetController extends KeyedController {
 
         /** Does the next step; in order means: one step, and only when the one before it is done. */
         void play() {
-            if (grow() && shrink()) {
-                roll();
+            if (!grow() || !shrink() || isOnDelete()) {
+                return;
+            }
+            if (maxUnavailable() == 1) {
+                rollOne();
+            } else {
+                rollSeveral();
             }
         }
 
@@ -157,53 +173,47 @@ public final class StatefulSetController extends KeyedController {
 
         /** False while the others have to wait for this one. */
         private boolean create(int ordinal) {
-            createClaims(ordinal);
-            boolean isOld = ordinal < first + partition() && !currentName.equals(updateName);
+            boolean isOld = ordinal < first + keptAtCurrentRevision() && !currentName.equals(updateName);
             Optional<PodTemplateSpec> old =
                     isOld ? history.template(new ObjectKey(key.namespace(), currentName)) : Optional.empty();
             Pod pod = Identity.pod(
                     set, old.orElse(set.getSpec().getTemplate()), ordinal, old.isPresent() ? currentName : updateName);
-            expectations.expectCreation(key);
-            try {
-                context.api().create(pod);
-                String name = pod.getMetadata().getName();
-                context.events()
-                        .normal(
-                                set,
-                                "SuccessfulCreate",
-                                "create Pod %s in StatefulSet %s successful".formatted(name, key.name()));
-            } catch (RuntimeException e) {
-                expectations.creationEnded(key);
-                context.events().warning(set, "FailedCreate", "create Pod failed: " + e.getMessage());
-                throw e;
-            }
+            statefulPods.create(set, pod);
             return false;
         }
 
-        private void createClaims(int ordinal) {
-            Identity.claims(set, ordinal).stream()
-                    .filter(claim -> volumeClaims.find(ObjectKey.of(claim)).isEmpty())
-                    .forEach(context.api()::createIfAbsent);
+        /** Without a partition, a pod that the update has not reached yet is recreated as it was. */
+        private int keptAtCurrentRevision() {
+            var strategy = set.getSpec().getUpdateStrategy();
+            boolean hasPartition = strategy == null || strategy.getRollingUpdate() != null;
+            return hasPartition || isOnDelete() || set.getStatus() == null
+                    ? partition()
+                    : Values.or(set.getStatus().getCurrentReplicas(), 0);
         }
 
         private boolean tend(Pod pod) {
-            if (!PodState.isScheduled(pod)) {
-                createClaims(Identity.ordinal(set, pod)); // it waits for them, should they have been deleted
-            }
-            if (PodState.isFinished(pod) && !PodState.isDeleting(pod)) {
+            if (PodState.isFinished(pod)) {
                 delete(pod);
                 return false;
             }
+            if (PodState.phase(pod).equals("Pending")) {
+                statefulPods.createClaims(set, pod); // they may have been deleted
+            }
+            statefulPods.restoreLabels(set, pod);
             return isAvailable(pod);
         }
 
+        /** In order, an unavailable pod is deleted only if no pod before it is unavailable. */
         private boolean shrink() {
-            for (Pod pod : mine.descendingMap().values()) {
-                int ordinal = Identity.ordinal(set, pod);
-                if (ordinal >= first && ordinal < end) {
+            for (Map.Entry<Integer, Pod> entry : mine.descendingMap().entrySet()) {
+                if (isWanted(entry.getKey())) {
                     continue;
                 }
-                delete(pod);
+                if (!inOrder
+                        || isAvailable(entry.getValue())
+                        || mine.headMap(entry.getKey()).values().stream().allMatch(this::isAvailable)) {
+                    delete(entry.getValue());
+                }
                 if (inOrder) {
                     return false;
                 }
@@ -211,10 +221,26 @@ public final class StatefulSetController extends KeyedController {
             return true;
         }
 
-        private void roll() {
-            if (isOnDelete()) {
-                return;
+        private boolean isWanted(int ordinal) {
+            return ordinal >= first && ordinal < end;
+        }
+
+        /** Replaces the last outdated pod once all pods after it are available. */
+        private void rollOne() {
+            for (int ordinal = end - 1; ordinal >= first + partition(); ordinal--) {
+                Pod pod = mine.get(ordinal);
+                if (pod != null && !Identity.isOf(pod, updateName)) {
+                    delete(pod);
+                    return;
+                }
+                if (pod == null || !isAvailable(pod)) {
+                    return;
+                }
             }
+        }
+
+        private void rollSeveral() {
+
             int mayGo = maxUnavailable()
                     - (int) IntStream.range(first, end)
                             .mapToObj(mine::get)
@@ -244,17 +270,7 @@ public final class StatefulSetController extends KeyedController {
         }
 
         private void delete(Pod pod) {
-            if (PodState.isDeleting(pod)) {
-                return;
-            }
-            if (expectations.delete(key, pod, context.api())) {
-                String name = pod.getMetadata().getName();
-                context.events()
-                        .normal(
-                                set,
-                                "SuccessfulDelete",
-                                "delete Pod %s in StatefulSet %s successful".formatted(name, key.name()));
-            }
+            statefulPods.delete(set, pod);
         }
 
         private boolean isOnDelete() {
@@ -269,37 +285,35 @@ public final class StatefulSetController extends KeyedController {
                     : Values.or(strategy.getRollingUpdate().getPartition(), 0);
         }
 
-        /** Whether a pod is ready and only has to stay so for a while. */
-        boolean awaitsTime() {
-            return mine.values().stream()
-                    .anyMatch(pod -> PodState.isActive(pod) && PodState.isReady(pod) && !isAvailable(pod));
+        private boolean isAvailable(Pod pod) {
+            return !PodState.isDeleting(pod) && isRunningAndReady(pod) && minReady.isAvailable(pod);
         }
 
-        private boolean isAvailable(Pod pod) {
-            Duration minimum = Duration.ofSeconds(Values.or(set.getSpec().getMinReadySeconds(), 0));
-            return !PodState.isDeleting(pod)
-                    && PodState.isAvailable(pod, minimum, context.clock().instant());
+        private static boolean isRunningAndReady(Pod pod) {
+            return PodState.phase(pod).equals("Running") && PodState.isReady(pod);
+        }
+
+        private long countOf(String revision) {
+            return mine.values().stream()
+                    .filter(pod -> !PodState.isDeleting(pod) && Identity.isOf(pod, revision))
+                    .count();
         }
 
         void report() {
-            List<Pod> living = mine.values().stream().filter(PodState::isActive).toList();
-            int ready = (int) living.stream().filter(PodState::isReady).count();
-            int updated = (int) living.stream()
-                    .filter(pod -> Identity.isOf(pod, updateName))
-                    .count();
-            boolean isRolledOut = updated == living.size() && ready == living.size() && living.size() == end - first;
+            List<Pod> ready =
+                    mine.values().stream().filter(Round::isRunningAndReady).toList();
+            boolean isRolledOut = !isOnDelete() && countOf(updateName) >= end - first && ready.size() >= end - first;
             String current = isRolledOut ? updateName : currentName;
+
             StatefulSetStatus before = set.getStatus() == null ? new StatefulSetStatus() : set.getStatus();
             StatefulSetStatus status = new StatefulSetStatusBuilder(before)
                     .withObservedGeneration(set.getMetadata().getGeneration())
-                    .withReplicas(living.size())
-                    .withReadyReplicas(ready)
+                    .withReplicas(mine.size())
+                    .withReadyReplicas(Values.omitZero(ready.size()))
                     .withAvailableReplicas(
-                            (int) living.stream().filter(this::isAvailable).count())
-                    .withUpdatedReplicas(updated)
-                    .withCurrentReplicas((int) living.stream()
-                            .filter(pod -> Identity.isOf(pod, current))
-                            .count())
+                            (int) ready.stream().filter(minReady::isAvailable).count())
+                    .withUpdatedReplicas(Values.omitZero(countOf(updateName)))
+                    .withCurrentReplicas(Values.omitZero(countOf(current)))
                     .withCurrentRevision(current)
                     .withUpdateRevision(updateName)
                     .withCollisionCount(Values.or(before.getCollisionCount(), 0))

@@ -1,4 +1,4 @@
-package io.kvorum.controllers.autoscaler;
+package io.kvorum.controllers;
 
 import io.fabric8.kubernetes.api.model.APIResourceList;
 import io.fabric8.kubernetes.api.model.autoscaling.v1.Scale;
@@ -6,25 +6,24 @@ import io.fabric8.kubernetes.api.model.autoscaling.v1.ScaleBuilder;
 import io.fabric8.kubernetes.api.model.autoscaling.v2.CrossVersionObjectReference;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.kvorum.client.Json;
-import io.kvorum.controllers.Values;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** Finds and writes the {@code scale} of whatever has one, custom resources included. Safe from any thread. */
-final class ScaleTarget {
+public final class ScaleTarget {
     /** The scale of one object and where it stands. */
-    record Scaled(String path, Scale scale) {
-        int wanted() {
+    public record Scaled(String path, Scale scale) {
+        public int wanted() {
             return scale.getSpec() == null ? 0 : Values.or(scale.getSpec().getReplicas(), 0);
         }
 
-        int present() {
+        public int present() {
             return scale.getStatus() == null ? 0 : Values.or(scale.getStatus().getReplicas(), 0);
         }
 
         /** Of its pods, as in a URL; empty when the object tells none. */
-        String selector() {
+        public String selector() {
             return scale.getStatus() == null ? "" : Values.or(scale.getStatus().getSelector(), "");
         }
     }
@@ -33,12 +32,12 @@ final class ScaleTarget {
     /** Resources by version and kind; one that has left is looked up again. */
     private final Map<String, String> plurals = new ConcurrentHashMap<>();
 
-    ScaleTarget(KubernetesClient client) {
+    public ScaleTarget(KubernetesClient client) {
         this.client = client;
     }
 
     /** Empty when there is no such object, or it cannot be scaled. */
-    Optional<Scaled> find(String namespace, CrossVersionObjectReference reference) {
+    public Optional<Scaled> find(String namespace, CrossVersionObjectReference reference) {
         return plural(reference).flatMap(plural -> {
             String version = version(reference);
             String path = (version.contains("/") ? "/apis/" : "/api/") + version + "/namespaces/" + namespace + "/"
@@ -53,10 +52,20 @@ final class ScaleTarget {
     }
 
     /** The resource's name with its group, as custom metrics have it. */
-    Optional<String> groupResource(CrossVersionObjectReference reference) {
+    public Optional<String> groupResource(CrossVersionObjectReference reference) {
         String version = version(reference);
         int slash = version.indexOf('/');
         return plural(reference).map(plural -> slash < 0 ? plural : plural + "." + version.substring(0, slash));
+    }
+
+    /** True if discovery lists a scale subresource for the kind. */
+    public boolean isScalable(CrossVersionObjectReference reference) {
+        APIResourceList served = client.getApiResources(version(reference));
+        return served != null
+                && plural(reference)
+                        .filter(plural -> served.getResources().stream()
+                                .anyMatch(each -> each.getName().equals(plural + "/scale")))
+                        .isPresent();
     }
 
     private static String version(CrossVersionObjectReference reference) {
@@ -83,7 +92,7 @@ final class ScaleTarget {
         return found;
     }
 
-    void write(Scaled scaled, int replicas) {
+    public void write(Scaled scaled, int replicas) {
         Scale next = new ScaleBuilder(scaled.scale())
                 .editOrNewSpec()
                 .withReplicas(replicas)

@@ -1,0 +1,41 @@
+package io.kvorum.controllers;
+
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.kvorum.client.ApiErrors;
+import io.kvorum.client.ObjectKey;
+
+/** Creates and deletes the pods of a ReplicaSet, Job or DaemonSet, and records expectations and events for that. Thread-safe. */
+public record PodControl(ControllerContext context, Expectations expectations) {
+    /** Throws if the server rejects the pod. */
+    public void create(HasMetadata owner, Pod pod) {
+        ObjectKey key = ObjectKey.of(owner);
+        expectations.expectCreation(key);
+        try {
+            String name = context.api().create(pod).getMetadata().getName();
+            context.events().normal(owner, "SuccessfulCreate", "Created pod: " + name);
+        } catch (RuntimeException e) {
+            expectations.creationEnded(key);
+            if (!ApiErrors.isNamespaceTerminating(e)) {
+                context.events().warning(owner, "FailedCreate", "Error creating: " + ApiErrors.message(e));
+            }
+            throw e;
+        }
+    }
+
+    /** Throws if the server rejects the deletion. */
+    public void delete(HasMetadata owner, Pod pod) {
+        try {
+            if (expectations.delete(ObjectKey.of(owner), pod, context.api())) {
+                context.events()
+                        .normal(
+                                owner,
+                                "SuccessfulDelete",
+                                "Deleted pod: " + pod.getMetadata().getName());
+            }
+        } catch (RuntimeException e) {
+            context.events().warning(owner, "FailedDelete", "Error deleting: " + ApiErrors.message(e));
+            throw e;
+        }
+    }
+}

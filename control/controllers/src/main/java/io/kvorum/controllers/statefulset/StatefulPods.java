@@ -1,0 +1,100 @@
+package io.kvorum.controllers.statefulset;
+
+import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.apps.StatefulSet;
+import io.fabric8.kubernetes.client.KubernetesClientException;
+import io.kvorum.client.ApiErrors;
+import io.kvorum.client.Informer;
+import io.kvorum.client.LabelSelectors;
+import io.kvorum.client.ObjectKey;
+import io.kvorum.client.PodState;
+import io.kvorum.controllers.ControllerContext;
+import io.kvorum.controllers.Expectations;
+import io.kvorum.controllers.MetadataPatch;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+
+/** Creates, repairs and deletes the pods of StatefulSets and creates their claims, with an event for each. Thread-safe. */
+record StatefulPods(ControllerContext context, Expectations expectations, Informer<PersistentVolumeClaim> claims) {
+    void create(StatefulSet set, Pod pod) {
+        expectations.expectCreation(ObjectKey.of(set));
+        try {
+            perform(set, "create", describe(set, pod), "successful", () -> {
+                createClaims(set, pod);
+                context.api().create(pod);
+                return true;
+            });
+        } catch (RuntimeException e) {
+            expectations.creationEnded(ObjectKey.of(set));
+            throw e;
+        }
+    }
+
+    void createClaims(StatefulSet set, Pod pod) {
+        for (PersistentVolumeClaim claim : Identity.claims(set, Identity.ordinal(set, pod))) {
+            String name = claim.getMetadata().getName();
+            Optional<PersistentVolumeClaim> known = claims.find(ObjectKey.of(claim));
+            if (known.isEmpty()) {
+                perform(
+                        set,
+                        "create",
+                        "Claim " + name + " " + describe(set, pod),
+                        "success",
+                        () -> context.api().createIfAbsent(claim));
+            } else if (known.get().getMetadata().getDeletionTimestamp() != null
+                    && pod.getMetadata().getUid() == null) {
+                throw new IllegalStateException(
+                        "pvc " + name + " is being deleted"); // a new pod could never start with it
+            }
+        }
+    }
+
+    void restoreLabels(StatefulSet set, Pod pod) {
+        Map<String, String> labels = Identity.labels(set, Identity.ordinal(set, pod));
+        if (!PodState.isDeleting(pod)
+                && !LabelSelectors.matches(labels, pod.getMetadata().getLabels())) {
+            perform(
+                    set,
+                    "update",
+                    describe(set, pod),
+                    "successful",
+                    () -> MetadataPatch.replace(context.api(), pod, "labels", labels));
+        }
+    }
+
+    void delete(StatefulSet set, Pod pod) {
+        if (!PodState.isDeleting(pod)) {
+            perform(
+                    set,
+                    "delete",
+                    describe(set, pod),
+                    "successful",
+                    () -> expectations.delete(ObjectKey.of(set), pod, context.api()));
+        }
+    }
+
+    private static String describe(StatefulSet set, Pod pod) {
+        return "Pod " + pod.getMetadata().getName() + " in StatefulSet "
+                + set.getMetadata().getName();
+    }
+
+    /** @param request returns false if there was nothing to do */
+    private void perform(StatefulSet set, String verb, String object, String success, BooleanSupplier request) {
+        String reason = Character.toUpperCase(verb.charAt(0)) + verb.substring(1);
+        try {
+            if (request.getAsBoolean()) {
+                context.events().normal(set, "Successful" + reason, verb + " " + object + " " + success);
+            }
+        } catch (RuntimeException e) {
+            boolean isConflict = e instanceof KubernetesClientException rejection && rejection.getCode() == 409;
+            if (!isConflict && !ApiErrors.isNamespaceTerminating(e)) {
+                context.events()
+                        .warning(
+                                set, "Failed" + reason, verb + " " + object + " failed error: " + ApiErrors.message(e));
+            }
+            throw e;
+        }
+    }
+}
