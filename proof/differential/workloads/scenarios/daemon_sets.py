@@ -1,7 +1,22 @@
 """The DaemonSet controller and ControllerRevisions."""
-from workloads.cluster import at
-from workloads.controllers import (active, ago, await_events, await_pods, await_status, finish, image_of, limit_pods, name_of, orphan, owners, set_image,
-                                   set_ready, unlabel, workload)
+from workloads.cluster import at, pod_spec
+from workloads.controllers import (
+    active,
+    ago,
+    await_events,
+    await_pods,
+    await_status,
+    finish,
+    image_of,
+    limit_pods,
+    name_of,
+    orphan,
+    owners,
+    set_image,
+    set_ready,
+    unlabel,
+    workload,
+)
 from workloads.runner import scenario
 
 REQUIRED = "requiredDuringSchedulingIgnoredDuringExecution"
@@ -67,11 +82,11 @@ def node_selector(c):
 @scenario(exclusive=True)
 def node_labels(c):
     label = "a.example/" + c.namespace
-    workload(c, "DaemonSet", pod={"nodeSelector": {label: "blue"}})
+    workload(c, "DaemonSet", pod=pod_spec(spec={"schedulerName": "default-scheduler", "nodeSelector": {label: "blue"}}))
     c.afterwards(lambda: c.patch("Node", c.nodes[0], {"metadata": {"labels": {label: None}}}))
     for colour, count in (("blue", 1), ("green", 0)):
         c.patch("Node", c.nodes[0], {"metadata": {"labels": {label: colour}}})
-        c.observe(colour, [list(map(target, await_pods(c, count))), status(c, currentNumberScheduled=count, numberMisscheduled=0)])
+        c.observe(colour, [status(c, currentNumberScheduled=count, numberAvailable=count, numberMisscheduled=0), list(map(target, active(c)))])
 
 
 @scenario

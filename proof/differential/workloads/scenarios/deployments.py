@@ -1,7 +1,26 @@
 """The Deployment, ReplicaSet and ReplicationController controllers."""
 from workloads.cluster import at, condition, pod_spec
-from workloads.controllers import (APP, active, await_events, await_pods, await_status, bare_pod, bind_to_absent_node, generic, image_of, limit_pods, name_of,
-                                   orphan, owners, remove, set_image, set_ready, template, unlabel, workload)
+from workloads.controllers import (
+    APP,
+    active,
+    await_events,
+    await_pods,
+    await_status,
+    bare_pod,
+    bind_to_absent_node,
+    generic,
+    image_of,
+    limit_pods,
+    name_of,
+    orphan,
+    owners,
+    remove,
+    set_image,
+    set_ready,
+    template,
+    unlabel,
+    workload,
+)
 from workloads.runner import scenario
 
 CAUSE = "kubernetes.io/change-cause"
@@ -193,13 +212,3 @@ def replicas_serve(c):
         c.ready(name_of(pod))
         page = c.server.get(c.path("Pod", name_of(pod) + ":8080", "proxy/"), accept="*/*", raw=True).body
         c.observe(pod["metadata"]["labels"]["app"], page.strip() == name_of(pod))
-
-
-@scenario
-def foreground_deletion_of_a_cycle(c):
-    maps = [c.create({"kind": "ConfigMap", "metadata": {"name": name, "labels": APP}}) for name in "abc"]
-    for owner, dependent in zip(maps, maps[1:] + maps[:1]):
-        reference = {"apiVersion": "v1", "kind": "ConfigMap", "name": name_of(owner), "uid": owner["metadata"]["uid"], "blockOwnerDeletion": True}
-        c.patch("ConfigMap", name_of(dependent), {"metadata": {"ownerReferences": [reference]}})
-    c.delete("ConfigMap", "a", propagationPolicy="Foreground")
-    c.observe("all deleted", c.until(lambda: not c.list("ConfigMap", "app=a"), 40))

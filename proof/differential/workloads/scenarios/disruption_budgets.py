@@ -1,6 +1,6 @@
 """The status and events of PodDisruptionBudgets."""
 from workloads.cluster import condition, parse
-from workloads.controllers import APP, await_events, await_pods, await_status, bare_pod, finish, name_of, set_ready, template, workload
+from workloads.controllers import APP, ago, await_events, await_pods, await_status, bare_pod, finish, name_of, set_ready, template, workload
 from workloads.runner import scenario
 
 KIND = "PodDisruptionBudget"
@@ -79,3 +79,11 @@ def controller_without_scale(c):
     budget(c, "maxUnavailable: 1")
     c.observe("status", failed(c))
     c.observe("events", await_events(c, "b", "CalculateExpectedPodCountFailed"))
+
+
+@scenario
+def stale_disruption_target(c):
+    bare_pod(c, "p")
+    c.patch("Pod", "p", {"status": {"conditions": [{"type": "DisruptionTarget", "status": "True", "reason": "Test", "lastTransitionTime": ago(600)}]}}, "status")
+    pod = c.wait_for("Pod", "p", lambda thing: condition(thing, "DisruptionTarget")["status"] == "False", 40)
+    c.observe("condition", condition(pod, "DisruptionTarget"))

@@ -1,7 +1,22 @@
 """The Job controller."""
-from workloads.cluster import at, condition, pod_spec, parse
-from workloads.controllers import (active, await_events, await_pods, await_status, bind_to_absent_node, finish, generic, limit_pods, name_of, orphan, owners,
-                                   remove, set_ready, template, unlabel)
+from workloads.cluster import at, condition, parse, pod_spec
+from workloads.controllers import (
+    active,
+    await_events,
+    await_pods,
+    await_status,
+    bind_to_absent_node,
+    finish,
+    generic,
+    limit_pods,
+    name_of,
+    orphan,
+    owners,
+    remove,
+    set_ready,
+    template,
+    unlabel,
+)
 from workloads.runner import scenario
 
 INDEX = "batch.kubernetes.io/job-completion-index"

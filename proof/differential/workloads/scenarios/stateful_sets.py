@@ -1,7 +1,23 @@
 """The StatefulSet controller."""
 from workloads.cluster import at
-from workloads.controllers import (active, await_events, await_pods, await_status, bind_to_absent_node, finish, image_of, limit_pods, name_of, orphan, owners,
-                                   remove, set_image, set_ready, unlabel, workload)
+from workloads.controllers import (
+    active,
+    await_events,
+    await_pods,
+    await_status,
+    bind_to_absent_node,
+    finish,
+    image_of,
+    limit_pods,
+    name_of,
+    orphan,
+    owners,
+    remove,
+    set_image,
+    set_ready,
+    unlabel,
+    workload,
+)
 from workloads.runner import scenario
 
 CLAIMS = ("volumeClaimTemplates: [{metadata: {name: data, labels: {l: '1'}, annotations: {a: '1'}}, "

@@ -287,6 +287,9 @@ public final class MemoryApi implements Endpoint {
         ObjectNode after = before.deepCopy();
         if (target.subresource.equals("status") || target.subresource.equals("approval")) {
             after.set("status", wanted.path("status"));
+            if (wanted.path("metadata").has("annotations")) {
+                metadata(after).set("annotations", wanted.at("/metadata/annotations"));
+            }
         } else if (target.subresource.equals("finalize")) {
             after.set("spec", wanted.path("spec"));
         } else {

@@ -45,6 +45,7 @@ final class MemoryApiKinds {
                 "csidrivers CSIDriver",
                 "csinodes CSINode",
                 "storageclasses StorageClass",
+                "volumeattributesclasses VolumeAttributesClass",
                 "volumeattachments VolumeAttachment");
         add(all, "storage.k8s.io", "v1", true, "csistoragecapacities CSIStorageCapacity");
         add(

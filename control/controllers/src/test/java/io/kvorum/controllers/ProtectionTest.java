@@ -16,6 +16,8 @@ import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.ServiceBuilder;
 import io.fabric8.kubernetes.api.model.apps.DaemonSet;
 import io.fabric8.kubernetes.api.model.apps.DaemonSetBuilder;
+import io.fabric8.kubernetes.api.model.storage.VolumeAttributesClass;
+import io.fabric8.kubernetes.api.model.storage.VolumeAttributesClassBuilder;
 import io.kvorum.client.ObjectApi;
 import io.kvorum.client.ObjectKey;
 import io.kvorum.client.PodState;
@@ -54,6 +56,34 @@ class ProtectionTest {
             assertThat(api.find(PersistentVolumeClaim.class, key("data"))).isEmpty();
             assertThat(api.find(PersistentVolume.class, VOLUME)).isEmpty();
         });
+    }
+
+    @Test
+    void aDeletedAttributesClassStaysWhileAClaimNamesIt() {
+        PersistentVolumeClaim claim = claim();
+        claim.getSpec().setVolumeAttributesClassName("gold");
+        api.create(claim);
+        eventually(() ->
+                assertThat(cluster.known(PersistentVolumeClaim.class).all()).hasSize(1));
+
+        for (String name : List.of("gold", "unused")) {
+            VolumeAttributesClass created = api.create(new VolumeAttributesClassBuilder()
+                    .withNewMetadata()
+                    .withName(name)
+                    .withFinalizers("kubernetes.io/vac-protection")
+                    .endMetadata()
+                    .build());
+            api.delete(created, ObjectApi.Dependents.BACKGROUND);
+        }
+        eventually(() -> assertThat(api.find(VolumeAttributesClass.class, ObjectKey.ofCluster("unused")))
+                .isEmpty());
+        assertThat(api.find(VolumeAttributesClass.class, ObjectKey.ofCluster("gold")))
+                .isPresent();
+
+        delete(PersistentVolumeClaim.class, key("data"));
+
+        eventually(() -> assertThat(api.find(VolumeAttributesClass.class, ObjectKey.ofCluster("gold")))
+                .isEmpty());
     }
 
     @Test

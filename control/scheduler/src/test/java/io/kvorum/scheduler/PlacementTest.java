@@ -36,7 +36,8 @@ class PlacementTest {
                 .isInstanceOfSatisfying(
                         Placement.Nowhere.class,
                         nowhere -> assertThat(nowhere.message())
-                                .isEqualTo("0/3 nodes are available: 1 node(s) had untolerated taint(s), 2 Insufficient cpu."));
+                                .isEqualTo(
+                                        "0/3 nodes are available: 1 node(s) had untolerated taint(s), 2 Insufficient cpu."));
         assertThat(choose(pod("p", "2"), cluster()))
                 .isInstanceOfSatisfying(
                         Placement.Nowhere.class,

@@ -39,7 +39,7 @@ final class ScalingReport {
     }
 
     void replicas(int current, int desired) {
-        status.withCurrentReplicas(current).withDesiredReplicas(desired);
+        status.withCurrentReplicas(Values.omitZero(current)).withDesiredReplicas(desired);
     }
 
     void metrics(List<MetricStatus> metrics) {

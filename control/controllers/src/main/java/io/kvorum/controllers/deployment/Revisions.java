@@ -36,10 +36,15 @@ final class Revisions {
 
     private Revisions() {}
 
-    /** The ReplicaSet with the Deployment's present template; the oldest, should there be several. */
+    /**
+     * The ReplicaSet with the Deployment's present template. Earlier releases created several for templates that differed only in zero
+     * values: the one with the highest revision has the pods.
+     */
     static Optional<ReplicaSet> current(Deployment deployment, List<ReplicaSet> sets) {
         return sets.stream()
-                .sorted(OLDEST_FIRST)
+                .sorted(Comparator.<ReplicaSet>comparingLong(Revisions::of)
+                        .reversed()
+                        .thenComparing(OLDEST_FIRST))
                 .filter(set -> PodTemplates.areEqual(
                         set.getSpec().getTemplate(), deployment.getSpec().getTemplate(), HASH_LABEL))
                 .findFirst();

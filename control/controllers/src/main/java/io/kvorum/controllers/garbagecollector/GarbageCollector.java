@@ -1,9 +1,12 @@
 package io.kvorum.controllers.garbagecollector;
 
+import io.fabric8.kubernetes.api.model.ObjectReference;
+import io.fabric8.kubernetes.api.model.ObjectReferenceBuilder;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.kvorum.client.ApiResource;
 import io.kvorum.client.Backoff;
 import io.kvorum.client.Discovery;
+import io.kvorum.client.EventRecorder;
 import io.kvorum.client.Json;
 import io.kvorum.client.MetadataWatch;
 import io.kvorum.client.ObjectKey;
@@ -177,7 +180,9 @@ public final class GarbageCollector implements Controller {
             boolean ownersChanged =
                     before.isEmpty() || !before.get().object().owners().equals(object.owners());
             if (!object.owners().isEmpty() && ownersChanged) {
-                if (!object.owners().stream().allMatch(owner -> graph.isSolid(owner.uid()))) {
+                if (!object.owners().stream()
+                        .allMatch(owner -> graph.isSolid(owner.uid())
+                                && !graph.isOutside(owner.uid(), object.key().namespace()))) {
                     queue.addAfter(object.uid(), SETTLE); // the owner's own event may be on its way
                 }
             }
@@ -327,6 +332,10 @@ public final class GarbageCollector implements Controller {
 
     private Standing standing(OwnerGraph.Node dependent, JsonNode reference) {
         String uid = reference.path("uid").asString();
+        if (graph.isOutside(uid, dependent.object().key().namespace())) {
+            reportInvalidNamespace(dependent, reference);
+            return dependent.resource().namespaced() ? Standing.ABSENT : Standing.SOLID;
+        }
         if (graph.isSolid(uid)) {
             return Standing.SOLID;
         }
@@ -355,6 +364,26 @@ public final class GarbageCollector implements Controller {
                 .filter(owner -> owner.path("metadata").path("uid").asString().equals(uid))
                 .map(owner -> isWaiting(owner) ? Standing.WAITING : Standing.SOLID)
                 .orElse(Standing.ABSENT);
+    }
+
+    private void reportInvalidNamespace(OwnerGraph.Node dependent, JsonNode reference) {
+        String namespace = dependent.object().key().namespace();
+        ObjectReference about = new ObjectReferenceBuilder()
+                .withApiVersion(dependent.resource().apiVersion())
+                .withKind(dependent.resource().kind())
+                .withNamespace(namespace.isEmpty() ? null : namespace)
+                .withName(dependent.object().key().name())
+                .withUid(dependent.object().uid())
+                .build();
+        String message = "ownerRef [%s/%s, namespace: %s, name: %s, uid: %s] does not exist in namespace \"%s\""
+                .formatted(
+                        reference.path("apiVersion").asString(),
+                        reference.path("kind").asString(),
+                        namespace,
+                        reference.path("name").asString(),
+                        reference.path("uid").asString(),
+                        namespace);
+        context.events().record(about, EventRecorder.WARNING, "OwnerRefInvalidNamespace", message);
     }
 
     private static boolean isWaiting(JsonNode owner) {

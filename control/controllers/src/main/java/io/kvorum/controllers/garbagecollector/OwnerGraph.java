@@ -3,7 +3,6 @@ package io.kvorum.controllers.garbagecollector;
 import io.kvorum.client.ApiResource;
 import io.kvorum.client.ObjectMetadata;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -11,7 +10,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The owner references that the watches have reported. Of an object that has no owner and is not being deleted it keeps only the UID.
+ * The owner references that the watches have reported. Of an object that has no owner and is not being deleted it keeps only the UID
+ * and the namespace.
  * Thread-safe.
  */
 final class OwnerGraph {
@@ -27,13 +27,16 @@ final class OwnerGraph {
     }
 
     private final Map<String, Node> nodes = new HashMap<>();
-    private final Set<String> roots = new HashSet<>();
+
+    /** Namespaces by UID. */
+    private final Map<String, String> roots = new HashMap<>();
+
     private final Map<String, Set<String>> dependents = new HashMap<>();
 
     /** Returns the previous node, if the object had one. */
     synchronized Optional<Node> put(ApiResource resource, ObjectMetadata object) {
         if (object.owners().isEmpty() && !object.deleting()) {
-            roots.add(object.uid());
+            roots.put(object.uid(), object.key().namespace().intern());
             return removeNode(object.uid());
         }
         roots.remove(object.uid());
@@ -76,8 +79,15 @@ final class OwnerGraph {
 
     /** True if the object is known and does not wait for the deletion of its dependents. */
     synchronized boolean isSolid(String uid) {
-        return roots.contains(uid)
+        return roots.containsKey(uid)
                 || find(uid).filter(node -> !node.isWaitingForDependents()).isPresent();
+    }
+
+    /** True if the object is known to be in a namespace other than this one, where it cannot own anything. */
+    synchronized boolean isOutside(String uid, String namespace) {
+        String own =
+                find(uid).map(node -> node.object().key().namespace()).orElseGet(() -> roots.getOrDefault(uid, ""));
+        return !own.isEmpty() && !own.equals(namespace);
     }
 
     /** Empty for an object that has no owner and is not being deleted. */

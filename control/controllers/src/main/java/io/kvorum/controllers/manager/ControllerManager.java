@@ -30,6 +30,7 @@ import io.kvorum.controllers.nodeipam.NodeIpamController;
 import io.kvorum.controllers.nodelifecycle.NodeLifecycleController;
 import io.kvorum.controllers.nodelifecycle.TaintEvictionController;
 import io.kvorum.controllers.podgc.PodGcController;
+import io.kvorum.controllers.protection.AttributesClassProtectionController;
 import io.kvorum.controllers.protection.ClaimProtectionController;
 import io.kvorum.controllers.protection.VolumeProtectionController;
 import io.kvorum.controllers.replicaset.ReplicaController;
@@ -77,7 +78,7 @@ public final class ControllerManager implements AutoCloseable {
         controllers.add(new CertificateCleanerController(context));
         controllers.add(new ApiServiceController(context));
         controllers.add(new NamespaceController(context));
-        controllers.add(new GarbageCollector(context));
+        controllers.add(new GarbageCollector(context.as("garbage-collector-controller")));
         controllers.add(ReplicaController.ofReplicaSets(context.as("replicaset-controller")));
         controllers.add(ReplicaController.ofReplicationControllers(context.as("replication-controller")));
         controllers.add(new DeploymentController(context.as("deployment-controller")));
@@ -106,6 +107,7 @@ public final class ControllerManager implements AutoCloseable {
         controllers.add(new AttachController(context.as("attachdetach-controller")));
         controllers.add(new ClaimProtectionController(context));
         controllers.add(new VolumeProtectionController(context));
+        controllers.add(new AttributesClassProtectionController(context));
         controllers.add(new LoadBalancerCleanupController(context));
         controllers.add(new ServiceCidrController(context));
         controllers.add(new AutoscalerController(context.as("horizontal-pod-autoscaler")));

@@ -66,7 +66,7 @@ final class NamespaceContent {
                 items = api.metadataAt(resource.pathIn(namespace));
             }
             if (!items.isEmpty()) {
-                left.counts.put(resource.groupResource(), items.size());
+                left.counts.put(resource.plural() + "." + resource.group(), items.size());
                 for (ObjectMetadata item : items) {
                     item.finalizers().forEach(finalizer -> left.finalizers.merge(finalizer, 1, Integer::sum));
                 }

@@ -9,12 +9,16 @@ import io.kvorum.client.Result;
 import io.kvorum.client.Scope;
 import io.kvorum.controllers.ControllerContext;
 import io.kvorum.controllers.KeyedController;
+import io.kvorum.controllers.Values;
 import java.util.Map;
 import java.util.Optional;
 
 /** Keeps the ConfigMap {@code kube-root-ca.crt} in each living namespace. Reads namespaces; writes only that map. */
 public final class RootCaController extends KeyedController {
     private static final String NAME = "kube-root-ca.crt";
+    private static final String DESCRIPTION = "kubernetes.io/description";
+    private static final String PURPOSE =
+            "Contains a CA bundle that can be used to verify the kube-apiserver when using internal endpoints such as the internal service IP or kubernetes.default.svc. No other usage is guaranteed across distributions of Kubernetes clusters.";
 
     private final ControllerContext context;
     private final Map<String, String> data;
@@ -48,12 +52,19 @@ public final class RootCaController extends KeyedController {
                             .withNewMetadata()
                             .withNamespace(key.name())
                             .withName(NAME)
+                            .addToAnnotations(DESCRIPTION, PURPOSE)
                             .endMetadata()
                             .withData(data)
                             .build());
-        } else if (!data.equals(present.get().getData())) {
+        } else if (!data.equals(present.get().getData())
+                || !Values.or(present.get().getMetadata().getAnnotations()).containsKey(DESCRIPTION)) {
             context.api()
-                    .update(new ConfigMapBuilder(present.get()).withData(data).build());
+                    .update(new ConfigMapBuilder(present.get())
+                            .editMetadata()
+                            .addToAnnotations(DESCRIPTION, PURPOSE)
+                            .endMetadata()
+                            .withData(data)
+                            .build());
         }
         return Result.done();
     }
