@@ -6,7 +6,7 @@ import pathlib
 import yaml
 
 from api.changes import DRY, OWNERS
-from api.pair import MERGE
+from api.pair import MERGE, NAMESPACE
 
 
 def sections():
@@ -42,8 +42,22 @@ def nested(path, value):
 def _section(groups, pair):
     for group in groups:
         thing = merged(group["object"], group.get("with", {}))
-        (_updates if "update" in group else _creations)(pair, group, thing)
+        for other in group.get("given", []):
+            pair.store(other)
+            pair.settle(pair.path(other))
+        labels = {"pod-security.kubernetes.io/" + mode: level for mode, level in group.get("security", {}).items()}
+        try:
+            _label_namespace(pair, labels)
+            (_updates if "update" in group else _creations)(pair, group, thing)
+        finally:
+            _label_namespace(pair, dict.fromkeys(labels))
         pair.clear()
+
+
+def _label_namespace(pair, labels):
+    if labels:
+        pair.both("PATCH", f"/api/v1/namespaces/{NAMESPACE}", {"metadata": {"labels": labels}}, MERGE)
+        pair.settle(f"/api/v1/namespaces/{NAMESPACE}")
 
 
 def _creations(pair, group, thing):

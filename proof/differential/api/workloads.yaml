@@ -1,5 +1,6 @@
 # Cases of workloads.py. A group has an object, a patch to it (with), and changes below the path `at` that are sent as dry runs:
 # either as new objects (create) or as updates of the stored object (update), with a stored status and through a subresource if given.
+# given: objects that are stored first. security: the Pod Security labels of the namespace.
 parts:
   - &labels {app: one}
   - &main {name: main, image: "example.invalid/main:1"}
@@ -21,7 +22,62 @@ parts:
   - &failed [{type: FailureTarget, status: "True"}, {type: Failed, status: "True"}]
   - &zone {key: zone, operator: In, values: [a]}
   - &linux {seLinuxOptions: {level: s0}, seccompProfile: {type: RuntimeDefault}, appArmorProfile: {type: RuntimeDefault}, runAsUser: 1, runAsGroup: 1}
+  - &confined {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}}
 sections:
+  admission:
+  - object: *pod
+    with: {spec: {securityContext: {runAsNonRoot: true, seccompProfile: {type: RuntimeDefault}}, containers: {0: {securityContext: *confined}}}}
+    security: {enforce: restricted}
+    at: spec
+    create:
+    - {}
+    - {securityContext: {runAsNonRoot: false}, containers: {0: {securityContext: {runAsNonRoot: true}}}}
+    - {securityContext: {runAsUser: 0}, containers: {0: {securityContext: {runAsUser: 1}}}}
+    - {securityContext: null, containers: {0: {securityContext: {runAsNonRoot: true, seccompProfile: {type: RuntimeDefault}}}}}
+    - securityContext: {runAsNonRoot: null}
+    - securityContext: {seccompProfile: null}
+    - containers: {0: {securityContext: {runAsNonRoot: false}}}
+    - containers: {0: {securityContext: {runAsUser: 0}}}
+    - containers: {0: {securityContext: {seccompProfile: {type: Unconfined}}}}
+    - containers: {0: {securityContext: {allowPrivilegeEscalation: null}}}
+    - containers: {0: {securityContext: {capabilities: null}}}
+    - containers: {0: {securityContext: {capabilities: {add: [NET_BIND_SERVICE]}}}}
+    - containers: {0: {securityContext: {capabilities: {add: [CHOWN]}}}}
+    - {os: {name: windows}, securityContext: {seccompProfile: null}, containers: {0: {securityContext: null}}}
+    - volumes: [{name: a, nfs: {server: a, path: /a}}]
+    - initContainers: [{name: a, image: a}]
+  - object: *pod
+    with: {spec: {securityContext: {runAsNonRoot: true}}}
+    security: {enforce: restricted, enforce-version: v1.18}
+    at: spec
+    create: [{}, {securityContext: {runAsUser: 0}, containers: {0: {securityContext: {allowPrivilegeEscalation: false}}}}]
+  - object: *pod
+    given:
+    - {apiVersion: node.k8s.io/v1, kind: RuntimeClass, metadata: {name: apidiff}, handler: one, overhead: {podFixed: {cpu: "1"}},
+       scheduling: {tolerations: [{key: a, operator: Exists}, {key: b, operator: Equal, value: b}, {key: node.kubernetes.io/not-ready, operator: Exists}]}}
+    - {apiVersion: scheduling.k8s.io/v1, kind: PriorityClass, metadata: {name: apidiff}, value: 5, preemptionPolicy: Never}
+    - {apiVersion: v1, kind: ServiceAccount, metadata: {name: one}, imagePullSecrets: [{name: a}], automountServiceAccountToken: false}
+    at: spec
+    create:
+    - {runtimeClassName: apidiff, overhead: {cpu: 1000m}}
+    - {runtimeClassName: apidiff, overhead: {cpu: "2"}}
+    - {runtimeClassName: apidiff, tolerations: [{key: a, value: a}, {key: b, operator: Exists}]}
+    - {priorityClassName: apidiff, priority: 5}
+    - {priorityClassName: apidiff, preemptionPolicy: PreemptLowerPriority}
+    - {serviceAccount: one, automountServiceAccountToken: null}
+    - {serviceAccountName: one, automountServiceAccountToken: true, imagePullSecrets: [{name: b}], initContainers: [{name: a, image: a}]}
+  - object: *pod
+    given:
+    - {apiVersion: v1, kind: LimitRange, metadata: {name: one},
+       spec: {limits: [{type: Container, default: {cpu: "1"}, min: {memory: 1Mi}, maxLimitRequestRatio: {cpu: "2"}}, {type: Pod, max: {cpu: "2"}}]}}
+    at: spec
+    create:
+    - initContainers: [{name: a, image: a}]
+    - initContainers: [{name: a, image: a, restartPolicy: Always, resources: {limits: {cpu: "2"}}}]
+    - containers: {0: {resources: {requests: {cpu: 100m}}}}
+    - containers: {0: {resources: {requests: {cpu: "2"}}}}
+    - containers: {0: {resources: {requests: {memory: 1Ki}}}}
+    - resources: {limits: {cpu: "3"}}
   pods:
   - object: *pod
     at: metadata
@@ -260,6 +316,7 @@ sections:
         {"type":"ContainerResource","containerResource":{"name":"cpu","container":"a","targetAverageValue":"1"}},
         {"type":"External","external":{"metricName":"a","metricSelector":{},"targetAverageValue":"1"}}]
     - autoscaling.alpha.kubernetes.io/metrics: text
+    - autoscaling.alpha.kubernetes.io/metrics: '[{"type":"Pods","pods":{"metricName":"a","targetAverageValue":"much"}}]'
     - autoscaling.alpha.kubernetes.io/metrics: '[{"type":"Pods"}]'
     - autoscaling.alpha.kubernetes.io/behavior: '{"scaleUp":{"selectPolicy":"Min","policies":[{"type":"Pods","value":1,"periodSeconds":5}]}}'
   batch:

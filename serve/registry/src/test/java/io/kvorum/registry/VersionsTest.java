@@ -34,7 +34,7 @@ class VersionsTest {
         ResourceType second = Cluster.type("autoscaling/v2", "horizontalpodautoscalers");
         cluster.create(second, json("""
                 {'apiVersion':'autoscaling/v2','kind':'HorizontalPodAutoscaler','metadata':{'name':'h'},
-                 'spec':{'scaleTargetRef':{'kind':'Deployment','name':'web'},'maxReplicas':5,'metrics':[
+                 'spec':{'scaleTargetRef':{'apiVersion':'apps/v1','kind':'Deployment','name':'web'},'maxReplicas':5,'metrics':[
                   {'type':'Resource','resource':{'name':'memory','target':{'type':'Utilization','averageUtilization':60}}},
                   {'type':'Resource','resource':{'name':'cpu','target':{'type':'Utilization','averageUtilization':70}}}]}}"""));
         ObjectNode old = cluster.get(first, "h");
@@ -47,9 +47,9 @@ class VersionsTest {
         });
         ObjectNode now = cluster.get(second, "h");
         assertThat(now.at("/spec/metrics")).hasSize(2);
-        assertThat(now.at("/spec/metrics/0/resource/target/averageUtilization").intValue())
+        assertThat(now.at("/spec/metrics/1/resource/target/averageUtilization").intValue())
                 .isEqualTo(50);
-        assertThat(now.at("/spec/metrics/1/resource/name").stringValue()).isEqualTo("memory");
+        assertThat(now.at("/spec/metrics/0/resource/name").stringValue()).isEqualTo("memory");
         assertThat(now.at("/metadata/annotations").isEmpty()).isTrue();
     }
 }

@@ -89,7 +89,7 @@ record PodSecurityLevel(String name, int minor) {
             PodSecurityStandard.baseline(pod, minor, problems);
         }
         if (name.equals("restricted")) {
-            PodSecurityStandard.restricted(pod, problems);
+            RestrictedStandard.check(pod, minor, problems);
         }
         return problems;
     }

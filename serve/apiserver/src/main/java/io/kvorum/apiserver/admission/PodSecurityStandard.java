@@ -10,7 +10,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 
-/** The rules of the Pod Security Standards, each adding what it finds; any thread. */
+/** The baseline level of the Pod Security Standards. Stateless. */
 final class PodSecurityStandard {
     private static final List<String> BASELINE_CAPABILITIES = List.of(
             "AUDIT_WRITE",
@@ -45,8 +45,6 @@ final class PodSecurityStandard {
             List.of("", "container_t", "container_init_t", "container_kvm_t", "container_engine_t");
     private static final String APPARMOR = "container.apparmor.security.beta.kubernetes.io/";
     private static final int HOSTS_OF_PROBES_SINCE = 34;
-    private static final List<String> RESTRICTED_VOLUMES = List.of(
-            "configMap", "csi", "downwardAPI", "emptyDir", "ephemeral", "persistentVolumeClaim", "projected", "secret");
 
     private PodSecurityStandard() {}
 
@@ -143,48 +141,6 @@ final class PodSecurityStandard {
                 .anyMatch(each -> !Tree.text(each, "host").isEmpty());
     }
 
-    static void restricted(JsonNode pod, List<String> problems) {
-        JsonNode podSecurity = pod.path("spec").path("securityContext");
-        anyContainer(
-                pod,
-                problems,
-                "allowPrivilegeEscalation != false",
-                each -> security(each).path("allowPrivilegeEscalation").asBoolean(true));
-        anyContainer(
-                pod,
-                problems,
-                "unrestricted capabilities",
-                each -> !strings(security(each).path("capabilities").path("drop"))
-                                .contains("ALL")
-                        || !List.of("NET_BIND_SERVICE")
-                                .containsAll(strings(
-                                        security(each).path("capabilities").path("add"))));
-        anyContainer(
-                pod,
-                problems,
-                "runAsNonRoot != true",
-                each -> !security(each)
-                        .path("runAsNonRoot")
-                        .asBoolean(podSecurity.path("runAsNonRoot").asBoolean(false)));
-        anyContainer(
-                pod,
-                problems,
-                "runAsUser=0",
-                each -> security(each)
-                                .path("runAsUser")
-                                .asLong(podSecurity.path("runAsUser").asLong(1))
-                        == 0);
-        anyContainer(pod, problems, "seccompProfile", each -> !isConfined(security(each)) && !isConfined(podSecurity));
-        for (JsonNode volume : pod.path("spec").path("volumes")) {
-            boolean isRestricted = volume.propertyNames().stream()
-                    .allMatch(name -> name.equals("name") || RESTRICTED_VOLUMES.contains(name));
-            if (!isRestricted) {
-                problems.add("restricted volume types (volume \"%s\")"
-                        .formatted(volume.path("name").asString("")));
-            }
-        }
-    }
-
     private static void anyContainer(JsonNode pod, List<String> problems, String what, Predicate<JsonNode> isBad) {
         List<String> names = PodSecurity.containers(pod).stream()
                 .filter(isBad)
@@ -206,11 +162,6 @@ final class PodSecurityStandard {
 
     private static boolean isUnconfined(JsonNode security, String profile) {
         return security.path(profile).path("type").asString("").equals("Unconfined");
-    }
-
-    private static boolean isConfined(JsonNode security) {
-        String type = security.path("seccompProfile").path("type").asString("");
-        return type.equals("RuntimeDefault") || type.equals("Localhost");
     }
 
     private static JsonNode security(JsonNode container) {

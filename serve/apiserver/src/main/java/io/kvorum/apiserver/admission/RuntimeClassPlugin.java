@@ -1,5 +1,8 @@
 package io.kvorum.apiserver.admission;
 
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apiserver.cluster.ClusterObjects;
 import io.kvorum.apiserver.cluster.KnownResources;
@@ -9,6 +12,9 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** Adds to a pod what its runtime class costs and where it can run; any thread. */
 final class RuntimeClassPlugin implements Plugin {
+    /** Merging compares all pairs, so a longer list only loses its exact duplicates. */
+    private static final int MAX_MERGED_TOLERATIONS = 200;
+
     private final ClusterObjects objects;
 
     RuntimeClassPlugin(ClusterObjects objects) {
@@ -71,13 +77,34 @@ final class RuntimeClassPlugin implements Plugin {
             }
             selector.set(label.getKey(), label.getValue());
         }
-        if (!scheduling.path("tolerations").isEmpty()) {
-            ArrayNode tolerations = spec.withArrayProperty("tolerations");
-            for (JsonNode each : scheduling.path("tolerations")) {
-                if (!tolerations.valueStream().anyMatch(each::equals)) {
-                    tolerations.add(each.deepCopy());
-                }
+        if (!scheduling.isMissingNode()) {
+            List<JsonNode> all = new ArrayList<>(Tree.list(spec, "tolerations"));
+            Tree.list(scheduling, "tolerations").forEach(each -> all.add(each.deepCopy()));
+            spec.putArray("tolerations").addAll(all.size() > MAX_MERGED_TOLERATIONS ? new LinkedHashSet<>(all) : withoutRedundant(all));
+        }
+    }
+
+    private static List<JsonNode> withoutRedundant(List<JsonNode> tolerations) {
+        List<JsonNode> kept = new ArrayList<>();
+        for (int i = 0; i < tolerations.size(); i++) {
+            JsonNode each = tolerations.get(i);
+            if (kept.stream().noneMatch(earlier -> covers(earlier, each))
+                    && tolerations.stream().skip(i + 1L).noneMatch(later -> !later.equals(each) && covers(later, each))) {
+                kept.add(each);
             }
         }
+        return kept;
+    }
+
+    /** Returns true if the first toleration tolerates every taint that the second does, for at least as long. */
+    private static boolean covers(JsonNode wide, JsonNode narrow) {
+        boolean exists = Tree.text(wide, "operator").equals("Exists");
+        String key = Tree.text(wide, "key");
+        String effect = Tree.text(wide, "effect");
+        boolean coversValue = exists || (Tree.text(narrow, "operator").equals("Equal") && Tree.text(wide, "value").equals(Tree.text(narrow, "value")));
+        return wide.equals(narrow) || (coversValue
+                && (key.equals(Tree.text(narrow, "key")) || (key.isEmpty() && exists))
+                && (effect.isEmpty() || effect.equals(Tree.text(narrow, "effect")))
+                && Tree.numberOr(Long.MAX_VALUE, wide, "tolerationSeconds") >= Tree.numberOr(Long.MAX_VALUE, narrow, "tolerationSeconds"));
     }
 }

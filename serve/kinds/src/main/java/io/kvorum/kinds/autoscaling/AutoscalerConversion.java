@@ -17,7 +17,6 @@ import tools.jackson.databind.node.ObjectNode;
  * fields in annotations, so that an old client's update does not lose them. Stateless.
  */
 public record AutoscalerConversion() implements VersionConversion {
-    private static final JsonMapper JSON = new JsonMapper();
     private static final String METRICS = "autoscaling.alpha.kubernetes.io/metrics";
     private static final String CURRENT = "autoscaling.alpha.kubernetes.io/current-metrics";
     private static final String BEHAVIOR = "autoscaling.alpha.kubernetes.io/behavior";
@@ -166,10 +165,6 @@ public record AutoscalerConversion() implements VersionConversion {
                 Tree.ensureObject(object, "metadata").remove("annotations");
             }
         });
-        try {
-            return JSON.readTree(json);
-        } catch (JacksonException e) {
-            return MissingNode.getInstance();
-        }
+        return AnnotationValues.parse(json);
     }
 }
