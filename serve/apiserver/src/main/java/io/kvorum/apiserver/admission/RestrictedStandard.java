@@ -10,7 +10,16 @@ import tools.jackson.databind.JsonNode;
 /** The rules that the restricted level of the Pod Security Standards adds to the baseline. Used once, by one thread. */
 final class RestrictedStandard {
     private static final Set<String> VOLUME_FIELDS = Set.of(
-            "name", "configMap", "csi", "downwardAPI", "emptyDir", "ephemeral", "image", "persistentVolumeClaim", "projected", "secret");
+            "name",
+            "configMap",
+            "csi",
+            "downwardAPI",
+            "emptyDir",
+            "ephemeral",
+            "image",
+            "persistentVolumeClaim",
+            "projected",
+            "secret");
     private static final int ESCALATION_SINCE = 8;
     private static final int SECCOMP_SINCE = 19;
     private static final int CAPABILITIES_SINCE = 22;
@@ -30,7 +39,8 @@ final class RestrictedStandard {
     /** @param minor the Kubernetes release whose rules apply, 1.{@code minor} */
     static void check(JsonNode pod, int minor, List<String> problems) {
         RestrictedStandard standard = new RestrictedStandard(pod, problems);
-        boolean hasLinuxRules = minor < WINDOWS_EXEMPT_SINCE || !Tree.text(pod, "spec", "os", "name").equals("windows");
+        boolean hasLinuxRules = minor < WINDOWS_EXEMPT_SINCE
+                || !Tree.text(pod, "spec", "os", "name").equals("windows");
         if (hasLinuxRules && minor >= ESCALATION_SINCE) {
             standard.escalation();
         }
@@ -48,46 +58,62 @@ final class RestrictedStandard {
     }
 
     private void escalation() {
-        report("allowPrivilegeEscalation != false",
-                containers(context -> context.path("allowPrivilegeEscalation").asBoolean(true)), "must set securityContext.allowPrivilegeEscalation=false");
+        report(
+                "allowPrivilegeEscalation != false",
+                containers(context -> context.path("allowPrivilegeEscalation").asBoolean(true)),
+                "must set securityContext.allowPrivilegeEscalation=false");
     }
 
     private void capabilities() {
-        String keeping = containers(context -> !Tree.texts(context, "capabilities", "drop").contains("ALL"));
+        String keeping = containers(
+                context -> !Tree.texts(context, "capabilities", "drop").contains("ALL"));
         if (!keeping.isEmpty()) {
             report("unrestricted capabilities", keeping, "must set securityContext.capabilities.drop=[\"ALL\"]");
         } else {
-            report("unrestricted capabilities",
-                    containers(context -> !Tree.texts(context, "capabilities", "add").stream().allMatch("NET_BIND_SERVICE"::equals)),
+            report(
+                    "unrestricted capabilities",
+                    containers(context ->
+                            !Tree.texts(context, "capabilities", "add").stream().allMatch("NET_BIND_SERVICE"::equals)),
                     "may include only \"NET_BIND_SERVICE\" in securityContext.capabilities.add");
         }
     }
 
     private void volumes() {
         for (JsonNode volume : Tree.list(pod, "spec", "volumes")) {
-            volume.propertyNames().stream().filter(field -> !VOLUME_FIELDS.contains(field)).findFirst().ifPresent(type -> problems.add(
-                    "restricted volume types (volume \"%s\" uses restricted volume type \"%s\")".formatted(Tree.text(volume, "name"), type)));
+            volume.propertyNames().stream()
+                    .filter(field -> !VOLUME_FIELDS.contains(field))
+                    .findFirst()
+                    .ifPresent(type ->
+                            problems.add("restricted volume types (volume \"%s\" uses restricted volume type \"%s\")"
+                                    .formatted(Tree.text(volume, "name"), type)));
         }
     }
 
     private void nonRoot() {
         String rule = "runAsNonRoot != true";
-        String explicit = podAndContainers(context -> !context.path("runAsNonRoot").asBoolean(true));
+        String explicit =
+                podAndContainers(context -> !context.path("runAsNonRoot").asBoolean(true));
         if (!explicit.isEmpty()) {
             report(rule, explicit, "must not set securityContext.runAsNonRoot=false");
         } else if (!Tree.flag(podContext, "runAsNonRoot")) {
-            reportUnset(rule, context -> !Tree.has(context, "runAsNonRoot"), "must set securityContext.runAsNonRoot=true");
+            reportUnset(
+                    rule, context -> !Tree.has(context, "runAsNonRoot"), "must set securityContext.runAsNonRoot=true");
         }
     }
 
     private void user() {
-        report("runAsUser=0", podAndContainers(context -> Tree.numberOr(1, context, "runAsUser") == 0), "must not set runAsUser=0");
+        report(
+                "runAsUser=0",
+                podAndContainers(context -> Tree.numberOr(1, context, "runAsUser") == 0),
+                "must not set runAsUser=0");
     }
 
     /** The baseline rejects an unconfined profile. */
     private void seccomp() {
         if (!Tree.has(podContext, "seccompProfile")) {
-            reportUnset("seccompProfile", context -> !Tree.has(context, "seccompProfile"),
+            reportUnset(
+                    "seccompProfile",
+                    context -> !Tree.has(context, "seccompProfile"),
                     "must set securityContext.seccompProfile.type to \"RuntimeDefault\" or \"Localhost\"");
         }
     }

@@ -1,13 +1,12 @@
 package io.kvorum.apiserver.admission;
 
-import java.util.ArrayList;
-import java.util.LinkedHashSet;
-import java.util.List;
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apiserver.cluster.ClusterObjects;
 import io.kvorum.apiserver.cluster.KnownResources;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /** Adds to a pod what its runtime class costs and where it can run; any thread. */
@@ -80,7 +79,8 @@ final class RuntimeClassPlugin implements Plugin {
         if (!scheduling.isMissingNode()) {
             List<JsonNode> all = new ArrayList<>(Tree.list(spec, "tolerations"));
             Tree.list(scheduling, "tolerations").forEach(each -> all.add(each.deepCopy()));
-            spec.putArray("tolerations").addAll(all.size() > MAX_MERGED_TOLERATIONS ? new LinkedHashSet<>(all) : withoutRedundant(all));
+            spec.putArray("tolerations")
+                    .addAll(all.size() > MAX_MERGED_TOLERATIONS ? new LinkedHashSet<>(all) : withoutRedundant(all));
         }
     }
 
@@ -89,7 +89,9 @@ final class RuntimeClassPlugin implements Plugin {
         for (int i = 0; i < tolerations.size(); i++) {
             JsonNode each = tolerations.get(i);
             if (kept.stream().noneMatch(earlier -> covers(earlier, each))
-                    && tolerations.stream().skip(i + 1L).noneMatch(later -> !later.equals(each) && covers(later, each))) {
+                    && tolerations.stream()
+                            .skip(i + 1L)
+                            .noneMatch(later -> !later.equals(each) && covers(later, each))) {
                 kept.add(each);
             }
         }
@@ -101,10 +103,14 @@ final class RuntimeClassPlugin implements Plugin {
         boolean exists = Tree.text(wide, "operator").equals("Exists");
         String key = Tree.text(wide, "key");
         String effect = Tree.text(wide, "effect");
-        boolean coversValue = exists || (Tree.text(narrow, "operator").equals("Equal") && Tree.text(wide, "value").equals(Tree.text(narrow, "value")));
-        return wide.equals(narrow) || (coversValue
-                && (key.equals(Tree.text(narrow, "key")) || (key.isEmpty() && exists))
-                && (effect.isEmpty() || effect.equals(Tree.text(narrow, "effect")))
-                && Tree.numberOr(Long.MAX_VALUE, wide, "tolerationSeconds") >= Tree.numberOr(Long.MAX_VALUE, narrow, "tolerationSeconds"));
+        boolean coversValue = exists
+                || (Tree.text(narrow, "operator").equals("Equal")
+                        && Tree.text(wide, "value").equals(Tree.text(narrow, "value")));
+        return wide.equals(narrow)
+                || (coversValue
+                        && (key.equals(Tree.text(narrow, "key")) || (key.isEmpty() && exists))
+                        && (effect.isEmpty() || effect.equals(Tree.text(narrow, "effect")))
+                        && Tree.numberOr(Long.MAX_VALUE, wide, "tolerationSeconds")
+                                >= Tree.numberOr(Long.MAX_VALUE, narrow, "tolerationSeconds"));
     }
 }

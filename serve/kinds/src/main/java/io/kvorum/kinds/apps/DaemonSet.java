@@ -9,19 +9,16 @@ import io.kvorum.apimachinery.table.Layout;
 import io.kvorum.apimachinery.table.Row;
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.validation.KindRules;
-import io.kvorum.kinds.AddressField;
-import io.kvorum.kinds.Kind;
 import io.kvorum.kinds.Trait;
 import io.kvorum.kinds.pod.PodColumns;
 import io.kvorum.kinds.pod.PodDefaults;
-import io.kvorum.kinds.pod.PodSpecRules;
-import java.util.List;
+import io.kvorum.kinds.pod.PodSpecKind;
 import java.util.OptionalLong;
 import java.util.Set;
 import tools.jackson.databind.node.ObjectNode;
 
 /** DaemonSets. */
-public final class DaemonSet implements Kind {
+public final class DaemonSet implements PodSpecKind {
     private static final String TEMPLATE_GENERATION = "deprecated.daemonset.template.generation";
 
     @Override
@@ -43,6 +40,7 @@ public final class DaemonSet implements Kind {
 
     @Override
     public void prepareCreate(ObjectNode daemonSet) {
+        PodSpecKind.super.prepareCreate(daemonSet);
         long given = templateGeneration(daemonSet)
                 .orElseThrow(
                         () -> ApiException.badRequest("the annotation " + TEMPLATE_GENERATION + " must be an integer"));
@@ -51,6 +49,7 @@ public final class DaemonSet implements Kind {
 
     @Override
     public void prepareUpdate(ObjectNode next, ObjectNode old) {
+        PodSpecKind.super.prepareUpdate(next, old);
         boolean isSame = Tree.at(next, "spec", "template").equals(Tree.at(old, "spec", "template"));
         setTemplateGeneration(next, templateGeneration(old).orElse(1) + (isSame ? 0 : 1));
     }
@@ -73,11 +72,6 @@ public final class DaemonSet implements Kind {
     @Override
     public KindRules rules() {
         return new DaemonSetRules();
-    }
-
-    @Override
-    public List<AddressField> addressFields() {
-        return PodSpecRules.addressFields("spec.template.spec");
     }
 
     @Override

@@ -8,18 +8,15 @@ import io.kvorum.apimachinery.table.Layout;
 import io.kvorum.apimachinery.table.Row;
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.validation.KindRules;
-import io.kvorum.kinds.AddressField;
-import io.kvorum.kinds.Kind;
 import io.kvorum.kinds.Trait;
 import io.kvorum.kinds.pod.PodColumns;
 import io.kvorum.kinds.pod.PodDefaults;
-import io.kvorum.kinds.pod.PodSpecRules;
-import java.util.List;
+import io.kvorum.kinds.pod.PodSpecKind;
 import java.util.Set;
 import tools.jackson.databind.node.ObjectNode;
 
 /** Deployments. */
-public final class Deployment implements Kind {
+public final class Deployment implements PodSpecKind {
     @Override
     public void setDefaults(ObjectNode deployment) {
         ObjectNode spec = ensureObject(deployment, "spec");
@@ -38,13 +35,8 @@ public final class Deployment implements Kind {
     }
 
     @Override
-    public List<AddressField> addressFields() {
-        return PodSpecRules.addressFields("spec.template.spec");
-    }
-
-    @Override
     public Set<Trait> traits() {
-        return Set.of(Trait.VALIDATED_BY_RULES);
+        return Set.of(Trait.VALIDATED_BY_RULES, Trait.GENERATION_COUNTS_ANNOTATIONS);
     }
 
     @Override

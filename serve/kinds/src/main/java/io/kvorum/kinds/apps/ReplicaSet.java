@@ -8,18 +8,15 @@ import io.kvorum.apimachinery.table.Layout;
 import io.kvorum.apimachinery.table.Row;
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.validation.KindRules;
-import io.kvorum.kinds.AddressField;
-import io.kvorum.kinds.Kind;
 import io.kvorum.kinds.Trait;
 import io.kvorum.kinds.pod.PodColumns;
 import io.kvorum.kinds.pod.PodDefaults;
-import io.kvorum.kinds.pod.PodSpecRules;
-import java.util.List;
+import io.kvorum.kinds.pod.PodSpecKind;
 import java.util.Set;
 import tools.jackson.databind.node.ObjectNode;
 
 /** ReplicaSets. */
-public final class ReplicaSet implements Kind {
+public final class ReplicaSet implements PodSpecKind {
     @Override
     public void setDefaults(ObjectNode replicaSet) {
         ObjectNode spec = ensureObject(replicaSet, "spec");
@@ -32,9 +29,12 @@ public final class ReplicaSet implements Kind {
         return new ReplicaSetRules();
     }
 
+    /** A Deployment recognizes its ReplicaSet by the template, so no field is dropped from one that has an owner. */
     @Override
-    public List<AddressField> addressFields() {
-        return PodSpecRules.addressFields("spec.template.spec");
+    public void prepareCreate(ObjectNode replicaSet) {
+        if (!Tree.has(replicaSet, "metadata", "ownerReferences")) {
+            PodSpecKind.super.prepareCreate(replicaSet);
+        }
     }
 
     @Override

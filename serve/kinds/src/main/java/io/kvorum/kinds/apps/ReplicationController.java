@@ -7,18 +7,15 @@ import io.kvorum.apimachinery.selector.FieldLabels;
 import io.kvorum.apimachinery.table.Layout;
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.validation.KindRules;
-import io.kvorum.kinds.AddressField;
-import io.kvorum.kinds.Kind;
 import io.kvorum.kinds.Trait;
 import io.kvorum.kinds.pod.PodDefaults;
-import io.kvorum.kinds.pod.PodSpecRules;
-import java.util.List;
+import io.kvorum.kinds.pod.PodSpecKind;
 import java.util.Set;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /** ReplicationControllers: the core group's older ReplicaSets. */
-public final class ReplicationController implements Kind {
+public final class ReplicationController implements PodSpecKind {
     private static final FieldLabels FIELDS = FieldLabels.own().withAbsent("0", "status.replicas");
 
     /** Its selector and labels come from the template's labels. */
@@ -39,11 +36,6 @@ public final class ReplicationController implements Kind {
     @Override
     public KindRules rules() {
         return new ReplicationControllerRules();
-    }
-
-    @Override
-    public List<AddressField> addressFields() {
-        return PodSpecRules.addressFields("spec.template.spec");
     }
 
     @Override

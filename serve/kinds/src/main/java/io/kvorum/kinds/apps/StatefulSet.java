@@ -10,19 +10,17 @@ import io.kvorum.apimachinery.table.Layout;
 import io.kvorum.apimachinery.table.Row;
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.validation.KindRules;
-import io.kvorum.kinds.AddressField;
-import io.kvorum.kinds.Kind;
 import io.kvorum.kinds.Trait;
 import io.kvorum.kinds.core.volume.PersistentVolumeClaim;
 import io.kvorum.kinds.pod.PodColumns;
 import io.kvorum.kinds.pod.PodDefaults;
-import io.kvorum.kinds.pod.PodSpecRules;
+import io.kvorum.kinds.pod.PodSpecKind;
 import java.util.List;
 import java.util.Set;
 import tools.jackson.databind.node.ObjectNode;
 
 /** StatefulSets. */
-public final class StatefulSet implements Kind {
+public final class StatefulSet implements PodSpecKind {
     @Override
     public void setDefaults(ObjectNode statefulSet) {
         ObjectNode spec = ensureObject(statefulSet, "spec");
@@ -46,11 +44,6 @@ public final class StatefulSet implements Kind {
     @Override
     public KindRules rules() {
         return new StatefulSetRules();
-    }
-
-    @Override
-    public List<AddressField> addressFields() {
-        return PodSpecRules.addressFields("spec.template.spec");
     }
 
     @Override

@@ -15,10 +15,24 @@ import tools.jackson.databind.node.MissingNode;
 final class AnnotationValues {
     private static final JsonMapper JSON = new JsonMapper();
     /** The names are in lower case, because upstream reads them in any case. */
-    private static final Set<String> OBJECTS = Set.of("object", "pods", "resource", "containerresource", "external", "target", "selector",
-            "metricselector", "scaleup", "scaledown");
-    private static final Set<String> INTEGERS =
-            Set.of("value", "periodseconds", "stabilizationwindowseconds", "targetaverageutilization", "currentaverageutilization");
+    private static final Set<String> OBJECTS = Set.of(
+            "object",
+            "pods",
+            "resource",
+            "containerresource",
+            "external",
+            "target",
+            "selector",
+            "metricselector",
+            "scaleup",
+            "scaledown");
+
+    private static final Set<String> INTEGERS = Set.of(
+            "value",
+            "periodseconds",
+            "stabilizationwindowseconds",
+            "targetaverageutilization",
+            "currentaverageutilization");
 
     private AnnotationValues() {}
 
@@ -37,7 +51,10 @@ final class AnnotationValues {
     }
 
     private static boolean isObject(JsonNode value) {
-        return value.isObject() && value.propertyStream().allMatch(field -> field.getValue().isNull() || fits(field.getKey().toLowerCase(Locale.ROOT), field.getValue()));
+        return value.isObject()
+                && value.propertyStream()
+                        .allMatch(field -> field.getValue().isNull()
+                                || fits(field.getKey().toLowerCase(Locale.ROOT), field.getValue()));
     }
 
     private static boolean fits(String name, JsonNode value) {
@@ -45,10 +62,13 @@ final class AnnotationValues {
             case "policies", "matchexpressions" -> isListOfObjects(value);
             case "values" -> value.isArray() && value.valueStream().allMatch(JsonNode::isString);
             case "matchlabels" -> value.isObject() && value.valueStream().allMatch(JsonNode::isString);
-            case "lasttransitiontime" -> value.isString() && !Instant.parse(value.stringValue()).isBefore(Instant.EPOCH);
+            case "lasttransitiontime" ->
+                value.isString() && !Instant.parse(value.stringValue()).isBefore(Instant.EPOCH);
             case String _ when OBJECTS.contains(name) -> isObject(value);
             case String _ when INTEGERS.contains(name) -> value.isInt();
-            case String _ when name.endsWith("value") || name.equals("tolerance") -> ResourceRules.quantity(Tree.scalar(value)).isPresent();
+            case String _
+            when name.endsWith("value") || name.equals("tolerance") ->
+                ResourceRules.quantity(Tree.scalar(value)).isPresent();
             default -> value.isString();
         };
     }

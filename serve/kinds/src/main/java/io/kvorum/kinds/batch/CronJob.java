@@ -9,18 +9,16 @@ import io.kvorum.apimachinery.table.Layout;
 import io.kvorum.apimachinery.table.Row;
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.validation.KindRules;
-import io.kvorum.kinds.AddressField;
-import io.kvorum.kinds.Kind;
 import io.kvorum.kinds.Trait;
 import io.kvorum.kinds.pod.PodColumns;
-import io.kvorum.kinds.pod.PodSpecRules;
+import io.kvorum.kinds.pod.PodSpecKind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import tools.jackson.databind.node.ObjectNode;
 
 /** CronJobs. */
-public final class CronJob implements Kind {
+public final class CronJob implements PodSpecKind {
     @Override
     public void setDefaults(ObjectNode cronJob) {
         ObjectNode spec = ensureObject(cronJob, "spec");
@@ -37,8 +35,8 @@ public final class CronJob implements Kind {
     }
 
     @Override
-    public List<AddressField> addressFields() {
-        return PodSpecRules.addressFields("spec.jobTemplate.spec.template.spec");
+    public String podSpecPath() {
+        return "spec.jobTemplate.spec.template.spec";
     }
 
     @Override

@@ -12,19 +12,17 @@ import io.kvorum.apimachinery.table.Layout;
 import io.kvorum.apimachinery.table.Row;
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.validation.KindRules;
-import io.kvorum.kinds.AddressField;
-import io.kvorum.kinds.Kind;
 import io.kvorum.kinds.Trait;
 import io.kvorum.kinds.pod.PodColumns;
 import io.kvorum.kinds.pod.PodDefaults;
-import io.kvorum.kinds.pod.PodSpecRules;
+import io.kvorum.kinds.pod.PodSpecKind;
 import java.time.Instant;
 import java.util.List;
 import java.util.Set;
 import tools.jackson.databind.node.ObjectNode;
 
 /** Jobs. */
-public final class Job implements Kind {
+public final class Job implements PodSpecKind {
     private static final FieldLabels FIELDS = FieldLabels.own().from("status.successful", "0", "status.succeeded");
 
     @Override
@@ -62,11 +60,6 @@ public final class Job implements Kind {
     }
 
     @Override
-    public List<AddressField> addressFields() {
-        return PodSpecRules.addressFields("spec.template.spec");
-    }
-
-    @Override
     public Set<Trait> traits() {
         return Set.of(Trait.VALIDATED_BY_RULES);
     }
@@ -78,6 +71,7 @@ public final class Job implements Kind {
 
     @Override
     public void prepareCreate(ObjectNode job) {
+        PodSpecKind.super.prepareCreate(job);
         JobSelector.generate(job);
         // A name that is no label value is reported once, for the template.
         if (Names.labelValue(Tree.text(job, "metadata", "name")).isEmpty()) {

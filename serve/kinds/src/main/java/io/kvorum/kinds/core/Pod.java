@@ -5,10 +5,10 @@ import io.kvorum.apimachinery.table.Layout;
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.validation.KindRules;
 import io.kvorum.kinds.AddressField;
-import io.kvorum.kinds.Kind;
 import io.kvorum.kinds.Trait;
 import io.kvorum.kinds.pod.PodAnnotations;
 import io.kvorum.kinds.pod.PodDefaults;
+import io.kvorum.kinds.pod.PodSpecKind;
 import io.kvorum.kinds.pod.PodSpecRules;
 import io.kvorum.kinds.pod.QosClass;
 import java.util.HashMap;
@@ -21,7 +21,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /** Pods: they begin pending, with a quality of service, and are given time to end. */
-public final class Pod implements Kind {
+public final class Pod implements PodSpecKind {
     private static final FieldLabels FIELDS = FieldLabels.own()
             .plain(
                     "spec.nodeName",
@@ -50,6 +50,11 @@ public final class Pod implements Kind {
     }
 
     @Override
+    public String podSpecPath() {
+        return "spec";
+    }
+
+    @Override
     public List<AddressField> addressFields() {
         return ADDRESSES;
     }
@@ -66,6 +71,7 @@ public final class Pod implements Kind {
 
     @Override
     public void prepareCreate(ObjectNode object) {
+        PodSpecKind.super.prepareCreate(object);
         PodDefaults.mergeLabelKeys(object);
         PodAnnotations.copyToFields(object);
         ObjectNode status = object.putObject("status");

@@ -7,11 +7,9 @@ import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.validation.Field;
 import io.kvorum.apimachinery.validation.KindRules;
 import io.kvorum.apimachinery.validation.Problems;
-import io.kvorum.kinds.AddressField;
-import io.kvorum.kinds.Kind;
 import io.kvorum.kinds.Trait;
 import io.kvorum.kinds.pod.PodDefaults;
-import io.kvorum.kinds.pod.PodSpecRules;
+import io.kvorum.kinds.pod.PodSpecKind;
 import io.kvorum.kinds.pod.PodWarnings;
 import io.kvorum.kinds.pod.TemplateRules;
 import java.util.List;
@@ -20,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.node.ObjectNode;
 
 /** PodTemplates, which nothing runs by themselves. */
-public final class PodTemplate implements Kind {
+public final class PodTemplate implements PodSpecKind {
     @Override
     public void setDefaults(ObjectNode object) {
         PodDefaults.templateOf(object);
@@ -42,8 +40,8 @@ public final class PodTemplate implements Kind {
     }
 
     @Override
-    public List<AddressField> addressFields() {
-        return PodSpecRules.addressFields("template.spec");
+    public String podSpecPath() {
+        return "template.spec";
     }
 
     @Override
