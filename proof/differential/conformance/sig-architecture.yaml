@@ -1,0 +1,1 @@
+"Conformance Tests should have at least two untainted nodes": discovery/two_untainted_nodes
