@@ -18,6 +18,7 @@ import io.kvorum.apiserver.authz.Authorizer;
 import io.kvorum.apiserver.authz.ImpersonationRights;
 import io.kvorum.apiserver.bootstrap.Bootstrap;
 import io.kvorum.apiserver.bootstrap.DefaultPolicy;
+import io.kvorum.apiserver.bootstrap.LocalApiServices;
 import io.kvorum.apiserver.cluster.ClusterObjects;
 import io.kvorum.apiserver.cluster.RegistryObjects;
 import io.kvorum.apiserver.discovery.HealthCheck;
@@ -54,6 +55,7 @@ public final class ApiServer implements Endpoint, AutoCloseable {
     private final Authenticator authenticator;
     private final Authorizer authorizer;
     private final Bootstrap bootstrap;
+    private final LocalApiServices localApis;
     private final ServiceBackends services;
     private final CustomResources customResources;
     private final AdmissionWebhooks webhooks;
@@ -64,6 +66,7 @@ public final class ApiServer implements Endpoint, AutoCloseable {
     private final TimeLimit timeLimit;
     private final LongRequests longRequests = new LongRequests();
     private final RequestPipeline pipeline;
+    private volatile boolean isClosed;
 
     public ApiServer(ApiServerConfig config, ApiServerParts parts) {
         this.config = config;
@@ -76,6 +79,7 @@ public final class ApiServer implements Endpoint, AutoCloseable {
         this.services = new ServiceBackends(objects, parts.chance());
         this.customResources = new CustomResources(
                 parts.registry(), objects, parts.clock(), new WebhookCalls(services, parts.chance()));
+        this.localApis = new LocalApiServices(parts.registry(), objects, customResources::isReady);
         DynamicAdmissionMetrics metrics = new DynamicAdmissionMetrics(parts.metrics());
         this.webhooks = new AdmissionWebhooks(
                 objects, parts.registry().kinds(), new WebhookCalls(services, parts.chance()), authorizer, metrics);
@@ -165,6 +169,7 @@ public final class ApiServer implements Endpoint, AutoCloseable {
                 this::hasAggregatedApis));
         ready.add(
                 HealthCheck.of("poststarthook/bootstrap", "start objects are still being made", this::isBootstrapped));
+        ready.add(HealthCheck.of("shutdown", "process is shutting down", () -> !isClosed));
         return new ServerPages(
                 config.version(),
                 parts.registry().kinds(),
@@ -208,12 +213,14 @@ public final class ApiServer implements Endpoint, AutoCloseable {
         webhooks.start();
         aggregatedApis.start();
         bootstrap.start();
+        localApis.start();
         fairness.start();
     }
 
     /** Lets a part of this process answer for a further API, unless an APIService names somebody else. */
     public void serveToo(String group, String version, Endpoint endpoint) {
         aggregatedApis.serveHere(new GroupVersion(group, version), endpoint);
+        localApis.addEmbedded(new GroupVersion(group, version));
     }
 
     /** Whether every stage can do its work. */
@@ -240,7 +247,9 @@ public final class ApiServer implements Endpoint, AutoCloseable {
     /** Ends watches, logs and execs; short requests end by themselves. Close the doors afterwards. */
     @Override
     public void close() {
+        isClosed = true;
         bootstrap.close();
+        localApis.close();
         fairness.close();
         customResources.close();
         webhooks.close();

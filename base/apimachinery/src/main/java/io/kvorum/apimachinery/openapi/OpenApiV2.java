@@ -1,6 +1,5 @@
 package io.kvorum.apimachinery.openapi;
 
-import io.kvorum.apimachinery.schema.ObjectSchema;
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.type.Catalogue;
 import io.kvorum.apimachinery.type.GroupVersion;
@@ -68,7 +67,7 @@ public final class OpenApiV2 {
 
     /** Writes the JSON document; leaves the stream open. */
     public void write(OutputStream target) {
-        List<PathItem> all = new ArrayList<>();
+        List<PathItem> all = paths();
         try (JsonGenerator out = mapper.createGenerator(new UnclosedStream(target))) {
             out.writeStartObject();
             out.writeStringProperty("swagger", "2.0");
@@ -77,18 +76,12 @@ public final class OpenApiV2 {
             out.writeStringProperty("version", serverVersion);
             out.writeEndObject();
             out.writeObjectPropertyStart("paths");
-            for (GroupVersion each : catalogue.groupVersions()) {
-                List<PathItem> items = ResourcePaths.of(catalogue, each);
-                items.forEach(item -> PathJsonV2.writePath(out, item, each, catalogue));
-                all.addAll(items);
-            }
+            all.forEach(item -> PathJsonV2.writePath(out, item, catalogue));
             remotePaths(all).forEachEntry(out::writePOJOProperty);
             out.writeEndObject();
             out.writeObjectPropertyStart("definitions");
             SchemaJson schemas = new SchemaJson(catalogue, Dialect.V2, out);
-            for (ObjectSchema schema : SchemaClosure.of(catalogue, all)) {
-                schemas.write(schema);
-            }
+            SchemaClosure.of(catalogue, all).forEach(schemas::write);
             schemas.writeForms();
             remoteDefinitions(all).forEachEntry(out::writePOJOProperty);
             out.writeEndObject();
@@ -100,19 +93,20 @@ public final class OpenApiV2 {
     public void writeProtobuf(OutputStream target) {
         DocumentProto document = new DocumentProto(target);
         document.begin("2.0", "Kubernetes", serverVersion);
-        List<PathItem> all = new ArrayList<>();
-        for (GroupVersion each : catalogue.groupVersions()) {
-            for (PathItem item : ResourcePaths.of(catalogue, each)) {
-                all.add(item);
-                document.paths(tree(out -> PathJsonV2.writePath(out, item, each, catalogue)));
-            }
-        }
-        for (ObjectSchema schema : SchemaClosure.of(catalogue, all)) {
+        List<PathItem> all = paths();
+        all.forEach(item -> document.paths(tree(out -> PathJsonV2.writePath(out, item, catalogue))));
+        for (String schema : SchemaClosure.of(catalogue, all)) {
             document.definitions(tree(out -> new SchemaJson(catalogue, Dialect.V2, out).write(schema)));
         }
         document.definitions(forms());
         document.paths(remotePaths(all));
         document.definitions(remoteDefinitions(all));
+    }
+
+    private List<PathItem> paths() {
+        List<PathItem> all = new ArrayList<>(DiscoveryPaths.roots(catalogue));
+        catalogue.groupVersions().forEach(each -> all.addAll(ResourcePaths.of(catalogue, each)));
+        return all;
     }
 
     private JsonNode forms() {
@@ -126,7 +120,7 @@ public final class OpenApiV2 {
 
     private ObjectNode remoteDefinitions(List<PathItem> own) {
         Set<String> known = new HashSet<>(forms().propertyNames());
-        SchemaClosure.of(catalogue, own).forEach(schema -> known.add(schema.name()));
+        known.addAll(SchemaClosure.of(catalogue, own));
         return unknown(remote.get().stream().map(RemoteSchemas::definitions).toList(), known);
     }
 

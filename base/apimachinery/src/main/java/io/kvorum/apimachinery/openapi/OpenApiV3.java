@@ -1,6 +1,5 @@
 package io.kvorum.apimachinery.openapi;
 
-import io.kvorum.apimachinery.schema.ObjectSchema;
 import io.kvorum.apimachinery.type.Catalogue;
 import io.kvorum.apimachinery.type.ContentHash;
 import io.kvorum.apimachinery.type.GroupVersion;
@@ -69,14 +68,12 @@ public final class OpenApiV3 {
             out.writeStringProperty("version", serverVersion);
             out.writeEndObject();
             out.writeObjectPropertyStart("paths");
-            paths.forEach(item -> writePath(out, item, groupVersion));
+            paths.forEach(item -> writePath(out, item));
             out.writeEndObject();
             out.writeObjectPropertyStart("components");
             out.writeObjectPropertyStart("schemas");
             SchemaJson schemas = new SchemaJson(catalogue, Dialect.V3, out);
-            for (ObjectSchema schema : SchemaClosure.of(catalogue, paths)) {
-                schemas.write(schema);
-            }
+            SchemaClosure.of(catalogue, paths).forEach(schemas::write);
             schemas.writeForms();
             out.writeEndObject();
             writeSecurity(out);
@@ -96,17 +93,17 @@ public final class OpenApiV3 {
         out.writeEndObject();
     }
 
-    private void writePath(JsonGenerator out, PathItem item, GroupVersion groupVersion) {
+    private void writePath(JsonGenerator out, PathItem item) {
         out.writeObjectPropertyStart(item.path());
-        item.operations().forEach(operation -> writeOperation(out, operation, groupVersion));
+        item.operations().forEach(operation -> writeOperation(out, operation, item.tag()));
         writeParameters(out, item.parameters());
         out.writeEndObject();
     }
 
-    private void writeOperation(JsonGenerator out, Operation operation, GroupVersion groupVersion) {
+    private void writeOperation(JsonGenerator out, Operation operation, String tag) {
         out.writeObjectPropertyStart(operation.method());
         out.writeArrayPropertyStart("tags");
-        out.writeString(ResourcePaths.groupTag(groupVersion.group()) + "_" + groupVersion.version());
+        out.writeString(tag);
         out.writeEndArray();
         out.writeStringProperty("operationId", operation.id());
         if (!operation.parameters().isEmpty()) {
@@ -121,25 +118,24 @@ public final class OpenApiV3 {
             out.writeEndObject();
         }
         writeAnswers(out, operation);
-        out.writeStringProperty("x-kubernetes-action", operation.action());
-        out.writeObjectPropertyStart("x-kubernetes-group-version-kind");
-        SchemaJson.writeKind(out, operation.kind());
-        out.writeEndObject();
+        operation.writeExtensions(out);
         out.writeEndObject();
     }
 
     private static void writeAnswers(JsonGenerator out, Operation operation) {
         out.writeObjectPropertyStart("responses");
-        out.writeObjectPropertyStart("200");
-        out.writeStringProperty("description", "OK");
-        if (!operation.responseSchema().isEmpty()) {
-            List<String> types = new ArrayList<>(ANSWERS);
-            if (operation.isList()) {
-                types.addAll(STREAMS);
+        operation.responses().forEach((code, description) -> {
+            out.writeObjectPropertyStart(code);
+            out.writeStringProperty("description", description);
+            if (!operation.responseSchema().isEmpty()) {
+                List<String> types = new ArrayList<>(ANSWERS);
+                if (operation.isList()) {
+                    types.addAll(STREAMS);
+                }
+                writeContent(out, types, operation.responseSchema());
             }
-            writeContent(out, types, operation.responseSchema());
-        }
-        out.writeEndObject();
+            out.writeEndObject();
+        });
         out.writeObjectPropertyStart("401");
         out.writeStringProperty("description", "Unauthorized");
         out.writeEndObject();

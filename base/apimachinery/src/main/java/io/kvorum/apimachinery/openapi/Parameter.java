@@ -34,7 +34,20 @@ enum Parameter {
             "delete even what cannot be read from the store"),
     ORPHAN_DEPENDENTS("orphanDependents", false, "boolean", "older spelling of propagationPolicy=Orphan"),
     PROPAGATION_POLICY(
-            "propagationPolicy", false, "string", "what becomes of dependents: Orphan, Background or Foreground");
+            "propagationPolicy", false, "string", "what becomes of dependents: Orphan, Background or Foreground"),
+    CONTAINER("container", false, "string", "the container; optional if the pod has only one"),
+    FOLLOW("follow", false, "boolean", "keep streaming new log lines"),
+    LIMIT_BYTES("limitBytes", false, "integer", "the maximum number of bytes to return"),
+    PREVIOUS("previous", false, "boolean", "return the log of the previous instance of the container"),
+    SINCE_SECONDS("sinceSeconds", false, "integer", "return only the lines of the last so many seconds"),
+    TAIL_LINES("tailLines", false, "integer", "return only this many lines from the end"),
+    TIMESTAMPS("timestamps", false, "boolean", "prefix each line with an RFC 3339 timestamp"),
+    COMMAND("command", false, "string", "the command to run; repeat the parameter for each argument"),
+    STDERR("stderr", false, "boolean", "connect the standard error stream"),
+    STDIN("stdin", false, "boolean", "connect the standard input stream"),
+    STDOUT("stdout", false, "boolean", "connect the standard output stream"),
+    TTY("tty", false, "boolean", "use a terminal"),
+    PORTS("ports", false, "integer", "the ports to forward; required with WebSocket");
 
     static final List<Parameter> OF_LIST = List.of(
             ALLOW_WATCH_BOOKMARKS,
@@ -76,6 +89,17 @@ enum Parameter {
         this.isInPath = isInPath;
         this.type = type;
         this.description = description;
+    }
+
+    /** The parameters of a pod's streaming subresource; none for any other. */
+    static List<Parameter> ofSubresource(String name) {
+        return switch (name) {
+            case "log" -> List.of(CONTAINER, FOLLOW, LIMIT_BYTES, PREVIOUS, SINCE_SECONDS, TAIL_LINES, TIMESTAMPS);
+            case "exec" -> List.of(COMMAND, CONTAINER, STDERR, STDIN, STDOUT, TTY);
+            case "attach" -> List.of(CONTAINER, STDERR, STDIN, STDOUT, TTY);
+            case "portforward" -> List.of(PORTS);
+            default -> List.of();
+        };
     }
 
     String text() {

@@ -1,7 +1,6 @@
 package io.kvorum.apimachinery.openapi;
 
 import io.kvorum.apimachinery.type.Catalogue;
-import io.kvorum.apimachinery.type.GroupVersion;
 import java.util.List;
 import tools.jackson.core.JsonGenerator;
 
@@ -12,22 +11,21 @@ final class PathJsonV2 {
 
     private PathJsonV2() {}
 
-    static void writePath(JsonGenerator out, PathItem item, GroupVersion groupVersion, Catalogue catalogue) {
+    static void writePath(JsonGenerator out, PathItem item, Catalogue catalogue) {
         out.writeObjectPropertyStart(item.path());
-        item.operations().forEach(operation -> writeOperation(out, operation, groupVersion, catalogue));
+        item.operations().forEach(operation -> writeOperation(out, operation, item.tag(), catalogue));
         out.writeArrayPropertyStart("parameters");
         item.parameters().forEach(parameter -> writeParameter(out, parameter));
         out.writeEndArray();
         out.writeEndObject();
     }
 
-    private static void writeOperation(
-            JsonGenerator out, Operation operation, GroupVersion groupVersion, Catalogue catalogue) {
+    private static void writeOperation(JsonGenerator out, Operation operation, String tag, Catalogue catalogue) {
         out.writeObjectPropertyStart(operation.method());
         writeWords(out, "consumes", operation.isPatch() ? PatchTypes.of(operation, catalogue) : List.of("*/*"));
         writeWords(out, "produces", operation.responseSchema().isEmpty() ? List.of("*/*") : ANSWERS);
         writeWords(out, "schemes", List.of("https"));
-        writeWords(out, "tags", List.of(ResourcePaths.groupTag(groupVersion.group()) + "_" + groupVersion.version()));
+        writeWords(out, "tags", List.of(tag));
         out.writeStringProperty("operationId", operation.id());
         out.writeArrayPropertyStart("parameters");
         if (!operation.requestSchema().isEmpty()) {
@@ -36,10 +34,7 @@ final class PathJsonV2 {
         operation.parameters().forEach(parameter -> writeParameter(out, parameter));
         out.writeEndArray();
         writeAnswers(out, operation);
-        out.writeStringProperty("x-kubernetes-action", operation.action());
-        out.writeObjectPropertyStart("x-kubernetes-group-version-kind");
-        SchemaJson.writeKind(out, operation.kind());
-        out.writeEndObject();
+        operation.writeExtensions(out);
         out.writeEndObject();
     }
 
@@ -56,12 +51,14 @@ final class PathJsonV2 {
 
     private static void writeAnswers(JsonGenerator out, Operation operation) {
         out.writeObjectPropertyStart("responses");
-        out.writeObjectPropertyStart("200");
-        out.writeStringProperty("description", "OK");
-        if (!operation.responseSchema().isEmpty()) {
-            writeSchema(out, operation.responseSchema());
-        }
-        out.writeEndObject();
+        operation.responses().forEach((code, description) -> {
+            out.writeObjectPropertyStart(code);
+            out.writeStringProperty("description", description);
+            if (!operation.responseSchema().isEmpty()) {
+                writeSchema(out, operation.responseSchema());
+            }
+            out.writeEndObject();
+        });
         out.writeObjectPropertyStart("401");
         out.writeStringProperty("description", "Unauthorized");
         out.writeEndObject();

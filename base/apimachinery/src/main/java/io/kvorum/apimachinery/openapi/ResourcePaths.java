@@ -17,6 +17,7 @@ final class ResourcePaths {
     static final String STATUS = "io.k8s.apimachinery.pkg.apis.meta.v1.Status";
     static final String PATCH = "io.k8s.apimachinery.pkg.apis.meta.v1.Patch";
 
+    private static final String WATCH_EVENT = "io.k8s.apimachinery.pkg.apis.meta.v1.WatchEvent";
     private static final List<String> CONNECT_METHODS =
             List.of("delete", "get", "head", "options", "patch", "post", "put");
 
@@ -55,11 +56,44 @@ final class ResourcePaths {
         for (Subresource part : type.subresources()) {
             addSubresource(type, part, collection + "/{name}/" + part.name(), ofItem);
         }
+        if (isBuiltIn(catalogue, type)) {
+            PathItem discovery = DiscoveryPaths.of(groupVersion);
+            items.put(discovery.path(), discovery);
+            if (type.verbs().contains("watch")) {
+                addWatches(type, collection, ofItem);
+            }
+        }
+    }
+
+    static boolean isBuiltIn(Catalogue catalogue, ResourceType type) {
+        return catalogue
+                .schema(type.schema())
+                .filter(schema -> schema.keeps() == ObjectSchema.Keeps.VALUES)
+                .isPresent();
+    }
+
+    /** The deprecated paths under {@code /watch/}. */
+    private void addWatches(ResourceType type, String collection, List<Parameter> ofItem) {
+        String root = groupVersion.path() + "/watch";
+        String path = root + collection.substring(groupVersion.path().length());
+        put(path, scope(type), watch(type, "watchlist", idOf(type) + "List"));
+        put(path + "/{name}", ofItem, watch(type, "watch", idOf(type)));
+        if (type.isNamespaced()) {
+            put(
+                    root + "/" + type.id().resource(),
+                    List.of(Parameter.PRETTY),
+                    watch(type, "watchlist", groupId() + type.kind() + "ListForAllNamespaces"));
+        }
+    }
+
+    private static List<Operation> watch(ResourceType type, String action, String id) {
+        return List.of(new Operation(
+                "get", action, "watch" + id, type.groupVersionKind(), Parameter.OF_LIST, "", WATCH_EVENT));
     }
 
     private void put(String path, List<Parameter> parameters, List<Operation> operations) {
         if (!operations.isEmpty()) {
-            items.put(path, new PathItem(path, List.copyOf(parameters), List.copyOf(operations)));
+            items.put(path, new PathItem(path, tag(groupVersion), List.copyOf(parameters), List.copyOf(operations)));
         }
     }
 
@@ -131,8 +165,10 @@ final class ResourcePaths {
         return new Operation(method, method, id, kind, Parameter.OF_WRITE, schema, schema);
     }
 
-    private void addSubresource(ResourceType type, Subresource part, String path, List<Parameter> parameters) {
+    private void addSubresource(ResourceType type, Subresource part, String path, List<Parameter> ofItem) {
         String id = idOf(type) + capital(part.name());
+        List<Parameter> parameters = new ArrayList<>(ofItem);
+        parameters.addAll(Parameter.ofSubresource(part.name()));
         if (isConnection(part)) {
             List<String> methods = part.name().equals("proxy") ? CONNECT_METHODS : List.of("get", "post");
             put(path, parameters, connections(methods, type, part, ""));
@@ -179,7 +215,16 @@ final class ResourcePaths {
 
     /** Such as CoreV1 or RbacAuthorizationV1. */
     private String groupId() {
-        return capital(groupTag(groupVersion.group())) + capital(groupVersion.version());
+        return id(groupVersion);
+    }
+
+    static String id(GroupVersion version) {
+        return capital(groupTag(version.group())) + capital(version.version());
+    }
+
+    /** Such as core_v1. */
+    static String tag(GroupVersion version) {
+        return groupTag(version.group()) + "_" + version.version();
     }
 
     /** Such as core or rbacAuthorization. */
@@ -195,7 +240,7 @@ final class ResourcePaths {
         return tag.toString();
     }
 
-    private static String capital(String word) {
+    static String capital(String word) {
         return word.substring(0, 1).toUpperCase(Locale.ROOT) + word.substring(1);
     }
 }

@@ -4,23 +4,24 @@ import io.kvorum.apimachinery.schema.ObjectSchema;
 import io.kvorum.apimachinery.schema.ObjectSchema.FieldType;
 import io.kvorum.apimachinery.type.Catalogue;
 import java.util.ArrayDeque;
-import java.util.Collection;
 import java.util.Deque;
 import java.util.List;
-import java.util.TreeMap;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
 
 /** All schemas that some paths need: those they name, and what these refer to. */
 final class SchemaClosure {
     private final Catalogue catalogue;
-    private final TreeMap<String, ObjectSchema> found = new TreeMap<>();
+    private final SortedSet<String> found = new TreeSet<>();
     private final Deque<String> open = new ArrayDeque<>();
 
     private SchemaClosure(Catalogue catalogue) {
         this.catalogue = catalogue;
     }
 
-    /** Sorted by name. */
-    static Collection<ObjectSchema> of(Catalogue catalogue, List<PathItem> paths) {
+    /** Their names. */
+    static SortedSet<String> of(Catalogue catalogue, List<PathItem> paths) {
         SchemaClosure closure = new SchemaClosure(catalogue);
         for (PathItem path : paths) {
             for (Operation operation : path.operations()) {
@@ -29,17 +30,16 @@ final class SchemaClosure {
             }
         }
         closure.follow();
-        return closure.found.values();
+        return closure.found;
     }
 
     private void follow() {
         while (!open.isEmpty()) {
             String name = open.pop();
-            if (!found.containsKey(name)) {
-                catalogue.schema(name).ifPresent(schema -> {
-                    found.put(name, schema);
-                    schema.fields().forEach(field -> note(field.type()));
-                });
+            Optional<ObjectSchema> schema = catalogue.schema(name);
+            if ((schema.isPresent() || SchemaAdditions.has(name)) && found.add(name)) {
+                schema.ifPresent(known -> known.fields().forEach(field -> note(field.type())));
+                open.addAll(SchemaAdditions.references(name));
             }
         }
     }

@@ -7,11 +7,17 @@ import io.kvorum.apimachinery.schema.ObjectSchema.Form;
 import io.kvorum.apimachinery.schema.ObjectSchema.Keeps;
 import io.kvorum.apimachinery.schema.ObjectSchema.ListMerge;
 import io.kvorum.apimachinery.schema.ObjectSchema.Traits;
+import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.type.Catalogue;
 import io.kvorum.apimachinery.type.GroupVersionKind;
+import java.io.StringWriter;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Writes schemas as a document's definitions. One per document, one thread. */
 final class SchemaJson {
@@ -19,6 +25,14 @@ final class SchemaJson {
     private static final String PRESERVE = "x-kubernetes-preserve-unknown-fields";
     private static final String QUANTITY = "io.k8s.apimachinery.pkg.api.resource.Quantity";
     private static final String INT_OR_STRING = "io.k8s.apimachinery.pkg.util.intstr.IntOrString";
+    private static final Set<String> DECLARED_DEFAULTS = Set.of("""
+            AzureDiskVolumeSource.cachingMode AzureDiskVolumeSource.fsType AzureDiskVolumeSource.kind
+            ContainerPort.protocol DeviceToleration.operator ReplicationControllerSpec.replicas ServicePort.protocol
+            ISCSIPersistentVolumeSource.iscsiInterface ISCSIVolumeSource.iscsiInterface
+            RBDPersistentVolumeSource.keyring RBDPersistentVolumeSource.pool RBDPersistentVolumeSource.user
+            RBDVolumeSource.keyring RBDVolumeSource.pool RBDVolumeSource.user
+            ScaleIOPersistentVolumeSource.fsType ScaleIOPersistentVolumeSource.storageMode
+            ScaleIOVolumeSource.fsType ScaleIOVolumeSource.storageMode""".split("\\s"));
 
     private final Catalogue catalogue;
     private final Dialect dialect;
@@ -47,8 +61,8 @@ final class SchemaJson {
         out.writeStringProperty("description", description);
         if (dialect == Dialect.V3 && !alternative.isEmpty()) {
             out.writeArrayPropertyStart("oneOf");
-            writeType(alternative);
-            writeType("string");
+            (name.equals(QUANTITY) ? List.of("string", alternative) : List.of(alternative, "string"))
+                    .forEach(this::writeType);
             out.writeEndArray();
         } else {
             out.writeStringProperty("type", "string");
@@ -65,11 +79,35 @@ final class SchemaJson {
         out.writeEndObject();
     }
 
-    void write(ObjectSchema schema) {
-        if (isPart(schema)) {
+    /** Writes a definition of the catalogue or of {@link SchemaAdditions}. */
+    void write(String name) {
+        Optional<ObjectSchema> schema = catalogue.schema(name);
+        if (!SchemaAdditions.has(name)) {
+            schema.ifPresent(this::write);
             return;
         }
-        out.writeObjectPropertyStart(schema.name());
+        ObjectNode definition = schema.map(this::tree).orElseGet(Tree::object);
+        out.writeName(name);
+        out.writeRawValue(SchemaAdditions.addTo(definition, name, dialect).toString());
+    }
+
+    private ObjectNode tree(ObjectSchema schema) {
+        var text = new StringWriter();
+        try (JsonGenerator buffer = JsonMapper.shared().createGenerator(text)) {
+            new SchemaJson(catalogue, dialect, buffer).writeDefinition(schema);
+        }
+        return (ObjectNode) JsonMapper.shared().readTree(text.toString());
+    }
+
+    void write(ObjectSchema schema) {
+        if (!isPart(schema)) {
+            out.writeName(schema.name());
+            writeDefinition(schema);
+        }
+    }
+
+    private void writeDefinition(ObjectSchema schema) {
+        out.writeStartObject();
         writeDescription(schema.description());
         writeContent(schema);
         List<GroupVersionKind> kinds = catalogue.kindsOf(schema.name());
@@ -102,7 +140,7 @@ final class SchemaJson {
                         .toList());
         if (!schema.fields().isEmpty()) {
             out.writeObjectPropertyStart("properties");
-            schema.fields().forEach(this::writeField);
+            schema.fields().forEach(field -> writeField(schema, field));
             out.writeEndObject();
         }
         if (schema.keeps() == Keeps.ALL_FIELDS) {
@@ -122,7 +160,7 @@ final class SchemaJson {
         out.writeStringProperty("version", kind.version());
     }
 
-    private void writeField(Field field) {
+    private void writeField(ObjectSchema schema, Field field) {
         out.writeObjectPropertyStart(field.name());
         writeDescription(descriptionOf(field));
         Traits traits = field.traits();
@@ -132,7 +170,7 @@ final class SchemaJson {
             writeType(field.type(), true);
             out.writeBooleanProperty("nullable", true);
         }
-        if (traits.defaultJson() != null) {
+        if (traits.defaultJson() != null && publishesDefault(schema, field)) {
             out.writeName("default");
             out.writeRawValue(traits.defaultJson());
         }
@@ -141,6 +179,13 @@ final class SchemaJson {
                 "x-kubernetes-patch-strategy",
                 traits.patchStrategies().isEmpty() ? null : String.join(",", traits.patchStrategies()));
         out.writeEndObject();
+    }
+
+    /** Version 2 has no defaults. Version 3 has those of custom resources and the few that built-in types declare. */
+    private boolean publishesDefault(ObjectSchema schema, Field field) {
+        String type = schema.name().substring(schema.name().lastIndexOf('.') + 1);
+        return dialect == Dialect.V3
+                && (schema.keeps() != Keeps.VALUES || DECLARED_DEFAULTS.contains(type + "." + field.name()));
     }
 
     /** A field that only refers to a type, and is not described itself, is described by its role or by its type. */

@@ -1,5 +1,6 @@
 package io.kvorum.apiserver.authn;
 
+import io.kvorum.apimachinery.status.ApiException;
 import io.kvorum.apiserver.cluster.Fields;
 import java.util.TreeMap;
 import tools.jackson.databind.node.ArrayNode;
@@ -16,6 +17,9 @@ public final class IdentityReviews {
     /** @param review the body; becomes the answer */
     public ObjectNode token(ObjectNode review) {
         String token = review.path("spec").path("token").asString("");
+        if (token.isEmpty()) {
+            throw ApiException.badRequest("token is required for TokenReview in authentication");
+        }
         TokenAnswer answer =
                 authenticator.check(token, Fields.strings(review.path("spec").path("audiences")));
         ObjectNode status = review.putObject("status");
@@ -27,7 +31,8 @@ public final class IdentityReviews {
                 known.audiences().forEach(audiences::add);
             }
             case TokenAnswer.Refused refused ->
-                status.put("authenticated", false).put("error", "[invalid bearer token, " + refused.reason() + "]");
+                status.put("error", "[invalid bearer token, " + refused.reason() + "]")
+                        .putObject("user");
         }
         return review;
     }

@@ -25,31 +25,38 @@ public final class AccessReviews {
 
     /** A SelfSubjectAccessReview: may I? */
     public ObjectNode self(Caller caller, ObjectNode review) {
+        AccessReviewRules.checkSelf(review);
         return answer(caller, review);
     }
 
     /** A SubjectAccessReview: may they? */
     public ObjectNode other(ObjectNode review) {
+        AccessReviewRules.check(review);
         return answer(subject(review.path("spec")), review);
     }
 
     /** A LocalSubjectAccessReview: may they, in this namespace? */
     public ObjectNode local(String namespace, ObjectNode review) {
-        String asked =
-                review.path("spec").path("resourceAttributes").path("namespace").asString("");
-        if (!asked.equals(namespace)) {
-            throw ApiException.badRequest("spec.resourceAttributes.namespace must match namespace: " + namespace);
+        String named = text(review.path("metadata"), "namespace");
+        if (!named.isEmpty() && !named.equals(namespace)) {
+            throw ApiException.badRequest(
+                    "the namespace of the provided object does not match the namespace sent on the request");
         }
-        return other(review);
+        review.withObjectProperty("metadata").put("namespace", namespace);
+        AccessReviewRules.checkLocal(review);
+        return answer(subject(review.path("spec")), review);
     }
 
     /** A SelfSubjectRulesReview: what may I do in this namespace? */
     public ObjectNode rules(Caller caller, ObjectNode review) {
+        String namespace = review.path("spec").path("namespace").asString("");
+        if (namespace.isEmpty()) {
+            throw ApiException.badRequest("no namespace on request");
+        }
         ObjectNode status = review.putObject("status");
         ArrayNode onResources = status.putArray("resourceRules");
         ArrayNode onUrls = status.putArray("nonResourceRules");
         status.put("incomplete", false);
-        String namespace = review.path("spec").path("namespace").asString("");
         for (PolicyRule rule : authorizer.rulesFor(caller, namespace)) {
             (rule.nonResourceUrls().isEmpty() ? onResources : onUrls).add(rule.json());
         }
@@ -67,16 +74,16 @@ public final class AccessReviews {
         if (!reason.isEmpty()) {
             status.put("reason", reason);
         }
+        String ignored = AccessReviewRules.ignoredSelectors(review);
+        if (!ignored.isEmpty()) {
+            status.put("evaluationError", ignored);
+        }
         return review;
     }
 
     private static Access access(JsonNode spec) {
         JsonNode resource = spec.path("resourceAttributes");
         JsonNode path = spec.path("nonResourceAttributes");
-        if (resource.isObject() == path.isObject()) {
-            throw ApiException.badRequest(
-                    "exactly one of nonResourceAttributes or resourceAttributes must be specified");
-        }
         return resource.isObject()
                 ? new ToResource(
                         text(resource, "verb"),
@@ -103,9 +110,6 @@ public final class AccessReviews {
 
     private static Caller subject(JsonNode spec) {
         List<String> groups = Fields.strings(spec.path("groups"));
-        if (text(spec, "user").isEmpty() && groups.isEmpty()) {
-            throw ApiException.badRequest("at least one of user or group must be specified");
-        }
         Map<String, List<String>> extra = new TreeMap<>();
         spec.path("extra").properties().forEach(field -> extra.put(field.getKey(), Fields.strings(field.getValue())));
         return new Caller(text(spec, "user"), text(spec, "uid"), groups, extra);

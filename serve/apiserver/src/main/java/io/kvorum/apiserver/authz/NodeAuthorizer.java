@@ -58,7 +58,8 @@ final class NodeAuthorizer {
             case "resource.k8s.io/resourceclaims" -> getReferenced(node, to);
             case "/persistentvolumes" -> getVolume(node, to);
             case "storage.k8s.io/volumeattachments" -> getAttachment(node, to);
-            case "/serviceaccounts" -> createToken(node, to);
+            case "/serviceaccounts" -> to.verb().equals("get") ? getReferenced(node, to) : createToken(node, to);
+            case "resource.k8s.io/resourceslices" -> new Refused("the kubelet does not manage ResourceSlices");
             case "coordination.k8s.io/leases" -> ownLease(node, to);
             case "storage.k8s.io/csinodes" ->
                 own(node, to, "can only access CSINode with the same name as the requesting node");

@@ -4,7 +4,6 @@ import io.kvorum.apimachinery.status.ApiException;
 import io.kvorum.apimachinery.type.ResourceType;
 import io.kvorum.apiserver.bootstrap.PolicyFile.Entry;
 import io.kvorum.apiserver.cluster.Fields;
-import io.kvorum.registry.ListOptions;
 import io.kvorum.registry.ObjectPath;
 import io.kvorum.registry.Part;
 import io.kvorum.registry.Registry;
@@ -13,14 +12,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import tools.jackson.databind.node.ObjectNode;
@@ -171,14 +168,6 @@ public final class Bootstrap implements AutoCloseable {
     private void ensureRest() {
         ensureSame(StartObjects.authentication(identity.authorities()));
         createUnlessThere(StartObjects.serviceRange(registry.serviceRanges()));
-        List<Entry> wanted = StartObjects.apiServices(registry.kinds().groupVersions());
-        ResourceType type = type(wanted.getFirst());
-        Set<String> present = registry.list(type, ListOptions.ALL.at("0", "")).items().stream()
-                .map(item -> Fields.name(registry.tree(type, item)))
-                .collect(Collectors.toSet());
-        wanted.stream()
-                .filter(entry -> !present.contains(Fields.name(entry.object())))
-                .forEach(this::createUnlessThere);
     }
 
     /** Everything but metadata is as given. */

@@ -1,6 +1,5 @@
 package io.kvorum.apiserver.bootstrap;
 
-import io.kvorum.apimachinery.type.GroupVersion;
 import io.kvorum.apiserver.bootstrap.PolicyFile.Entry;
 import io.kvorum.apiserver.cluster.KnownResources;
 import java.util.ArrayList;
@@ -83,33 +82,6 @@ final class StartObjects {
                 .put("requestheader-uid-headers", "[\"X-Remote-Uid\"]")
                 .put("requestheader-username-headers", "[\"X-Remote-User\"]");
         return new Entry(KnownResources.CONFIG_MAPS, map);
-    }
-
-    /**
-     * An APIService for each version that is served here, but for that of the APIServices themselves. Their priorities give
-     * the order in which discovery shows them.
-     */
-    static List<Entry> apiServices(List<GroupVersion> served) {
-        List<Entry> entries = new ArrayList<>();
-        int priority = 18_000;
-        for (GroupVersion version : served) {
-            if (version.group().equals(KnownResources.API_SERVICES.group())) {
-                continue;
-            }
-            ObjectNode service =
-                    object("apiregistration.k8s.io/v1", "APIService", "", version.version() + "." + version.group());
-            service.withObjectProperty("metadata")
-                    .putObject("labels")
-                    .put("kube-aggregator.kubernetes.io/automanaged", "onstart");
-            service.putObject("spec")
-                    .put("group", version.group())
-                    .put("version", version.version())
-                    .put("groupPriorityMinimum", priority)
-                    .put("versionPriority", 15);
-            entries.add(new Entry(KnownResources.API_SERVICES, service));
-            priority -= 100;
-        }
-        return entries;
     }
 
     static ObjectNode object(String apiVersion, String kind, String namespace, String name) {

@@ -37,8 +37,9 @@ final class HealthPage {
             showAll(exchange);
             return;
         }
-        Optional<HealthCheck> wanted =
-                known.stream().filter(check -> check.name().equals(single)).findFirst();
+        Optional<HealthCheck> wanted = known.stream()
+                .filter(check -> check.name().equals(HealthAliases.resolve(single)))
+                .findFirst();
         if (wanted.isEmpty()) {
             send(exchange, 404, "404 page not found\n");
             return;

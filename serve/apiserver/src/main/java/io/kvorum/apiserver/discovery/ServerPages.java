@@ -15,6 +15,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.JsonNodeFactory;
@@ -192,8 +193,13 @@ public final class ServerPages {
         ObjectNode document = JsonNodeFactory.instance.objectNode();
         ArrayNode paths = document.putArray("paths");
         PATHS.forEach(paths::add);
-        catalogue.groupVersions().stream().filter(each -> !each.isCore()).forEach(each -> paths.add(each.path()));
-        others.versions().forEach(each -> paths.add(each.groupVersion().path()));
+        Stream.concat(
+                        catalogue.groupVersions().stream(),
+                        others.versions().stream().map(each -> each.groupVersion()))
+                .filter(each -> !each.isCore())
+                .flatMap(each -> Stream.of("/apis/" + each.group(), each.path()))
+                .distinct()
+                .forEach(paths::add);
         return document;
     }
 

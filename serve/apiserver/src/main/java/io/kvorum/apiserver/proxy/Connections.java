@@ -60,7 +60,7 @@ public final class Connections {
         if (subresource.equals("log")) {
             String container = ContainerChoice.of(pod, parameter(exchange, "container"));
             if (node.isEmpty()) {
-                exchange.respond(200, "text/plain", new byte[0]);
+                exchange.respond(204).close();
             } else {
                 relay.log(exchange, kubelets.at(node, logPath(exchange, pod, container)));
             }
@@ -105,7 +105,8 @@ public final class Connections {
     public void proxy(Authorized request, Exchange exchange) throws IOException {
         RequestInfo info = request.request();
         GroupVersionResource resource = Objects.requireNonNull(info.resource(), "a proxy names a resource");
-        String path = "/" + rawRest(exchange.rawPath(), info.hasNamespacePrefix()) + query(exchange.rawQuery());
+        String rest = rawRest(exchange.rawPath(), info.hasNamespacePrefix());
+        String path = "/" + rest + query(exchange.rawQuery());
         ProxyName name = ProxyName.parse(info.name());
         Backend backend = switch (resource.resource()) {
             case "nodes" -> kubelets.at(name.name(), path);
@@ -115,8 +116,21 @@ public final class Connections {
         };
         if (exchange.requestHeaders().first("Upgrade").isPresent()) {
             relay.upgrade(exchange, backend);
+        } else if (rest.isEmpty()
+                && !exchange.rawPath().endsWith("/")
+                && List.of("GET", "HEAD").contains(exchange.method())) {
+            // Browsers resolve relative links against the last slash.
+            exchange.responseHeaders().set("Location", exchange.rawPath() + "/" + query(exchange.rawQuery()));
+            exchange.respond(301).close();
         } else {
-            relay.plain(exchange, backend);
+            String prefix = exchange.rawPath().substring(0, exchange.rawPath().length() - rest.length());
+            relay.plain(
+                    exchange,
+                    backend,
+                    new ProxyUrls(
+                            prefix.replaceFirst("/$", ""),
+                            backend.authority(),
+                            exchange.requestHeaders().first("Host").orElse("")));
         }
     }
 

@@ -77,12 +77,15 @@ final class KubeletAddress {
                 .path("daemonEndpoints")
                 .path("kubeletEndpoint")
                 .path("Port")
-                .asInt(DEFAULT_PORT);
+                .asInt(0);
         for (String type : PREFERRED) {
             for (JsonNode address : node.path("status").path("addresses")) {
                 if (address.path("type").asString("").equals(type)) {
                     return new Backend(
-                            Backend.Kind.KUBELET, address.path("address").asString(""), port, pathAndQuery);
+                            Backend.Kind.KUBELET,
+                            address.path("address").asString(""),
+                            port > 0 ? port : DEFAULT_PORT,
+                            pathAndQuery);
                 }
             }
         }

@@ -19,6 +19,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Supplier;
+import java.util.zip.GZIPInputStream;
 import javax.net.ssl.SSLContext;
 
 /** Moves a request to a backend and its answer back, flushing as it comes; any thread. */
@@ -78,17 +79,51 @@ final class Relay {
             if (response.statusCode() != 200) {
                 throw refusal(response.statusCode(), text(body));
             }
+            if (WebSocket.isAskedFor(exchange.requestHeaders())) {
+                SocketLog.send(exchange, body);
+                return;
+            }
             exchange.responseHeaders().set("Content-Type", "text/plain").set("Cache-Control", "no-cache, private");
             pump(body, exchange.respond(200));
         }
     }
 
-    void plain(Exchange exchange, Backend backend) throws IOException {
+    /** Proxies one request. Redirects and the links of HTML pages are rewritten to lead through the proxy. */
+    void plain(Exchange exchange, Backend backend, ProxyUrls urls) throws IOException {
         HttpRequest.Builder request = HttpRequest.newBuilder(backend.uri());
         passedOn(exchange.requestHeaders()).forEach(request::header);
         request.header("X-Forwarded-For", exchange.remoteAddress()).header("X-Forwarded-Uri", exchange.rawPath());
         copyBody(exchange, request);
-        answer(exchange, send(backend, request.build()));
+        HttpResponse<InputStream> response = send(backend, request.build());
+        try (InputStream body = response.body()) {
+            copyHeaders(response, exchange);
+            Headers headers = exchange.responseHeaders();
+            headers.first("Location").ifPresent(location -> headers.set("Location", urls.rewrite(location)));
+            if (!isRewritablePage(exchange, response)) {
+                copyResponse(exchange, response.statusCode(), body);
+                return;
+            }
+            boolean isCompressed = headers.first("Content-Encoding").isPresent();
+            headers.remove("Content-Encoding");
+            try (InputStream page = isCompressed ? new GZIPInputStream(body) : body) {
+                pump(page, new HtmlLinks(exchange.respond(response.statusCode()), urls));
+            }
+        }
+    }
+
+    private static boolean isRewritablePage(Exchange exchange, HttpResponse<InputStream> response) {
+        String type = response.headers()
+                .firstValue("Content-Type")
+                .orElse("")
+                .split(";", 2)[0]
+                .strip();
+        return type.equalsIgnoreCase("text/html")
+                && response.headers()
+                        .firstValue("Content-Encoding")
+                        .orElse("gzip")
+                        .equals("gzip")
+                && !exchange.method().equals("HEAD")
+                && !List.of(204, 206, 304).contains(response.statusCode());
     }
 
     static void copyBody(Exchange exchange, HttpRequest.Builder request) throws IOException {
@@ -102,17 +137,25 @@ final class Relay {
 
     static void answer(Exchange exchange, HttpResponse<InputStream> response) throws IOException {
         try (InputStream body = response.body()) {
-            response.headers().map().forEach((name, values) -> {
-                if (!name.startsWith(":") && isPassedOn(name)) {
-                    values.forEach(value -> exchange.responseHeaders().add(name, value));
-                }
-            });
-            OutputStream answer = exchange.respond(response.statusCode());
-            if (exchange.method().equals("GET") && response.statusCode() == 200 && body.available() == 0) {
-                answer.flush(); // a watch may have nothing to say for hours, and its caller waits for the head
-            }
-            pump(body, answer);
+            copyHeaders(response, exchange);
+            copyResponse(exchange, response.statusCode(), body);
         }
+    }
+
+    private static void copyHeaders(HttpResponse<InputStream> response, Exchange exchange) {
+        response.headers().map().forEach((name, values) -> {
+            if (!name.startsWith(":") && isPassedOn(name)) {
+                values.forEach(value -> exchange.responseHeaders().add(name, value));
+            }
+        });
+    }
+
+    private static void copyResponse(Exchange exchange, int status, InputStream body) throws IOException {
+        OutputStream out = exchange.respond(status);
+        if (exchange.method().equals("GET") && status == 200 && body.available() == 0) {
+            out.flush(); // a watch may send no event for hours, and its client waits for the headers
+        }
+        pump(body, out);
     }
 
     /** Exec, attach, port-forward and what else leaves HTTP behind. */
