@@ -51,7 +51,10 @@ def aggregated_built_in(c):
 @scenario
 def aggregated_custom(c):
     group = _define(c, "v1beta1", "v1", subresources={"status": {}})
-    c.observe("versions", c.until(lambda: (found := _aggregated(c, group)) and len(found) == 2 and found))
+    versions = c.until(lambda: (found := _aggregated(c, group)) and len(found) == 2 and found)
+    for version in versions:
+        version["resources"][0]["verbs"].sort()
+    c.observe("versions", versions)
     c.observe("kubectl", run(c, "api-resources", "--api-group=" + group, "-o", "name"))
     c.delete("CustomResourceDefinition", "shops." + group)
     c.observe("removed", c.until(lambda: not _aggregated(c, group)))

@@ -19,7 +19,7 @@ def log_options(c):
                    "--prefix", "--previous", "--container=none"):
         c.observe(option, outcome(c, "logs", "p", option))
     stamped = run(c, "logs", "p", "--timestamps")
-    c.observe("--timestamps", re.sub(r"\d", "0", stamped))
+    c.observe("--timestamps", re.sub(r"\d", "N", stamped))
     c.observe("--since-time", run(c, "logs", "p", "--since-time=" + stamped.splitlines()[2].split()[0]))
     c.observe("--since=1s becomes empty", c.until(lambda: run(c, "logs", "p", "--since=1s") == ""))
 

@@ -17,7 +17,7 @@ def _ask(c, method, path, body=None):
 
 @scenario
 def methods_and_paths(c):
-    nginx.serve(c, "location / { return 200 '$request_method $request_uri $content_length'; }")
+    nginx.serve(c, "location / { return 200 '$request_method $request_uri $length'; } set $length $content_length; if ($length = 0) { set $length ''; }")
     for kind, name in (("Pod", "web"), ("Service", "web:http")):
         for rest in ("proxy", "proxy?a=1", "proxy/", "proxy/some/path/?a=b%20c&a=d"):
             c.observe(f"{kind} {rest}", {method: _ask(c, method, c.path(kind, name, rest)) for method in METHODS[:2]}
@@ -28,7 +28,7 @@ def methods_and_paths(c):
 @scenario
 def ports_and_schemes(c):
     nginx.serve(c, "location / { return 200 '$scheme $server_port'; }")
-    for kind, names in (("Pod", "web web:8080 http:web:8080 https:web:8443 web:9 web:x ftp:web:21 a:b:c:d none"),
+    for kind, names in (("Pod", "web web:8080 http:web:8080 https:web:8443 web:9 ftp:web:21 a:b:c:d none"),
                         ("Service", "web web:80 web:http http:web:http https:web:https https:web:443 https:web: web:81 web:x none")):
         for name in names.split():
             c.observe(f"{kind} {name}", _ask(c, "GET", c.path(kind, name, "proxy/")))

@@ -39,6 +39,7 @@ import tools.jackson.databind.node.ObjectNode;
 public final class LocalApiServices implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(LocalApiServices.class);
     private static final Duration INTERVAL = Duration.ofSeconds(1);
+    private static final Duration UNTIL_SYNCED = Duration.ofMillis(50);
     /** Embedded APIs register shortly after the start; until then their APIServices only look obsolete. */
     private static final int STARTUP_ROUNDS = 30;
 
@@ -83,7 +84,7 @@ public final class LocalApiServices implements AutoCloseable {
                 if (following.isSynced() && hasCustomResources.getAsBoolean()) {
                     reconcile(rounds++ >= STARTUP_ROUNDS);
                 }
-            } while (!closed.await(INTERVAL.toMillis(), TimeUnit.MILLISECONDS));
+            } while (!closed.await((rounds == 0 ? UNTIL_SYNCED : INTERVAL).toMillis(), TimeUnit.MILLISECONDS));
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }

@@ -16,38 +16,20 @@ final class ContainerChoice {
      */
     static String of(JsonNode pod, String wanted) {
         List<String> containers = names(pod, "containers");
-        List<String> initContainers = names(pod, "initContainers");
-        List<String> ephemeral = names(pod, "ephemeralContainers");
-        if (wanted.isEmpty()) {
-            if (containers.size() == 1) {
-                return containers.getFirst();
-            }
-            throw ApiException.badRequest(mustChoose(Fields.name(pod), containers, initContainers, ephemeral));
+        if (wanted.isEmpty() && containers.size() == 1) {
+            return containers.getFirst();
         }
-        boolean isThere = containers.contains(wanted) || initContainers.contains(wanted) || ephemeral.contains(wanted);
-        if (!isThere) {
+        List<String> all = new ArrayList<>(names(pod, "initContainers"));
+        all.addAll(containers);
+        all.addAll(names(pod, "ephemeralContainers"));
+        if (wanted.isEmpty()) {
+            throw ApiException.badRequest("a container name must be specified for pod %s, choose one of: [%s]"
+                    .formatted(Fields.name(pod), String.join(" ", all)));
+        }
+        if (!all.contains(wanted)) {
             throw ApiException.badRequest("container %s is not valid for pod %s".formatted(wanted, Fields.name(pod)));
         }
         return wanted;
-    }
-
-    private static String mustChoose(
-            String pod, List<String> containers, List<String> initContainers, List<String> ephemeral) {
-        StringBuilder text = new StringBuilder("a container name must be specified for pod ").append(pod);
-        if (!containers.isEmpty()) {
-            text.append(", choose one of: ").append(list(containers));
-        }
-        if (!initContainers.isEmpty()) {
-            text.append(" or one of the init containers: ").append(list(initContainers));
-        }
-        if (!ephemeral.isEmpty()) {
-            text.append(" or one of the ephemeral containers: ").append(list(ephemeral));
-        }
-        return text.toString();
-    }
-
-    private static String list(List<String> names) {
-        return "[" + String.join(" ", names) + "]";
     }
 
     private static List<String> names(JsonNode pod, String field) {

@@ -128,11 +128,18 @@ final class Relay {
 
     static void copyBody(Exchange exchange, HttpRequest.Builder request) throws IOException {
         InputStream sent = exchange.body();
-        request.method(
-                exchange.method(),
-                List.of("GET", "HEAD", "OPTIONS").contains(exchange.method())
-                        ? BodyPublishers.noBody()
-                        : BodyPublishers.ofInputStream(() -> sent));
+        long length = exchange.requestHeaders()
+                .first("Content-Length")
+                .map(Long::parseLong)
+                .orElse(-1L);
+        boolean isEmpty = length == 0 || List.of("GET", "HEAD", "OPTIONS").contains(exchange.method());
+        HttpRequest.BodyPublisher stream = BodyPublishers.ofInputStream(() -> sent);
+        if (isEmpty) {
+            request.method(exchange.method(), BodyPublishers.noBody());
+        } else {
+            // Many servers reject a chunked request, so a known length is passed on.
+            request.method(exchange.method(), length > 0 ? BodyPublishers.fromPublisher(stream, length) : stream);
+        }
     }
 
     static void answer(Exchange exchange, HttpResponse<InputStream> response) throws IOException {

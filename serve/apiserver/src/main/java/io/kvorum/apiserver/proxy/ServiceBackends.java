@@ -103,8 +103,23 @@ public final class ServiceBackends implements AutoCloseable {
     }
 
     Backend choose(String namespace, ProxyName wanted, String pathAndQuery) {
+        objects.find(KnownResources.SERVICES, namespace, wanted.name())
+                .ifPresent(service -> requireEndpoints(service, wanted.port()));
         InetSocketAddress first = ready(namespace, wanted.name(), wanted.port()).getFirst();
         return new Backend(wanted.kind(), first.getHostString(), first.getPort(), pathAndQuery);
+    }
+
+    /** A Service without any EndpointSlice, such as one without a selector, gets 404 from the proxy. */
+    private void requireEndpoints(JsonNode service, String port) {
+        String name = Fields.name(service);
+        if (!port.isEmpty()) {
+            var _ = portName(service, port);
+        }
+        awaitSlices();
+        if (slices.getOrDefault(Fields.namespace(service), Map.of()).values().stream()
+                .noneMatch(slice -> slice.service.equals(name))) {
+            throw ApiException.notFound(KnownResources.ENDPOINTS, name);
+        }
     }
 
     /**
