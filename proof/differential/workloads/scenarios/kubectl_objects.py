@@ -126,14 +126,14 @@ def describe(c):
     c.alias(pod, "pod")
     c.alias(c.ready(pod)["status"]["podIP"], "pod address")
     c.alias(c.get("Service", "rc")["spec"]["clusterIP"], "cluster IP")
-    c.until(lambda: c.events(pod, "Started") and at(c.get("Endpoints", "rc"), "subsets.0.addresses"))
+    c.until(lambda: c.events(pod, "Started") and at(c.list("EndpointSlice"), "0.endpoints.0.conditions.ready"))
     text = run(c, "describe", "pod", pod)
     c.observe("pod", [_headings(text), re.findall(r"^ *(?:Node|Status|Controlled By|State|Ready|Restart Count|QoS Class):.*", text, re.MULTILINE)])
     c.observe("pod events", sorted(re.findall(r"^  Normal +(\w+) +\w+ +(\S+)", text, re.MULTILINE)))
     c.observe("controller", run(c, "describe", "rc", "rc", "--show-events=false"))
     c.observe("service", run(c, "describe", "service", "rc", "--show-events=false"))
     c.observe("namespace", run(c, "describe", "namespace", c.namespace))
-    c.observe("node", [each for each in _headings(run(c, "describe", "node", c.nodes[0])) if each != "ProviderID"])
+    c.observe("node", [each for each in _headings(run(c, "describe", "node", c.nodes[0])) if each not in ("ProviderID", "PodCIDR", "PodCIDRs")])
 
 
 @scenario

@@ -9,6 +9,7 @@ import java.util.List;
 import org.bouncycastle.asn1.x500.X500Name;
 import org.bouncycastle.asn1.x500.X500NameBuilder;
 import org.bouncycastle.asn1.x500.style.BCStyle;
+import org.bouncycastle.asn1.x509.BasicConstraints;
 import org.bouncycastle.asn1.x509.ExtendedKeyUsage;
 import org.bouncycastle.asn1.x509.Extension;
 import org.bouncycastle.asn1.x509.GeneralName;
@@ -61,6 +62,7 @@ record LeafContent(
     void addExtensions(JcaX509v3CertificateBuilder builder, PublicKey authority)
             throws IOException, GeneralSecurityException {
         var identifiers = new JcaX509ExtensionUtils();
+        builder.addExtension(Extension.basicConstraints, true, new BasicConstraints(false));
         if (keyUsage != 0) {
             builder.addExtension(Extension.keyUsage, true, new KeyUsage(keyUsage));
         }

@@ -77,9 +77,11 @@ final class AggregatedList {
         ResourceList.putWords(node, "verbs", part.verbs());
     }
 
-    /** Group and version stay empty where they are the resource's own, as upstream's do. */
+    /** Group and version stay empty where they are a built-in resource's own, as upstream's do. */
     private static void fillKind(ObjectNode node, GroupVersionKind kind, ResourceType type) {
-        boolean isOwn = kind.groupVersion().equals(type.groupVersion());
+        boolean isBuiltIn =
+                type.schema().startsWith("io.k8s.api") || type.schema().startsWith("io.k8s.kube-aggregator.");
+        boolean isOwn = isBuiltIn && kind.groupVersion().equals(type.groupVersion());
         node.putObject("responseKind")
                 .put("group", isOwn ? "" : kind.group())
                 .put("version", isOwn ? "" : kind.version())

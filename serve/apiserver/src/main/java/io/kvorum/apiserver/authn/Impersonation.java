@@ -33,7 +33,7 @@ final class Impersonation {
         Map<String, List<String>> extra = extra(headers);
         if (user.isEmpty()) {
             if (!groups.isEmpty() || !uid.isEmpty() || !extra.isEmpty()) {
-                throw ApiException.internal(
+                throw ApiException.unclassified(
                         "requested " + groups + " " + uid + " " + extra.keySet() + " without impersonating a user");
             }
             return caller;

@@ -49,7 +49,7 @@ final class RbacPolicy {
                 if (rules.isEmpty()) {
                     missing.add(missingRole(binding));
                 } else if (rules.get().stream().anyMatch(rule -> rule.allows(access))) {
-                    return new Allowed(binding.explanation());
+                    return new Allowed(binding.explanation(caller));
                 }
             }
         }

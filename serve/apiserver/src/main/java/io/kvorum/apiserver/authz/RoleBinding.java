@@ -34,11 +34,19 @@ record RoleBinding(String namespace, String name, List<Subject> subjects, boolea
     }
 
     /** As upstream explains an access: which binding of which role did it. */
-    String explanation() {
+    String explanation(Caller caller) {
         String binding = namespace.isEmpty()
                 ? "ClusterRoleBinding \"%s\"".formatted(name)
                 : "RoleBinding \"%s/%s\"".formatted(name, namespace);
-        return "RBAC: allowed by %s of %s \"%s\"".formatted(binding, isClusterRole ? "ClusterRole" : "Role", role);
+        Subject subject = subjects.stream()
+                .filter(each -> each.is(caller, namespace))
+                .findFirst()
+                .orElseThrow();
+        String suffix = subject.kind().equals("ServiceAccount")
+                ? "/" + (subject.namespace().isEmpty() ? namespace : subject.namespace())
+                : "";
+        return "RBAC: allowed by " + binding + " of " + (isClusterRole ? "ClusterRole" : "Role") + " \"" + role
+                + "\" to " + subject.kind() + " \"" + subject.name() + suffix + "\"";
     }
 
     /** A user, a group or a service account. */

@@ -1,6 +1,8 @@
 package io.kvorum.apiserver.discovery;
 
 import io.kvorum.apimachinery.discovery.DiscoveryDocuments;
+import io.kvorum.apimachinery.status.ApiException;
+import io.kvorum.apimachinery.status.ApiStatus;
 import io.kvorum.apimachinery.type.Catalogue;
 import io.kvorum.apimachinery.type.GroupVersion;
 import io.kvorum.apiserver.aggregation.AggregatedApis;
@@ -91,8 +93,8 @@ public final class ServerPages {
 
     public void handle(Exchange exchange) throws IOException {
         if (!exchange.method().equals("GET") && !exchange.method().equals("HEAD")) {
-            text(exchange, 405, "405 method not allowed\n");
-            return;
+            throw new ApiException(new ApiStatus(
+                    405, "MethodNotAllowed", "the server does not allow this method on the requested resource", null));
         }
         String path = exchange.path().length() > 1 && exchange.path().endsWith("/")
                 ? exchange.path().substring(0, exchange.path().length() - 1)
@@ -117,7 +119,12 @@ public final class ServerPages {
     private void core(Exchange exchange, List<String> parts) throws IOException {
         switch (parts.size()) {
             case 2 -> discovery(exchange, documents.coreVersions(externalAddress), true);
-            case 3 -> orNotFound(exchange, documents.resources(new GroupVersion("", parts.get(2))));
+            case 3 ->
+                json(
+                        exchange,
+                        documents
+                                .resources(new GroupVersion("", parts.get(2)))
+                                .orElseThrow(ServerPages::noSuchVersion));
             default -> notFound(exchange);
         }
     }
@@ -126,7 +133,13 @@ public final class ServerPages {
         switch (parts.size()) {
             case 2 -> discovery(exchange, documents.groups(), false);
             case 3 -> orNotFound(exchange, documents.group(parts.get(2)));
-            case 4 -> orNotFound(exchange, documents.resources(new GroupVersion(parts.get(2), parts.get(3))));
+            case 4 -> {
+                Optional<ObjectNode> resources = documents.resources(new GroupVersion(parts.get(2), parts.get(3)));
+                if (resources.isEmpty() && documents.group(parts.get(2)).isPresent()) {
+                    throw noSuchVersion();
+                }
+                orNotFound(exchange, resources);
+            }
             default -> notFound(exchange);
         }
     }
@@ -205,6 +218,11 @@ public final class ServerPages {
 
     private static String rest(String path, String prefix) {
         return path.length() > prefix.length() + 1 ? path.substring(prefix.length() + 1) : "";
+    }
+
+    private static ApiException noSuchVersion() {
+        return new ApiException(
+                new ApiStatus(404, "NotFound", "the server could not find the requested resource", null));
     }
 
     private static void orNotFound(Exchange exchange, Optional<ObjectNode> document) throws IOException {

@@ -1,5 +1,6 @@
 package io.kvorum.apiserver.discovery;
 
+import java.time.Instant;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -8,7 +9,7 @@ import tools.jackson.databind.node.ObjectNode;
  *
  * @param gitVersion such as {@code v1.36.0+kvorum1}
  * @param gitCommit of Kvorum's source; may be empty
- * @param buildDate such as {@code 2026-01-01T00:00:00Z}
+ * @param buildDate such as {@code 2026-01-01T00:00:00Z}; empty when unknown
  */
 public record VersionInfo(String gitVersion, String gitCommit, String buildDate) {
     private static final String MAJOR = "1";
@@ -26,7 +27,7 @@ public record VersionInfo(String gitVersion, String gitCommit, String buildDate)
                 .put("gitVersion", gitVersion)
                 .put("gitCommit", gitCommit)
                 .put("gitTreeState", "clean")
-                .put("buildDate", buildDate)
+                .put("buildDate", buildDate.isEmpty() ? Instant.EPOCH.toString() : buildDate)
                 .put("goVersion", "java" + Runtime.version().feature())
                 .put("compiler", "javac")
                 .put("platform", "linux/" + architecture());

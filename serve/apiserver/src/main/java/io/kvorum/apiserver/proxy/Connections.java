@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
@@ -25,6 +26,8 @@ import tools.jackson.databind.node.ObjectNode;
 public final class Connections {
     private static final List<String> LOG_PARAMETERS = List.of(
             "follow", "previous", "sinceSeconds", "sinceTime", "timestamps", "tailLines", "limitBytes", "stream");
+
+    private static final int MAX_PORT = 65_535;
 
     /** As in {@code api/v1/nodes/NAME/proxy}. */
     private static final int CLUSTER_PROXY_SEGMENTS = 5;
@@ -74,6 +77,9 @@ public final class Connections {
                 : List.of();
         switch (subresource) {
             case "exec", "attach" -> {
+                if (Stream.of("stdin", "stdout", "stderr").noneMatch(exchange.query()::flag)) {
+                    throw ApiException.badRequest("you must specify at least 1 of stdin, stdout, stderr");
+                }
                 Backend kubelet = kubelets.at(node, sessionPath(subresource, exchange, pod));
                 if (offered.contains(SocketSession.PROTOCOL)) {
                     relay.session(exchange, kubelet);
@@ -82,7 +88,13 @@ public final class Connections {
                 }
             }
             case "portforward" -> {
-                Backend kubelet = kubelets.at(node, podPath("portForward", pod) + ports(exchange));
+                String ports = ports(exchange);
+                if (ports.isEmpty()
+                        && WebSocket.isAskedFor(exchange.requestHeaders())
+                        && !offered.contains(SocketTunnel.PROTOCOL)) {
+                    throw ApiException.badRequest("query parameter \"port\" is required");
+                }
+                Backend kubelet = kubelets.at(node, podPath("portForward", pod) + ports);
                 if (offered.contains(SocketTunnel.PROTOCOL)) {
                     relay.tunnel(exchange, kubelet);
                 } else {
@@ -96,8 +108,16 @@ public final class Connections {
     /** The kubelet calls them {@code port}. */
     private static String ports(Exchange exchange) {
         StringBuilder query = new StringBuilder();
-        exchange.query().all("ports").forEach(port -> append(query, "port", port));
-        exchange.query().all("port").forEach(port -> append(query, "port", port));
+        Stream.of("ports", "port")
+                .flatMap(name -> exchange.query().all(name).stream())
+                .flatMap(list -> Stream.of(list.split(",", -1)))
+                .forEach(port -> {
+                    if (!port.matches("[1-9]\\d{0,4}") || Integer.parseInt(port) > MAX_PORT) {
+                        throw ApiException.badRequest(
+                                "port \"%s\" must be a number from 1 to %d".formatted(port, MAX_PORT));
+                    }
+                    append(query, "port", port);
+                });
         return query.toString();
     }
 

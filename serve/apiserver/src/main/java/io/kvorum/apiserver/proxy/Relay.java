@@ -98,7 +98,9 @@ final class Relay {
         try (InputStream body = response.body()) {
             copyHeaders(response, exchange);
             Headers headers = exchange.responseHeaders();
-            headers.first("Location").ifPresent(location -> headers.set("Location", urls.rewrite(location)));
+            headers.first("Location")
+                    .filter(location -> !location.isEmpty())
+                    .ifPresent(location -> headers.set("Location", urls.rewrite(location)));
             if (!isRewritablePage(exchange, response)) {
                 copyResponse(exchange, response.statusCode(), body);
                 return;
@@ -222,6 +224,13 @@ final class Relay {
         try (UpgradedConnection connection = open(kubelet)) {
             connection.requestStreams(streams);
             ResponseHead head = connection.readHead();
+            if (head.status() != 101 && protocol.equals(SocketSession.PROTOCOL)) {
+                SocketSession.fail(
+                        exchange,
+                        "unable to upgrade connection: "
+                                + new String(connection.readBody(head), StandardCharsets.UTF_8).strip());
+                return;
+            }
             if (head.status() != 101) {
                 passRefusal(exchange, head, connection.readBody(head));
                 return;

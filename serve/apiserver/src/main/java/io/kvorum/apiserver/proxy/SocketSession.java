@@ -1,5 +1,7 @@
 package io.kvorum.apiserver.proxy;
 
+import io.kvorum.apimachinery.status.ApiException;
+import io.kvorum.http.Exchange;
 import io.kvorum.http.QueryParameters;
 import io.kvorum.http.websocket.Frame;
 import io.kvorum.http.websocket.WebSocket;
@@ -14,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * An exec or attach whose caller speaks the newer form of websockets, in which a channel can end by itself, while the
@@ -42,6 +45,16 @@ final class SocketSession {
     SocketSession(WebSocket caller, SpdyConnection kubelet) {
         this.caller = caller;
         this.kubelet = kubelet;
+    }
+
+    /** Accepts the WebSocket and reports the failure on its error channel, where clients of this protocol expect it. */
+    static void fail(Exchange exchange, String message) throws IOException {
+        try (WebSocket caller = WebSocket.accept(exchange, PROTOCOL)) {
+            new Channel(caller, ERROR)
+                    .accept(JsonMapper.shared()
+                            .writeValueAsBytes(
+                                    ApiException.internal(message).status().toJson()));
+        }
     }
 
     /** Returns when the command has ended and the caller knows it, or when the caller has left. */
