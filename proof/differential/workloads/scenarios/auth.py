@@ -88,7 +88,9 @@ def token_secret(c):
     c.create("{kind: Secret, type: kubernetes.io/service-account-token, metadata: {name: s, annotations: {kubernetes.io/service-account.name: a}}}")
     secret = c.wait_for("Secret", "s", lambda thing: at(thing, "data.token"))
     c.observe("keys", [sorted(secret["data"]), sorted(secret["metadata"]["annotations"])])
-    c.observe("review", _review(c, base64.b64decode(secret["data"]["token"]).decode()))
+    review = _review(c, base64.b64decode(secret["data"]["token"]).decode())
+    c.observe("extra", review.pop("extra"))
+    c.observe("review", review)
     c.delete("ServiceAccount", "a")
     c.observe("deleted with the account", c.gone("Secret", "s"))
 

@@ -210,7 +210,7 @@ class AuthorizerTest {
             delimiter = '|',
             quoteCharacter = '"',
             value = {
-                "{}                                                                            | false",
+                "{'rawSelector':'metadata.name=a'}                                                                            | false",
                 "{'rawSelector':'spec.nodeName=h1'}                                            | true",
                 "{'rawSelector':'spec.nodeName=h2'}                                            | false",
                 "{'requirements':[{'key':'spec.nodeName','operator':'In','values':['h1']}]}    | true",
