@@ -32,9 +32,10 @@ def _scalars(pair):
         pair.case(f"quantity {text} in a resource list", "POST", f"{CORE}/resourcequotas{DRY}", {**NEW, "spec": {"hard": {"memory": text}}})
         pair.case(f"quantity {text} alone", "POST", f"/apis/storage.k8s.io/v1/namespaces/{NAMESPACE}/csistoragecapacities{DRY}",
                   {**NEW, "storageClassName": "a", "capacity": text})
+    event = {**NEW, "involvedObject": {"namespace": NAMESPACE}, "reportingComponent": "a", "reportingInstance": "a", "action": "a", "reason": "a"}
     for text in TIMES:
-        pair.case(f"time {text!r}", "POST", f"{CORE}/events{DRY}", {**NEW, "involvedObject": {"namespace": NAMESPACE}, "firstTimestamp": text})
-        pair.case(f"micro time {text!r}", "POST", f"/apis/coordination.k8s.io/v1/namespaces/{NAMESPACE}/leases{DRY}", {**NEW, "spec": {"renewTime": text}})
+        pair.case(f"time {text!r}", "POST", f"{CORE}/events{DRY}", {**event, "firstTimestamp": text})
+        pair.case(f"micro time {text!r}", "POST", f"{CORE}/events{DRY}", {**event, "eventTime": text})
     for value in ("YQ==", "YQ", "YR==", "YQ\n==", "YQ== ", "-_-_", "", None, [97, 98], [256], 5):
         pair.case(f"bytes {value!r}", "POST", f"{CORE}/secrets{DRY}", {**NEW, "data": {"a": value}})
 

@@ -10,7 +10,7 @@ public final class Defaults {
 
     /** Changes the object in place. */
     public static void apply(ResourceType type, Kind kind, ObjectNode object) {
-        Normalizer.normalize(type.schema(), object);
+        Normalizer.normalizeRequest(type.schema(), object);
         kind.setDefaults(object);
     }
 }

@@ -2,19 +2,22 @@ package io.kvorum.registry;
 
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.type.ResourceType;
+import java.util.Map;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /** When an object's {@code metadata.generation} goes up; pure. */
 final class Generations {
+    private static final Map<String, String> COUNTED_METADATA =
+            Map.of("deployments.apps", "annotations", "endpointslices.discovery.k8s.io", "labels");
+
     private Generations() {}
 
-    /** A Deployment's annotations count because they are copied to its ReplicaSets. */
+    /** Whether the content differs, or the part of the metadata that counts as content for the kind. */
     static boolean isChanged(ResourceType type, Part part, ObjectNode next, ObjectNode old) {
-        boolean countsAnnotations = part == Part.OBJECT && type.id().qualified().equals("deployments.apps");
+        String counted = part == Part.OBJECT ? COUNTED_METADATA.get(type.id().qualified()) : null;
         return isChanged(next, old)
-                || (countsAnnotations
-                        && !Tree.at(next, "metadata", "annotations").equals(Tree.at(old, "metadata", "annotations")));
+                || (counted != null && !Tree.at(next, "metadata", counted).equals(Tree.at(old, "metadata", counted)));
     }
 
     /** Whether anything but metadata and status differs. */

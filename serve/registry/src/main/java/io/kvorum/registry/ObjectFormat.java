@@ -55,7 +55,7 @@ public final class ObjectFormat {
         this.conversion = kind.conversion(type);
     }
 
-    private static Bytes head(String kind, String apiVersion) {
+    static Bytes head(String kind, String apiVersion) {
         return Bytes.utf8("{\"kind\":\"%s\",\"apiVersion\":\"%s\",\"metadata\":{".formatted(kind, apiVersion));
     }
 

@@ -28,6 +28,7 @@ final class StoredForm {
     /** Whether an object with these top-level fields has to go through {@link #upgrade}. */
     static boolean needsUpgrade(String apiVersion, String kind, Set<String> fields) {
         return apiVersion.equals(APPS)
+                || kind.equals("CSINode")
                 || type(apiVersion, kind)
                         .filter(type -> !fields.containsAll(Normalizer.alwaysWritten(type.schema())))
                         .isPresent();
@@ -71,9 +72,8 @@ final class StoredForm {
 
     /** The data of other controllers' revisions is theirs to interpret. */
     private static void upgradeRevision(ObjectNode revision) {
-        boolean isBuiltIn = Tree.has(revision, "metadata", "labels", "controller-revision-hash")
-                && Tree.list(revision, "metadata", "ownerReferences").stream()
-                        .allMatch(owner -> Tree.text(owner, "apiVersion").equals(APPS));
+        boolean isBuiltIn = Tree.list(revision, "metadata", "ownerReferences").stream()
+                .allMatch(owner -> Tree.text(owner, "apiVersion").equals(APPS));
         JsonNode template = Tree.at(revision, "data", "spec", "template");
         if (isBuiltIn && Tree.text(template, "$patch").equals("replace")) {
             ObjectNode holder = Tree.object().put("apiVersion", APPS).put("kind", "DaemonSet");

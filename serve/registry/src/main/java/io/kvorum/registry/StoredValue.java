@@ -25,6 +25,10 @@ import tools.jackson.databind.node.ObjectNode;
 final class StoredValue {
     private static final Bytes PROTOBUF_MAGIC = Bytes.wrap(new byte[] {'k', '8', 's', 0});
     private static final Bytes SEALED = Bytes.utf8("k8s:enc:");
+    private static final List<Bytes> WITHOUT_NULLS = List.of(
+            ObjectFormat.head("EndpointSlice", "discovery.k8s.io/v1"),
+            ObjectFormat.head("ClusterRole", "rbac.authorization.k8s.io/v1"),
+            ObjectFormat.head("CSINode", "storage.k8s.io/v1"));
     private static final JsonFactory JSON = JsonFactory.builder().build();
 
     private StoredValue() {}
@@ -53,6 +57,20 @@ final class StoredValue {
 
     private static Bytes upgraded(ObjectNode object) {
         StoredForm.upgrade(object);
+        return JsonText.stored(object);
+    }
+
+    /**
+     * The bytes to store for an object. Some kinds are stored without their null lists, on which the controllers of earlier
+     * releases fail; {@link #toJson} adds them again.
+     */
+    static Bytes toStore(Bytes json) {
+        if (WITHOUT_NULLS.stream().noneMatch(json::startsWith) || !json.utf8().contains(":null")) {
+            return json;
+        }
+        ObjectNode object = ObjectFormat.parse(json);
+        object.removeNulls();
+        Tree.objectAt(object, "spec").ifPresent(ObjectNode::removeNulls);
         return JsonText.stored(object);
     }
 

@@ -19,6 +19,8 @@ import tools.jackson.databind.node.ObjectNode;
  */
 final class Conformer {
     private static final String OBJECT_META = "io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta";
+    private static final String CUSTOM_SUBRESOURCES =
+            "io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceSubresources";
     private static final List<String> OF_ALL_OBJECTS = List.of("apiVersion", "kind", "metadata");
 
     private final Catalogue catalogue;
@@ -50,9 +52,7 @@ final class Conformer {
             if (field.isEmpty()) {
                 if (keeps != Keeps.ALL_FIELDS) {
                     object.remove(name);
-                    if (unknown.size() < Limits.MAX_REPORTED_FIELDS) {
-                        unknown.add(at.field(name).indexed());
-                    }
+                    reportUnknown(at.field(name));
                 }
             } else if (entry.getValue().isNull()) {
                 if (!field.get().traits().isNullable()) {
@@ -63,17 +63,34 @@ final class Conformer {
                 JsonNode value = isStrict
                         ? value(entry.getValue(), field.get().type(), schemaName, at.field(name))
                         : valueIfFit(entry.getValue(), field.get().type(), schemaName, at.field(name));
-                if (schemaName.equals(NestedSchemas.SCHEMA)) {
-                    // Upstream decodes these separately and does not report their unknown fields.
-                    NestedSchemas.forEach(
-                            name, value, nested -> new Conformer(catalogue).object(nested, schemaName, at.field(name)));
-                }
-                if (keeps == Keeps.VALUES && isLeftOut(value, field.get(), schemaName)) {
+                freeFormStructs(schemaName, value, at.field(name));
+                if (name.equals("managedFields") && schemaName.equals(OBJECT_META) && value.isEmpty()) {
+                    // Clears the managers, whereas an absent list keeps them.
+                    object.putArray(name).addObject();
+                } else if (keeps == Keeps.VALUES && isLeftOut(value, field.get(), schemaName)) {
                     object.remove(name);
                 } else {
                     object.set(name, value);
                 }
             }
+        }
+    }
+
+    /** Conforms the parts of a CustomResourceDefinition that are structs although the catalogue describes them as free-form. */
+    private void freeFormStructs(String struct, JsonNode value, Step at) {
+        if (struct.equals(NestedSchemas.SCHEMA)) {
+            // Upstream decodes these separately and does not report their unknown fields.
+            NestedSchemas.forEach(at.name(), value, nested -> new Conformer(catalogue).object(nested, struct, at));
+        } else if (struct.equals(CUSTOM_SUBRESOURCES) && at.name().equals("status")) {
+            ObjectNode status = expect(ObjectNode.class, value, struct, at, new FieldType.Free());
+            status.propertyNames().forEach(name -> reportUnknown(at.field(name)));
+            status.removeAll();
+        }
+    }
+
+    private void reportUnknown(Step at) {
+        if (unknown.size() < Limits.MAX_REPORTED_FIELDS) {
+            unknown.add(at.indexed());
         }
     }
 
@@ -89,7 +106,8 @@ final class Conformer {
     /** Upstream never writes an optional list or map that is empty, nor an empty text in metadata. */
     private static boolean isLeftOut(JsonNode value, Field field, String schemaName) {
         return switch (field.type()) {
-            case FieldType.ListOf _, FieldType.MapOf _ -> value.isEmpty() && !field.isRequired();
+            case FieldType.ListOf _, FieldType.MapOf _ ->
+                value.isEmpty() && !field.isRequired() && !GoFields.BUILT_IN.isAlwaysWritten(schemaName, field.name());
             case FieldType.Scalar _ ->
                 schemaName.equals(OBJECT_META)
                         && value.isString()

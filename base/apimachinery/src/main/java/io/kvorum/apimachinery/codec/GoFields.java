@@ -52,6 +52,12 @@ final class GoFields {
                 .orElse(null);
     }
 
+    boolean isAlwaysWritten(String schema, String name) {
+        Struct struct = struct(schema);
+        Field field = struct == null ? null : struct.fields().get(name);
+        return field != null && field.isAlwaysWritten();
+    }
+
     private Struct struct(ObjectSchema schema) {
         List<String> words = List.of(lines.getOrDefault(schema.name(), "").split(" "));
         Map<String, Field> fields = new HashMap<>();

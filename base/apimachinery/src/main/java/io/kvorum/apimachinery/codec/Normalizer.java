@@ -21,10 +21,36 @@ import tools.jackson.databind.node.ObjectNode;
 public final class Normalizer {
     private static final String CORE_TYPES = "io.k8s.api.core.v1.";
 
-    private Normalizer() {}
+    private static final String DEFINITION_TYPES = "io.k8s.apiextensions-apiserver.";
+    private static final Normalizer FOR_STORAGE = new Normalizer(false);
+    private static final Normalizer FOR_REQUESTS = new Normalizer(true);
 
-    /** Normalizes the object; one of a custom type stays as it is. */
+    private final boolean keepsEmptyLists;
+
+    private Normalizer(boolean keepsEmptyLists) {
+        this.keepsEmptyLists = keepsEmptyLists;
+    }
+
+    /** Gives the object the form in which it is stored and served; one of a custom type stays as it is. */
     public static void normalize(String schema, ObjectNode object) {
+        // Upstream stores definitions as JSON, which unlike protobuf distinguishes an empty list from null.
+        (schema.startsWith(DEFINITION_TYPES) ? FOR_REQUESTS : FOR_STORAGE).object(schema, object);
+    }
+
+    /** As {@link #normalize}, but an always-written list that is empty stays a list, so that its field manager owns it. */
+    public static void normalizeRequest(String schema, ObjectNode object) {
+        FOR_REQUESTS.object(schema, object);
+    }
+
+    /** The names of the fields that every normalized object of the type has. */
+    public static List<String> alwaysWritten(String schema) {
+        Struct struct = GoFields.BUILT_IN.struct(schema);
+        return struct == null
+                ? List.of()
+                : struct.alwaysWritten().stream().map(Field::name).toList();
+    }
+
+    private void object(String schema, ObjectNode object) {
         Struct struct = GoFields.BUILT_IN.struct(schema);
         if (struct == null) {
             return;
@@ -41,16 +67,8 @@ public final class Normalizer {
         }
     }
 
-    /** The names of the fields that every normalized object of the type has. */
-    public static List<String> alwaysWritten(String schema) {
-        Struct struct = GoFields.BUILT_IN.struct(schema);
-        return struct == null
-                ? List.of()
-                : struct.alwaysWritten().stream().map(Field::name).toList();
-    }
-
     /** Returns false if the field is to be removed. */
-    private static boolean normalizeField(Struct struct, Map.Entry<String, JsonNode> entry) {
+    private boolean normalizeField(Struct struct, Map.Entry<String, JsonNode> entry) {
         boolean isSchema = struct.name().equals(NestedSchemas.SCHEMA);
         Field field = struct.fields().get(entry.getKey());
         if (field == null) {
@@ -58,14 +76,14 @@ public final class Normalizer {
         }
         JsonNode value = entry.getValue();
         if (value.isNull() || (!field.isPointer() && isEmpty(field.type(), value))) {
-            if (field.isAlwaysWritten()) {
+            if (field.isAlwaysWritten() && !(keepsEmptyLists && value.isArray())) {
                 entry.setValue(absent(field));
             }
             return field.isAlwaysWritten();
         }
         entry.setValue(value(struct, field.type(), value));
         if (isSchema) {
-            NestedSchemas.forEach(field.name(), value, nested -> normalize(NestedSchemas.SCHEMA, nested));
+            NestedSchemas.forEach(field.name(), value, nested -> object(NestedSchemas.SCHEMA, nested));
         }
         return true;
     }
@@ -78,7 +96,7 @@ public final class Normalizer {
         };
     }
 
-    private static JsonNode absent(Field field) {
+    private JsonNode absent(Field field) {
         boolean isNull = field.isPointer()
                 || switch (field.type()) {
                     case Scalar scalar ->
@@ -89,20 +107,20 @@ public final class Normalizer {
         return isNull ? NullNode.getInstance() : zero(field.type());
     }
 
-    private static JsonNode zero(FieldType type) {
+    private JsonNode zero(FieldType type) {
         JsonNode zero = ScalarForm.zero(type);
         if (type instanceof FieldType.Reference(String schema)) {
-            normalize(schema, (ObjectNode) zero);
+            object(schema, (ObjectNode) zero);
         }
         return zero;
     }
 
-    private static JsonNode value(Struct owner, FieldType type, JsonNode value) {
+    private JsonNode value(Struct owner, FieldType type, JsonNode value) {
         if (value.isNull()) {
             return zero(type);
         }
         if (type instanceof FieldType.Reference reference && value instanceof ObjectNode object) {
-            normalize(reference.schema(), object);
+            object(reference.schema(), object);
         } else if (type instanceof FieldType.ListOf list && value instanceof ArrayNode items) {
             for (int i = 0; i < items.size(); i++) {
                 items.set(i, value(owner, list.item(), items.get(i)));
