@@ -5,6 +5,8 @@ import io.kvorum.apimachinery.schema.ObjectSchema.FieldType.Scalar;
 import io.kvorum.apimachinery.schema.ObjectSchema.Form;
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.model.Quantity;
+import java.math.BigDecimal;
+import java.math.BigInteger;
 import java.math.RoundingMode;
 import java.time.Instant;
 import java.time.OffsetDateTime;
@@ -56,7 +58,7 @@ final class ScalarForm {
                 NODES.stringNode(Base64.getEncoder()
                         .encodeToString(
                                 value.isArray() ? bytes(value, struct, at, type) : base64(value.stringValue())));
-            case DOUBLE -> value.isIntegralNumber() ? value : number(value.doubleValue());
+            case DOUBLE -> number(value.doubleValue());
             case STRING, DURATION, BOOLEAN, INT32, INT64, INT_OR_STRING -> value;
         };
     }
@@ -102,11 +104,13 @@ final class ScalarForm {
         };
     }
 
-    /** Go writes a whole float without a fraction. */
+    /** Go writes a whole float below 1e21 as an integer, with the fewest significant digits that identify it. */
     static JsonNode number(double value) {
-        return value == Math.rint(value) && Math.abs(value) < 0x1p63
-                ? Tree.whole((long) value)
-                : NODES.numberNode(value);
+        if (value != Math.rint(value) || Math.abs(value) >= 1e21) {
+            return NODES.numberNode(value);
+        }
+        BigInteger whole = BigDecimal.valueOf(value).toBigInteger();
+        return whole.bitLength() < Long.SIZE ? Tree.whole(whole.longValue()) : NODES.numberNode(whole);
     }
 
     private static JsonNode quantity(JsonNode value) {
