@@ -2,7 +2,7 @@
 import re
 
 from workloads.cluster import at
-from workloads.pod_status import events
+from workloads.pod_status import conditions, events
 from workloads.runner import scenario
 
 
@@ -71,3 +71,9 @@ def extended_resource(c):
     c.pod("more", spec={"nodeName": node}, fields={"resources": {"limits": {name: "2"}}})
     status = c.phase("more", "Running", "Failed")["status"]
     c.observe("exhausted", [status.get("reason"), status.get("message")])
+    c.pod("critical", spec={"nodeName": node, "priorityClassName": "system-node-critical"}, fields={"resources": {"limits": {name: "2"}}})
+    c.observe("critical", at(c.phase("critical", "Running", "Failed"), "status.phase"))
+    victim = c.phase("two", "Failed", "Succeeded")
+    c.observe("preempted", [victim["status"].get(key) for key in ("phase", "reason", "message")])
+    c.observe("disruption", conditions(victim).get("DisruptionTarget"))
+    c.observe("event", events(c, "two", "Preempting"))

@@ -100,7 +100,6 @@ def commands_and_expansion(c):
         container(fields={"command": ["echo", "$(A)", "$(NONE)", "$$(A)", "$$$(A)", "$(A", "$A", "$(E)."], "env": env}, name="command"),
         container(fields={"command": ["echo", "first"], "args": ["$(B)", "last"], "env": env}, name="both"),
         container(fields={"command": None, "args": ["echo", "only arguments"]}, name="arguments"),
-        container(fields={"command": None}, name="image-default"),
         container("pwd", {"workingDir": "/new/directory"}, "directory"),
         container("[ -t 0 ] && echo terminal", {"tty": True, "stdin": True}, "terminal"),
         container("echo out; sleep 1; echo error >&2", name="streams"),
@@ -110,6 +109,12 @@ def commands_and_expansion(c):
     for name, log in logs.items():
         c.observe(name, log)
     c.observe("phase", c.get("Pod", "outputs")["status"]["phase"])
+
+
+@scenario
+def image_defaults(c):
+    c.pod("p", fields={"image": "nginx", "command": None, "readinessProbe": {"tcpSocket": {"port": 80}, "periodSeconds": 1}})
+    c.observe("the image's command runs", container_status(c.ready("p"))["ready"])
 
 
 @scenario

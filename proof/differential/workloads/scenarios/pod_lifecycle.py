@@ -120,6 +120,41 @@ def containers_that_cannot_start(c):
 
 
 @scenario
+def image_pull_fails(c):
+    c.pod("p", fields={"image": "127.0.0.1:1/none:1"})
+    pod = wait_for_container(c, "p", "state.waiting.reason", "ImagePullBackOff")
+    c.observe("state", container_status(pod)["state"]["waiting"]["message"].split(": failed to do request")[0])
+    c.observe("phase", pod["status"]["phase"])
+    for reason in ("Pulling", "BackOff"):
+        c.observe(reason, events(c, "p", reason))
+    c.observe("Failed", [message.split(": failed to do request")[0] for _, _, message in events(c, "p", "Failed", 3)])
+
+
+@scenario
+def label_with_a_name_of_the_runtime(c):
+    c.pod("p", "true", "restartPolicy: Never", metadata="labels: {io.kubernetes.pod.uid: other, io.kubernetes.pod.name: other}")
+    c.observe("phase", stopped(c, "p")["status"]["phase"])
+
+
+@scenario
+def sandbox_is_recreated(c):
+    """In a shared process namespace, a container can end the sandbox's process."""
+    inits = [container("echo init >>/v/runs", MOUNT, "init")]
+    for name, policy in (("always", "Always"), ("on-failure", "OnFailure"), ("never", "Never")):
+        c.pod(name, spec={"restartPolicy": policy, "shareProcessNamespace": True, "initContainers": inits, **SHARED}, fields=MOUNT)
+        c.ready(name)
+        c.exec(name, "kill 1")
+    for name in ("always", "on-failure"):
+        wait_for_container(c, name, "restartCount")
+    pod = c.ready("always")
+    c.observe("Always", [container_status(pod, name)["restartCount"] for name in ("init", "c")])
+    c.observe("event", events(c, "always", "SandboxChanged"))
+    c.ready("on-failure")
+    c.observe("OnFailure", c.exec("on-failure", "cat /v/runs"))
+    c.observe("Never", [stopped(c, "never")["status"]["phase"], c.events("never", "SandboxChanged")])
+
+
+@scenario
 def command_not_found(c):
     c.pod("p", spec=on_node(c, restartPolicy="Never"), fields={"command": ["/none"]})
     pod = stopped(c, "p")

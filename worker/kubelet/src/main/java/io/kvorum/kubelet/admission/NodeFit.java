@@ -42,12 +42,23 @@ public final class NodeFit {
         this.used = used;
     }
 
-    /** Empty if the pod fits. Critical pods are admitted under pressure and beyond the allocatable resources. */
+    /** Critical pods are admitted under node pressure, and may preempt others. */
+    public static boolean isCritical(Pod pod) {
+        return priority(pod) >= CRITICAL_PRIORITY;
+    }
+
+    static int priority(Pod pod) {
+        return Objects.requireNonNullElse(pod.getSpec().getPriority(), 0);
+    }
+
+    /** Empty if the pod fits. */
     public Optional<Rejection> rejection() {
-        boolean isCritical = Objects.requireNonNullElse(pod.getSpec().getPriority(), 0) >= CRITICAL_PRIORITY;
-        Optional<Rejection> shortage =
-                isCritical ? Optional.empty() : pressure().or(this::resources);
-        return shortage.or(this::affinity).or(this::ports).or(this::taints).or(this::operatingSystem);
+        return (isCritical(pod) ? Optional.<Rejection>empty() : pressure())
+                .or(this::resources)
+                .or(this::affinity)
+                .or(this::ports)
+                .or(this::taints)
+                .or(this::operatingSystem);
     }
 
     private Optional<Rejection> pressure() {

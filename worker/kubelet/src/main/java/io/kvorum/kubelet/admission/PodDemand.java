@@ -82,6 +82,13 @@ public record PodDemand(Map<String, Long> requests, List<HostPort> ports) {
                 total, pods.stream().flatMap(pod -> pod.ports.stream()).toList());
     }
 
+    /** The demand that remains when these pods have released their resources. Their host ports stay occupied. */
+    PodDemand withoutRequestsOf(List<Pod> pods) {
+        Map<String, Long> rest = new TreeMap<>(requests);
+        pods.forEach(pod -> of(pod).requests.forEach((name, amount) -> rest.merge(name, -amount, Long::sum)));
+        return new PodDemand(rest, ports);
+    }
+
     public long request(String resource) {
         return requests.getOrDefault(resource, 0L);
     }

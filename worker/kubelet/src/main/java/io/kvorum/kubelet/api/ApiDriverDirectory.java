@@ -122,11 +122,16 @@ public final class ApiDriverDirectory implements DriverDirectory {
         if (before.isEmpty()) {
             return false;
         }
-        List<CSINodeDriver> drivers = Stream.concat(
-                        before.get().getSpec().getDrivers().stream()
-                                .filter(other -> !other.getName().equals(driver)),
-                        entry.stream())
-                .toList();
+        List<CSINodeDriver> stored = before.get().getSpec().getDrivers();
+        List<CSINodeDriver> others =
+                stored.stream().filter(other -> !other.getName().equals(driver)).toList();
+        if (entry.isPresent() && others.size() < stored.size() && !stored.contains(entry.get())) {
+            write(others); // an entry is immutable, so a different one has to be removed first
+        }
+        return write(Stream.concat(others.stream(), entry.stream()).toList());
+    }
+
+    private boolean write(List<CSINodeDriver> drivers) {
         String patch = "{\"spec\":{\"drivers\":%s}}"
                 .formatted(api.client().getKubernetesSerialization().asJson(drivers));
         return api.mergePatch(CSINode.class, key, patch).isPresent();

@@ -7,6 +7,7 @@ import io.kvorum.cri.CriException;
 import io.kvorum.cri.runtime.AuthConfig;
 import io.kvorum.cri.runtime.Image;
 import io.kvorum.kubelet.desired.ClusterObjects;
+import java.math.BigDecimal;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -171,13 +172,19 @@ public final class ImagePulls {
         try {
             turns.acquire();
             turn = true;
+            Instant pullStart = clock.instant();
             // also where the policy is Always: a registry has K3s's own image under such a name
             if (spare.bring(image)) {
                 return new Pull.Done("Image \"%s\" came with the program on this machine".formatted(image));
             }
             pullAndRecord(pod, image, present, imported ? PATIENCE_WITH_SPARE : deadline);
-            long millis = Duration.between(start, clock.instant()).toMillis();
-            return new Pull.Done("Successfully pulled image \"%s\" in %dms".formatted(image, millis));
+            Instant end = clock.instant();
+            return new Pull.Done("Successfully pulled image \"%s\" in %s (%s including waiting). Image size: %d bytes."
+                    .formatted(
+                            image,
+                            text(Duration.between(pullStart, end)),
+                            text(Duration.between(start, end)),
+                            cri.imageStatus(image).map(Image::getSize).orElse(0L)));
         } catch (CriException failure) {
             if (imported) {
                 // An archive put on this node for lack of a registry must not be useless for lack of a registry.
@@ -201,6 +208,13 @@ public final class ImagePulls {
                 turns.release();
             }
         }
+    }
+
+    private static String text(Duration time) {
+        long millis = time.toMillis();
+        return millis < 1000
+                ? millis + "ms"
+                : BigDecimal.valueOf(millis, 3).stripTrailingZeros().toPlainString() + "s";
     }
 
     private void pullAndRecord(Pod pod, String image, Optional<Image> present, Duration time) {
@@ -256,7 +270,9 @@ public final class ImagePulls {
         Duration backoff = FIRST_BACKOFF.multipliedBy(1L << Math.min(failures, 10));
         Duration bounded = backoff.compareTo(LONGEST_BACKOFF) > 0 ? LONGEST_BACKOFF : backoff;
         return new Pull.Failed(
-                "failed to pull and unpack image \"%s\": %s".formatted(image, why),
+                why.startsWith("failed to pull")
+                        ? why
+                        : "failed to pull and unpack image \"%s\": %s".formatted(image, why),
                 failures + 1,
                 clock.instant().plus(bounded),
                 false);

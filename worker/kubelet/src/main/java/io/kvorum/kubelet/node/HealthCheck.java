@@ -4,6 +4,7 @@ import io.kvorum.cri.CriClient;
 import io.kvorum.cri.CriException;
 import io.kvorum.cri.runtime.Image;
 import io.kvorum.cri.runtime.RuntimeCondition;
+import io.kvorum.cri.runtime.StatusResponse;
 import io.kvorum.cri.runtime.VersionResponse;
 import io.kvorum.kubelet.config.Signal;
 import io.kvorum.kubelet.devices.DeviceCount;
@@ -27,6 +28,7 @@ public final class HealthCheck {
     private final Supplier<List<String>> volumesInUse;
     private final Supplier<SortedMap<String, DeviceCount>> devices;
     private volatile boolean isShuttingDown;
+    private volatile StatusResponse runtimeStatus = StatusResponse.getDefaultInstance();
     private volatile String runtimeVersion = "containerd://unknown";
 
     public HealthCheck(
@@ -52,7 +54,8 @@ public final class HealthCheck {
                 conditions.contains(Signal.Condition.PIDS),
                 trouble.isPresent() ? List.of() : images(),
                 volumesInUse.get(),
-                devices.get());
+                devices.get(),
+                runtimeStatus);
     }
 
     /** From now on the node is not Ready. */
@@ -68,7 +71,8 @@ public final class HealthCheck {
             return Optional.of("container runtime is down");
         }
         try {
-            return cri.status().getConditionsList().stream()
+            runtimeStatus = cri.status();
+            return runtimeStatus.getConditionsList().stream()
                     .filter(condition -> REQUIRED_CONDITIONS.contains(condition.getType()) && !condition.getStatus())
                     .map(HealthCheck::describe)
                     .findFirst();

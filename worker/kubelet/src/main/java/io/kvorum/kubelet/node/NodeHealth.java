@@ -1,5 +1,6 @@
 package io.kvorum.kubelet.node;
 
+import io.kvorum.cri.runtime.StatusResponse;
 import io.kvorum.kubelet.devices.DeviceCount;
 import java.util.Collections;
 import java.util.List;
@@ -21,7 +22,8 @@ public record NodeHealth(
         boolean pidsShort,
         List<NodeImage> images,
         List<String> volumesInUse,
-        SortedMap<String, DeviceCount> devices) {
+        SortedMap<String, DeviceCount> devices,
+        StatusResponse runtime) {
     public NodeHealth {
         devices = Collections.unmodifiableSortedMap(new TreeMap<>(devices));
         volumesInUse = List.copyOf(volumesInUse);

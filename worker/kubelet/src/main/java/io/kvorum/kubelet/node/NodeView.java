@@ -6,6 +6,9 @@ import io.fabric8.kubernetes.api.model.NodeAddress;
 import io.fabric8.kubernetes.api.model.NodeBuilder;
 import io.fabric8.kubernetes.api.model.NodeCondition;
 import io.fabric8.kubernetes.api.model.NodeConditionBuilder;
+import io.fabric8.kubernetes.api.model.NodeFeatures;
+import io.fabric8.kubernetes.api.model.NodeRuntimeHandler;
+import io.fabric8.kubernetes.api.model.NodeRuntimeHandlerFeatures;
 import io.fabric8.kubernetes.api.model.NodeStatus;
 import io.fabric8.kubernetes.api.model.NodeStatusBuilder;
 import io.fabric8.kubernetes.api.model.Quantity;
@@ -119,6 +122,12 @@ final class NodeView {
                 .withAllocatable(allocatable)
                 .withConditions(conditions(health, before, now))
                 .withImages(images(health))
+                .withRuntimeHandlers(runtimeHandlers(health))
+                .withFeatures(
+                        health.runtime().hasFeatures()
+                                ? new NodeFeatures(
+                                        health.runtime().getFeatures().getSupplementalGroupsPolicy())
+                                : null)
                 .withVolumesInUse(health.volumesInUse())
                 .withNewDaemonEndpoints()
                 .withNewKubeletEndpoint(config.door().port())
@@ -136,6 +145,16 @@ final class NodeView {
                 .withSystemUUID(machine.systemUuid())
                 .endNodeInfo()
                 .build();
+    }
+
+    /** This kubelet sets up no user namespaces, whatever the runtime supports. */
+    private static List<NodeRuntimeHandler> runtimeHandlers(NodeHealth health) {
+        return health.runtime().getRuntimeHandlersList().stream()
+                .map(handler -> new NodeRuntimeHandler(
+                        new NodeRuntimeHandlerFeatures(handler.getFeatures().getRecursiveReadOnlyMounts(), false),
+                        handler.getName()))
+                .sorted(Comparator.comparing(NodeRuntimeHandler::getName))
+                .toList();
     }
 
     private List<NodeAddress> addresses() {

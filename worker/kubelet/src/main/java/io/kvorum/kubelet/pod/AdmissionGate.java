@@ -6,13 +6,17 @@ import io.fabric8.kubernetes.api.model.PodStatus;
 import io.fabric8.kubernetes.api.model.PodStatusBuilder;
 import io.kvorum.kubelet.admission.NodeFit;
 import io.kvorum.kubelet.admission.PodDemand;
+import io.kvorum.kubelet.admission.Preemption;
 import io.kvorum.kubelet.admission.Rejection;
 import io.kvorum.kubelet.desired.QosClass;
 import io.kvorum.kubelet.desired.SetupFailed;
 import io.kvorum.kubelet.manifest.StaticPods;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * Admits or rejects one pod before anything of it runs. A pod with a start time or a sandbox was admitted earlier and is
@@ -20,15 +24,20 @@ import java.util.function.Function;
  */
 final class AdmissionGate {
     private final PodEnvironment environment;
+    private final NodePods node;
     private final NodeAllocations allocations;
     private final PodActs acts;
     private final String uid;
     private boolean isPending;
     private Optional<PodStatus> rejected = Optional.empty();
 
-    AdmissionGate(PodEnvironment environment, NodeAllocations allocations, PodActs acts, Pod pod, Runnable wake) {
+    /** The node's pods as admission needs them. */
+    record NodePods(NodeAllocations allocations, Supplier<List<Pod>> all, Consumer<Pod> preempt) {}
+
+    AdmissionGate(PodEnvironment environment, NodePods node, PodActs acts, Pod pod, Runnable wake) {
         this.environment = environment;
-        this.allocations = allocations;
+        this.node = node;
+        this.allocations = node.allocations();
         this.acts = acts;
         this.uid = pod.getMetadata().getUid();
         boolean hasStarted = pod.getStatus() != null && pod.getStatus().getStartTime() != null;
@@ -72,18 +81,27 @@ final class AdmissionGate {
     /** The cached Node may be older than the one that the scheduler saw, so only a fresh one can reject a pod. */
     private Optional<Rejection> misfit(Pod pod) {
         PodDemand used = allocations.usedByOthers(uid);
-        Function<Node, Optional<Rejection>> check = node -> new NodeFit(pod, node, used).rejection();
+        Function<Node, Optional<Rejection>> check = own -> new NodeFit(pod, own, used).rejection();
         if (environment
                 .cachedNode()
                 .get()
-                .filter(node -> check.apply(node).isEmpty())
+                .filter(cached -> check.apply(cached).isEmpty())
                 .isPresent()) {
             return Optional.empty();
         }
         return environment
                 .objects()
                 .node(environment.config().identity().name())
-                .flatMap(check);
+                .flatMap(fresh -> check.apply(fresh).filter(_ -> !preempts(pod, fresh, used)));
+    }
+
+    private boolean preempts(Pod pod, Node own, PodDemand used) {
+        List<Pod> admitted = node.all().get().stream()
+                .filter(other -> allocations.isAdmitted(other.getMetadata().getUid()) && !StaticPods.isStatic(other))
+                .toList();
+        List<Pod> victims = Preemption.victims(pod, own, used, admitted);
+        victims.forEach(node.preempt());
+        return !victims.isEmpty();
     }
 
     private void reject(Pod pod, Rejection why, Instant now) {

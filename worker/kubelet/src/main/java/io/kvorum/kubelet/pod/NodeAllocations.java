@@ -55,6 +55,10 @@ final class NodeAllocations {
         }
     }
 
+    synchronized boolean isAdmitted(String podUid) {
+        return byPod.containsKey(podUid) && !waiting.containsKey(podUid);
+    }
+
     synchronized PodDemand usedByOthers(String podUid) {
         return PodDemand.sum(byPod.entrySet().stream()
                 .filter(each -> !each.getKey().equals(podUid) && !waiting.containsKey(each.getKey()))

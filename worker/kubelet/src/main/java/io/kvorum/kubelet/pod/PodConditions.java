@@ -56,8 +56,9 @@ public final class PodConditions {
     List<PodCondition> of(PodStatus status, List<String> unfinishedInits, Optional<PodStatusView.Ending> ending) {
         boolean isOver = PodPhase.isOver(status);
         List<PodCondition> conditions = new ArrayList<>(isOver ? List.of() : resizing());
-        ending.filter(why -> isOver && why.isDisruption())
-                .ifPresent(why -> conditions.add(condition(DISRUPTION, true, BY_KUBELET, why.message())));
+        ending.filter(_ -> isOver)
+                .flatMap(PodStatusView.Ending::disruption)
+                .ifPresent(message -> conditions.add(condition(DISRUPTION, true, BY_KUBELET, message)));
         conditions.add(condition(
                 "PodReadyToStartContainers",
                 !isOver && situation.observed().currentSandbox().isPresent()));

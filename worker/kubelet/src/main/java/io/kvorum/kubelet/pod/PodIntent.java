@@ -12,7 +12,7 @@ import java.util.Optional;
  */
 final class PodIntent {
     /** Why and how fast the node wants to be rid of it. */
-    private record Eviction(Duration grace, String message) {}
+    private record Eviction(Duration grace, PodStatusView.Ending why) {}
 
     /** @param failsPod false if the pod is to start again when the host is back */
     private record Shutdown(Duration grace, Instant since, boolean failsPod) {}
@@ -29,14 +29,14 @@ final class PodIntent {
     }
 
     /** False when it is going anyway. */
-    boolean evict(Pod desired, Duration grace, String message) {
+    boolean evict(Pod desired, Duration grace, PodStatusView.Ending why) {
         if (vanished
                 || eviction.isPresent()
                 || desired.getMetadata().getDeletionTimestamp() != null
                 || PodPhase.isOverInApi(desired)) {
             return false;
         }
-        eviction = Optional.of(new Eviction(grace, message));
+        eviction = Optional.of(new Eviction(grace, why));
         return true;
     }
 
@@ -91,9 +91,9 @@ final class PodIntent {
                     status.getReason(), Optional.ofNullable(status.getMessage()).orElse("")));
         }
         if (ending.isEmpty() && !over && eviction.isPresent()) {
-            String message = eviction.get().message();
-            ending = Optional.of(new PodStatusView.Ending(PodStatusView.Ending.EVICTED, message));
-            events.warning(pod, Optional.empty(), PodStatusView.Ending.EVICTED, message);
+            PodStatusView.Ending why = eviction.get().why();
+            ending = Optional.of(why);
+            events.warning(pod, Optional.empty(), why.reason(), why.message());
         }
         if (ending.isEmpty()
                 && !over

@@ -77,7 +77,7 @@ final class PodLife {
             Pod desired,
             RuntimeView runtime,
             StatusPublisher publisher,
-            NodeAllocations allocations) {
+            AdmissionGate.NodePods node) {
         this.environment = environment;
         this.desired = desired;
         this.ref = PodRef.of(desired);
@@ -85,8 +85,8 @@ final class PodLife {
         this.publisher = publisher;
         this.intent = new PodIntent(environment.events());
         this.acts = new PodActs(environment, ref);
-        this.admission = new AdmissionGate(environment, allocations, acts, desired, this::poke);
-        this.resize = new PodResize(allocations, environment.events(), desired);
+        this.admission = new AdmissionGate(environment, node, acts, desired, this::poke);
+        this.resize = new PodResize(node.allocations(), environment.events(), desired);
         this.resizeActs = new ResizeActs(environment);
         this.backoffs = new BackoffNews(environment.events());
         Checks checks = new Checks(environment.cri());
@@ -109,11 +109,18 @@ final class PodLife {
 
     /** False when it is going anyway. */
     boolean evict(Duration grace, String message) {
-        boolean isNews = intent.evict(desired, grace, message);
+        boolean isNews = intent.evict(desired, grace, new PodStatusView.Ending(PodStatusView.Ending.EVICTED, message));
         if (isNews) {
             poke();
         }
         return isNews;
+    }
+
+    /** Terminates the pod and gives its resources to a critical pod at once. */
+    void preempt() {
+        intent.evict(desired, PodPlan.graceOf(desired), PodStatusView.Ending.PREEMPTED);
+        resize.release();
+        poke();
     }
 
     Pod pod() {

@@ -147,6 +147,9 @@ record PodPlan(List<Action> actions, Optional<Instant> wakeAt) {
                     .filter(ObservedContainer::mayRun)
                     .forEach(orphan ->
                             stop(orphan, SHORTEST_GRACE, "Pod sandbox changed, it will be killed and re-created."));
+            if (observed.hasRunningContainers()) {
+                return; // their exit codes decide whether the pod needs a new sandbox
+            }
             Instant notBefore = situation.note(WHOLE_POD).notBefore();
             if (notBefore.isAfter(situation.now())) {
                 wake(notBefore);

@@ -27,8 +27,14 @@ final class PodStatusView {
         static final Ending NODE_SHUTDOWN =
                 new Ending("Terminated", "Pod was terminated in response to imminent node shutdown.");
 
-        boolean isDisruption() {
-            return isEviction() || equals(NODE_SHUTDOWN);
+        static final Ending PREEMPTED = new Ending("Preempting", "Preempted in order to admit critical pod");
+
+        /** The message of the DisruptionTarget condition; empty if the pod itself is the cause. */
+        Optional<String> disruption() {
+            if (equals(PREEMPTED)) {
+                return Optional.of("Pod was preempted by Kubelet to accommodate a critical pod.");
+            }
+            return isEviction() || equals(NODE_SHUTDOWN) ? Optional.of(message) : Optional.empty();
         }
 
         boolean isEviction() {

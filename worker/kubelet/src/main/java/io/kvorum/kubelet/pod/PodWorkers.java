@@ -74,7 +74,7 @@ public final class PodWorkers implements AutoCloseable {
                 worker.life().desire(pod);
                 return worker;
             }
-            return isShuttingDown ? null : begin(new PodLife(environment, pod, runtime, publisher, allocations), pod);
+            return isShuttingDown ? null : begin(new PodLife(environment, pod, runtime, publisher, nodePods()), pod);
         });
     }
 
@@ -125,6 +125,16 @@ public final class PodWorkers implements AutoCloseable {
         complete = true;
         allocations.allCounted();
         workers.values().forEach(worker -> worker.life().poke());
+    }
+
+    private AdmissionGate.NodePods nodePods() {
+        return new AdmissionGate.NodePods(
+                allocations,
+                () -> workers.values().stream()
+                        .map(worker -> worker.life().pod())
+                        .toList(),
+                pod -> Optional.ofNullable(workers.get(pod.getMetadata().getUid()))
+                        .ifPresent(worker -> worker.life().preempt()));
     }
 
     private Worker begin(PodLife life, Pod pod) {
@@ -244,7 +254,7 @@ public final class PodWorkers implements AutoCloseable {
                 .endSpec()
                 .build();
         workers.computeIfAbsent(ref.uid(), uid -> {
-            PodLife life = new PodLife(environment, gone, runtime, publisher, allocations);
+            PodLife life = new PodLife(environment, gone, runtime, publisher, nodePods());
             life.vanish();
             return begin(life, gone);
         });

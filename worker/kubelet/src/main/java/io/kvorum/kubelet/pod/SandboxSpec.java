@@ -47,7 +47,6 @@ final class SandboxSpec {
                 .setHostname(kernelHostname(clusterDomain))
                 .setLogDirectory(logFolder(paths).toString())
                 .setDnsConfig(dns.toCri())
-                .putAllLabels(PodLabels.of(ref))
                 .putAnnotations("kubernetes.io/config.source", "api")
                 .setLinux(linux());
         // For runtimes and network plugins that are told of their task by them.
@@ -57,6 +56,7 @@ final class SandboxSpec {
         if (pod.getMetadata().getLabels() != null) {
             pod.getMetadata().getLabels().forEach((key, value) -> config.putLabels(key, value));
         }
+        config.putAllLabels(PodLabels.of(ref)); // last, so that the pod's own labels cannot replace them
         if (!hostNetwork()) {
             config.addAllPortMappings(ports());
         }

@@ -3,6 +3,7 @@ package io.kvorum.kubelet.admission;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fabric8.kubernetes.api.model.NodeBuilder;
+import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.Taint;
@@ -47,11 +48,23 @@ class NodeFitTest {
     }
 
     @Test
-    void aFullNodeAdmitsOnlyCriticalPods() {
+    void onAFullNodeACriticalPodPreemptsThePodOfTheLowestClass() {
         assertThat(reason(1)).isEmpty();
         assertThat(reason(2)).contains("OutOfpods");
+        Pod burstable = new PodBuilder(pod.build())
+                .withNewStatus()
+                .withQosClass("Burstable")
+                .endStatus()
+                .build();
+        Pod bestEffort = pod.build();
+        List<Pod> admitted = List.of(bestEffort, burstable);
+        PodDemand used = PodDemand.sum(admitted.stream().map(PodDemand::of).toList());
+        pod.editSpec().withPriority(1).endSpec();
+        assertThat(Preemption.victims(pod.build(), node.build(), used, admitted))
+                .isEmpty();
         pod.editSpec().withPriority(2_000_000_000).endSpec();
-        assertThat(reason(2)).isEmpty();
+        assertThat(Preemption.victims(pod.build(), node.build(), used, admitted))
+                .containsExactly(bestEffort);
     }
 
     @Test
