@@ -71,8 +71,8 @@ public final class HealthCheck {
             return Optional.of("container runtime is down");
         }
         try {
-            runtimeStatus = cri.status();
-            return runtimeStatus.getConditionsList().stream()
+            runtimeStatus = cri.statusOf(false);
+            return runtimeStatus.getStatus().getConditionsList().stream()
                     .filter(condition -> REQUIRED_CONDITIONS.contains(condition.getType()) && !condition.getStatus())
                     .map(HealthCheck::describe)
                     .findFirst();

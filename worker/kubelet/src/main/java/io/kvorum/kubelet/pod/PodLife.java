@@ -24,6 +24,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -197,20 +198,23 @@ final class PodLife {
                 .filter(time -> time.compareTo(REFRESH) < 0)
                 .orElse(REFRESH);
         try {
-            News news = inbox.poll(Math.max(1, wait.toMillis()), TimeUnit.MILLISECONDS);
-            while (news != null) {
-                note(news.container(), news.change());
-                news = inbox.poll();
-            }
+            applyNews(inbox.poll(Math.max(1, wait.toMillis()), TimeUnit.MILLISECONDS));
         } catch (InterruptedException interrupted) {
             stopped = true;
             Thread.currentThread().interrupt();
         }
     }
 
+    private void applyNews(@Nullable News first) {
+        for (News news = first; news != null; news = inbox.poll()) {
+            note(news.container(), news.change());
+        }
+    }
+
     /** Observes, reports, plans and acts until there is nothing to do at this moment; when to look again. */
     private Optional<Instant> step() {
         for (int round = 0; round < MOST_ROUNDS && !stopped; round++) {
+            applyNews(inbox.poll());
             boolean isShuttingDown = intent.isShuttingDown();
             Pod pod = resize.allocate(desired);
             PodObservation observed = runtime.observe(ref.uid());

@@ -57,7 +57,7 @@ final class PodStatusView {
         if (situation.observed().isNothing() && PodPhase.isEndKnownToApi(pod)) {
             return before;
         }
-        PodPhase outcome = ending.isPresent() ? PodPhase.FAILED : PodPhase.of(situation);
+        PodPhase outcome = outcome();
         PodPhase phase = phase(outcome, before);
         List<String> unfinishedInits = unfinishedInits();
         ContainerStatusView view = new ContainerStatusView(
@@ -76,7 +76,7 @@ final class PodStatusView {
                 .build();
         status.getPodIPs().stream().findFirst().ifPresent(first -> status.setPodIP(first.getIp()));
         status.setConditions(new PodConditions(situation, outcome).of(status, unfinishedInits, ending));
-        if (ending.isPresent() && phase.isFinal()) {
+        if (ending.isPresent() && phase == PodPhase.FAILED) {
             status.setReason(ending.get().reason());
             status.setMessage(ending.get().message());
         } else if (phase.text().equals(before.getPhase())) {
@@ -84,6 +84,21 @@ final class PodStatusView {
             status.setMessage(before.getMessage());
         }
         return status;
+    }
+
+    /** A pod that the kubelet ends has failed, unless it was preempted and all its containers exited with 0. */
+    private PodPhase outcome() {
+        if (ending.isEmpty()) {
+            return PodPhase.of(situation);
+        }
+        boolean succeeded = ending.get().equals(Ending.PREEMPTED)
+                && pod.getSpec().getContainers().stream()
+                        .allMatch(container -> situation
+                                .observed()
+                                .latest(container.getName())
+                                .filter(ObservedContainer::succeeded)
+                                .isPresent());
+        return succeeded ? PodPhase.SUCCEEDED : PodPhase.FAILED;
     }
 
     /**

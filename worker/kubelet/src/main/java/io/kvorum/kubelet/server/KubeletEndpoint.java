@@ -200,9 +200,10 @@ public final class KubeletEndpoint implements Endpoint {
         String container = path.get(3);
         LogRequest request = LogRequest.of(exchange.query(), clock.instant());
         List<Container> found = directory.containers(path.get(1), pod, container);
-        int wanted = request.previous() ? 1 : 0;
-        Optional<ContainerStatus> status =
-                found.size() > wanted ? directory.status(found.get(wanted).getId()) : previousOfEnded(found, request);
+        Optional<String> id = request.previous()
+                ? previous(path.get(1), pod, container, found)
+                : found.stream().findFirst().map(Container::getId);
+        Optional<ContainerStatus> status = id.flatMap(directory::status);
         if (status.isEmpty()) {
             String why = request.previous()
                     ? "previous terminated container \"%s\" in pod \"%s\" not found".formatted(container, pod)
@@ -214,14 +215,16 @@ public final class KubeletEndpoint implements Endpoint {
         sendLog(exchange, request, status.get());
     }
 
-    /** While a container waits for its restart, the one that ended is both the present and the previous one. */
-    private Optional<ContainerStatus> previousOfEnded(List<Container> found, LogRequest request) {
-        return request.previous()
-                ? found.stream()
-                        .findFirst()
-                        .flatMap(only -> directory.status(only.getId()))
-                        .filter(status -> status.getState() == ContainerState.CONTAINER_EXITED)
-                : Optional.empty();
+    /** The container in {@code lastState}. During a back-off, that is the newest one. */
+    private Optional<String> previous(String namespace, String pod, String container, List<Container> found) {
+        return PodWait.statusOf(pods.get(), namespace, pod, container)
+                .map(status -> status.getLastState())
+                .map(state -> state.getTerminated())
+                .map(ended -> ended.getContainerID())
+                .flatMap(reported -> found.stream()
+                        .map(Container::getId)
+                        .filter(id -> reported.endsWith("://" + id))
+                        .findFirst());
     }
 
     private void sendLog(Exchange exchange, LogRequest request, ContainerStatus status) throws IOException {

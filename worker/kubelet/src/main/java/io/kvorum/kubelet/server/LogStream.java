@@ -7,9 +7,13 @@ import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.function.BooleanSupplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** Sends a container's log to a caller, and what is added as long as the container runs. One thread. */
 final class LogStream implements ContainerLog.LineSink {
+    private static final Pattern TIME = Pattern.compile("(.{19})\\.?([0-9]{0,9})([Z+-].*)");
+
     private final LogRequest request;
     private final OutputStream out;
     private long left;
@@ -41,11 +45,21 @@ final class LogStream implements ContainerLog.LineSink {
             return true;
         }
         if (request.timestamps() && lineBegins) {
-            write((line.time() + " ").getBytes(StandardCharsets.US_ASCII));
+            write((withNanoseconds(line.time()) + " ").getBytes(StandardCharsets.US_ASCII));
         }
         write(line.text().toByteArray());
         lineBegins = !line.isPartial();
         return left > 0;
+    }
+
+    /** The runtime drops trailing zeros of the fraction; clients expect nine digits. */
+    private static String withNanoseconds(String time) {
+        Matcher parts = TIME.matcher(time);
+        if (!parts.matches()) {
+            return time;
+        }
+        return parts.group(1) + "." + parts.group(2)
+                + "0".repeat(9 - parts.group(2).length()) + parts.group(3);
     }
 
     @Override

@@ -45,7 +45,8 @@ class LogStreamTest {
     @Test
     void aTimestampStandsBeforeEachWholeLine() throws IOException {
         assertThat(read("timestamps=true"))
-                .isEqualTo("2026-01-01T00:00:01.5Z one\n2026-01-01T00:00:02Z two\n2026-01-01T00:00:03Z three\n");
+                .isEqualTo(
+                        "2026-01-01T00:00:01.500000000Z one\n2026-01-01T00:00:02.000000000Z two\n2026-01-01T00:00:03.000000000Z three\n");
     }
 
     @Test
