@@ -92,6 +92,7 @@ final class JettyExchange implements Exchange {
     @Override
     public InputStream body() throws IOException {
         if (request.getLength() > config.bodyLimitBytes()) {
+            discardModerateBody();
             throw new BodyTooLarge(config.bodyLimitBytes());
         }
         if (body == null) {
@@ -192,5 +193,13 @@ final class JettyExchange implements Exchange {
     @Override
     public String toString() {
         return method() + " " + rawPath();
+    }
+
+    /** A client that sends its whole body before it reads would see a reset instead of the 413. */
+    private void discardModerateBody() throws IOException {
+        if (request.getLength() <= 2 * config.bodyLimitBytes()
+                && !request.getHeaders().contains("Expect")) {
+            Request.asInputStream(request).transferTo(OutputStream.nullOutputStream());
+        }
     }
 }

@@ -66,6 +66,7 @@ final class RequestPipeline implements Endpoint {
         RequestInfo request;
         try {
             request = RequestParser.parse(exchange);
+            TimeLimit.checkParameter(request, exchange);
         } catch (ApiException malformed) {
             StatusResponse.send(exchange, malformed.status());
             return;

@@ -2,14 +2,19 @@ package io.kvorum.registry;
 
 import io.kvorum.apimachinery.apply.FieldManager;
 import io.kvorum.apimachinery.apply.FieldOwnership;
+import io.kvorum.apimachinery.patch.SameValue;
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.type.ResourceType;
 import java.time.InstantSource;
-import tools.jackson.databind.JsonNode;
+import java.util.HashSet;
+import java.util.Set;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Brings {@code managedFields} up to date with a write; any thread. */
+/**
+ * Updates {@code managedFields} for a write. This happens before admission, so the fields that admission and the server add have no
+ * owner. Thread-safe.
+ */
 final class FieldTracker {
     private static final String FIELD = "managedFields";
 
@@ -21,46 +26,55 @@ final class FieldTracker {
         this.clock = clock;
     }
 
-    /** What a client's object says of owners. */
-    static JsonNode given(ObjectNode object) {
-        return Tree.at(object, "metadata", FIELD);
-    }
-
-    /** The owners of a new object as the client and admission made it; a status belongs to who writes it at its own URL. */
-    ArrayNode atCreation(ResourceType type, ObjectNode object, Tracking tracking) {
-        return switch (tracking) {
-            case Tracking.Kept() -> Tree.array();
-            case Tracking.Given() -> given(object) instanceof ArrayNode fields ? fields.deepCopy() : Tree.array();
-            case Tracking.By(FieldManager manager) -> {
-                ObjectNode plain = object.deepCopy();
-                Tree.ensureObject(plain, "metadata").remove(FIELD);
-                if (type.hasStatus()) {
-                    plain.remove("status");
-                }
-                yield ownership.afterUpdate(type, Tree.object(), plain, manager, Metadata.time(clock.instant()));
-            }
-        };
-    }
-
     /**
-     * Sets the owners of the new state, whose metadata is already right but for them.
+     * Sets the managedFields of the new state and returns them.
      *
-     * @param given by the client
+     * @param next has the managedFields that the client sent or that an apply has computed
+     * @param old empty for a new object
      */
-    void atChange(ResourceType type, JsonNode given, ObjectNode next, ObjectNode old, Tracking tracking) {
-        switch (tracking) {
-            case Tracking.Kept() -> {}
-            case Tracking.Given() -> set(next, given instanceof ArrayNode fields ? fields.deepCopy() : Tree.array());
-            case Tracking.By(FieldManager manager) -> {
-                if (given instanceof ArrayNode fields) {
-                    Tree.ensureObject(next, "metadata").set(FIELD, fields.deepCopy());
-                }
-                set(next, ownership.afterUpdate(type, old, next, manager, Metadata.time(clock.instant())));
-            }
+    ArrayNode track(ResourceType type, ObjectNode next, ObjectNode old, Tracking tracking) {
+        ArrayNode owners = switch (tracking) {
+            case Tracking.Kept() -> FieldOwnership.managedFields(old);
+            case Tracking.Given() -> FieldOwnership.managedFields(next);
+            case Tracking.By(FieldManager manager) ->
+                ownership.afterUpdate(type, old, next, manager, Metadata.time(clock.instant()));
+        };
+        set(next, owners);
+        return owners;
+    }
+
+    /** A webhook may change managedFields; a change that makes them invalid is undone. */
+    static void undoInvalidChange(ObjectNode admitted, ArrayNode tracked) {
+        if (!FieldOwnership.isValid(FieldOwnership.managedFields(admitted))) {
+            set(admitted, tracked);
         }
     }
 
-    static void set(ObjectNode object, ArrayNode fields) {
+    /** Restores the old managedFields when only their times have changed, so that a write without effect stores nothing. */
+    static void undoTimeChange(ObjectNode next, ObjectNode old) {
+        ArrayNode owners = FieldOwnership.managedFields(next);
+        ArrayNode before = FieldOwnership.managedFields(old);
+        if (owners.size() != before.size() || owners.equals(before)) {
+            return;
+        }
+        set(next, before);
+        if (!SameValue.of(next, old) || !withoutTimes(owners).equals(withoutTimes(before))) {
+            set(next, owners);
+        }
+    }
+
+    private static Set<ObjectNode> withoutTimes(ArrayNode owners) {
+        Set<ObjectNode> entries = new HashSet<>();
+        for (ObjectNode entry : Tree.objects(owners)) {
+            ObjectNode copy = Tree.object();
+            copy.setAll(entry);
+            copy.remove("time");
+            entries.add(copy);
+        }
+        return entries;
+    }
+
+    private static void set(ObjectNode object, ArrayNode fields) {
         ObjectNode metadata = Tree.ensureObject(object, "metadata");
         if (fields.isEmpty()) {
             metadata.remove(FIELD);

@@ -33,4 +33,7 @@ public interface Gate {
      * @throws io.kvorum.apimachinery.status.ApiException to reject the write
      */
     default void checkSize(int bytes, int oldBytes) {}
+
+    /** Passes a warning to the client. */
+    default void warn(String text) {}
 }

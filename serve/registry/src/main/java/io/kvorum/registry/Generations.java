@@ -21,7 +21,7 @@ final class Generations {
     }
 
     /** Whether anything but metadata and status differs. */
-    static boolean isChanged(ObjectNode next, ObjectNode old) {
+    private static boolean isChanged(ObjectNode next, ObjectNode old) {
         return !intent(next).equals(intent(old));
     }
 

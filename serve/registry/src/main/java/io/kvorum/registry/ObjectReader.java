@@ -21,7 +21,9 @@ import io.kvorum.store.StoreException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Reads objects: from the watch cache as of now or later, from the store as of an exact revision. Any thread. */
@@ -41,6 +43,7 @@ final class ObjectReader {
     /** The wait for a revision that exists, and that the cache has yet to process on a busy host. */
     private static final Duration CACHE_LAG = Duration.ofSeconds(30);
 
+    private static final Pattern VERSION = Pattern.compile("\\d{0,18}");
     private static final String EXACT = "Exact";
     private static final String NOT_OLDER = "NotOlderThan";
 
@@ -112,6 +115,9 @@ final class ObjectReader {
             return nextPage(type, options, ContinueToken.parse(options.continuation()));
         }
         String version = options.resourceVersion();
+        if (!VERSION.matcher(version).matches()) {
+            throw ApiException.badRequest("invalid resource version: \"%s\" is not a number".formatted(version));
+        }
         boolean isAnything =
                 version.equals("0") && !options.resourceVersionMatch().equals(EXACT);
         boolean isExact = options.resourceVersionMatch().equals(EXACT)
@@ -135,38 +141,53 @@ final class ObjectReader {
         return fromCache(type, isAnything ? options.page(0, "") : options, staleSince);
     }
 
+    boolean awaitVersion(String resourceVersion, Duration patience) {
+        try {
+            cache.await(resourceVersion.isEmpty() ? Revision.ZERO : revision(resourceVersion), patience);
+            return true;
+        } catch (ApiException e) {
+            if (!e.status().reason().equals("Timeout")) {
+                throw e;
+            }
+            return false;
+        }
+    }
+
     private static void check(ListOptions options) {
         String match = options.resourceVersionMatch();
         if (match.isEmpty()) {
             return;
         }
-        if (!options.continuation().isEmpty()) {
-            throw invalid("Forbidden: resourceVersionMatch is forbidden when continue is provided");
-        }
+        List<Cause> causes = new ArrayList<>();
         if (options.resourceVersion().isEmpty()) {
-            throw invalid("Forbidden: resourceVersionMatch is forbidden unless resourceVersion is provided");
+            causes.add(forbidden("resourceVersionMatch is forbidden unless resourceVersion is provided"));
+        }
+        if (!options.continuation().isEmpty()) {
+            causes.add(forbidden("resourceVersionMatch is forbidden when continue is provided"));
         }
         if (!match.equals(EXACT) && !match.equals(NOT_OLDER)) {
-            throw invalid("Unsupported value: \"%s\": supported values: \"Exact\", \"NotOlderThan\"".formatted(match));
+            causes.add(new Cause(
+                    "FieldValueNotSupported",
+                    "Unsupported value: \"%s\": supported values: \"Exact\", \"NotOlderThan\", \"\"".formatted(match),
+                    "resourceVersionMatch"));
         }
         if (match.equals(EXACT) && options.resourceVersion().equals("0")) {
-            throw invalid("Forbidden: resourceVersionMatch \"Exact\" is forbidden for resourceVersion \"0\"");
+            causes.add(forbidden("resourceVersionMatch \"exact\" is forbidden for resourceVersion \"0\""));
+        }
+        if (!causes.isEmpty()) {
+            throw ApiException.invalid("ListOptions", "meta.k8s.io", "", causes);
         }
     }
 
-    private static ApiException invalid(String message) {
-        return ApiException.invalid(
-                "ListOptions",
-                "meta.k8s.io",
-                "",
-                List.of(new Cause("FieldValueForbidden", message, "resourceVersionMatch")));
+    private static Cause forbidden(String why) {
+        return new Cause("FieldValueForbidden", "Forbidden: " + why, "resourceVersionMatch");
     }
 
     private static Revision revision(String text) {
         try {
             return new Revision(Long.parseLong(text));
         } catch (IllegalArgumentException e) {
-            throw ApiException.badRequest("resourceVersion: Invalid value: \"%s\": must be a number".formatted(text));
+            throw ApiException.unclassified("resourceVersion: Invalid value: \"%s\": must be a number".formatted(text));
         }
     }
 

@@ -1,10 +1,13 @@
 package io.kvorum.registry;
 
+import io.kvorum.apimachinery.apply.StatusMetadata;
+import io.kvorum.apimachinery.codec.QuantitySpellings;
 import io.kvorum.apimachinery.status.ApiException;
+import io.kvorum.apimachinery.status.ApiStatus;
 import io.kvorum.apimachinery.status.ApiStatus.Cause;
+import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.type.ResourceType;
 import io.kvorum.kinds.Kind;
-import io.kvorum.kinds.Strategy;
 import io.kvorum.model.Bytes;
 import io.kvorum.model.Revision;
 import io.kvorum.registry.Transactions.Outcome;
@@ -14,7 +17,6 @@ import io.kvorum.store.Consistency;
 import java.time.InstantSource;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -62,22 +64,27 @@ final class ObjectWriter {
         checkNew(type, namespace, object);
         removeStatus(format, object);
         ObjectRules.fill(format, object);
+        OwnerReferences.removeDuplicates(object, options.gate());
+        ArrayNode owners = tracker.track(type, object, Tree.object(), options.tracking());
         options.gate().change(object, null);
+        FieldTracker.undoInvalidChange(object, owners);
+        OwnerReferences.removeDuplicates(object, options.gate());
         checkNew(type, namespace, object);
         removeStatus(format, object);
         ObjectRules.fill(format, object);
-        ArrayNode owners = tracker.atCreation(type, object, options.tracking());
+
         boolean isNameGenerated = Metadata.of(object).name().isEmpty();
         for (int tries = 1; ; tries++) {
             ObjectNode candidate = object.deepCopy();
             fillMetadata(kind, candidate);
-            FieldTracker.set(candidate, owners);
+
             kind.prepareCreate(candidate);
             rules.checkNew(format, candidate);
             ObjectPath path =
                     new ObjectPath(type, namespace, Metadata.of(candidate).name());
             Reservation reservation = reserve(kind, candidate, null);
             options.gate().check(candidate, null);
+            Revision given = givenRevision(candidate, options);
             Bytes value = format.encode(candidate);
             options.gate().checkSize(value.length(), 0);
             Write write = new Write(path.key(), Revision.ZERO, value, reservation);
@@ -85,18 +92,36 @@ final class ObjectWriter {
             switch (outcome) {
                 case Outcome.Written(Revision at) -> {
                     upkeep.created(path);
-                    return new StoredObject(path.key(), value, at);
+                    return new StoredObject(path.key(), value, options.isDryRun() ? given : at);
                 }
                 case Outcome.Raced(StoredObject current) -> {
-                    boolean isTaken = current != null;
-                    if (tries >= NAME_TRIES || (isTaken && !isNameGenerated)) {
-                        throw isTaken
-                                ? ApiException.alreadyExists(type.id(), path.name())
-                                : path.conflict("what it needs was taken by others again and again; try again");
+                    if (current != null && (tries >= NAME_TRIES || !isNameGenerated)) {
+                        throw alreadyExists(path, Metadata.of(format.metadata(current)));
+                    }
+                    if (tries >= NAME_TRIES) {
+                        throw path.conflict(
+                                "other requests keep taking the addresses, ports or quota that it needs; try again");
                     }
                 }
             }
         }
+    }
+
+    /** Only a dry run accepts a resourceVersion in a new object, and returns it. */
+    private static Revision givenRevision(ObjectNode object, WriteOptions options) {
+        String version = Metadata.of(object).resourceVersion();
+        Revision given = version.matches("\\d{1,18}") ? new Revision(Long.parseLong(version)) : Revision.ZERO;
+        if (!options.isDryRun() && !given.equals(Revision.ZERO)) {
+            throw ApiException.unclassified("resourceVersion should not be set on objects to be created");
+        }
+        return given;
+    }
+
+    private static ApiException alreadyExists(ObjectPath path, Metadata existing) {
+        ApiStatus status =
+                ApiException.alreadyExists(path.type().id(), path.name()).status();
+        String message = (existing.isBeingDeleted() ? "object is being deleted: " : "") + status.message();
+        return new ApiException(new ApiStatus(status.code(), status.reason(), message, status.details()));
     }
 
     private static void removeStatus(ObjectFormat format, ObjectNode object) {
@@ -116,9 +141,7 @@ final class ObjectWriter {
 
     private static void checkNew(ResourceType type, String namespace, ObjectNode object) {
         Metadata metadata = Metadata.of(object);
-        if (!metadata.resourceVersion().isEmpty()) {
-            throw ApiException.badRequest("resourceVersion should not be set on objects to be created");
-        }
+
         if (type.isNamespaced()) {
             if (!metadata.namespace().isEmpty() && !metadata.namespace().equals(namespace)) {
                 throw ApiException.badRequest(
@@ -139,12 +162,9 @@ final class ObjectWriter {
         metadata.set("creationTimestamp", Metadata.time(clock.instant()));
         metadata.remove("deletionTimestamp")
                 .remove("deletionGracePeriodSeconds")
-                .remove("selfLink")
-                .remove("managedFields");
+                .remove("selfLink");
         if (kind.countsGenerations()) {
             metadata.set("generation", 1);
-        } else {
-            metadata.remove("generation");
         }
     }
 
@@ -236,17 +256,26 @@ final class ObjectWriter {
         ObjectRules.fill(format, old);
         ObjectNode wanted = update.apply(old.deepCopy());
         checkIdentity(kind, path, wanted, old);
-        JsonNode givenOwners = FieldTracker.given(wanted);
         ObjectNode admitted = part.merged(wanted, old, type.hasStatus());
         ObjectRules.fill(format, admitted);
-        prepare(kind, part, admitted, old);
+        if (part != Part.STATUS) {
+            QuantitySpellings.keep(type.schema(), admitted, old);
+        }
+        OwnerReferences.removeDuplicates(admitted, options.gate());
+        ArrayNode owners = tracker.track(type, admitted, old, options.tracking());
+        prepare(format, part, admitted, old);
         options.gate().change(admitted, old);
+        FieldTracker.undoInvalidChange(admitted, owners);
         // Admission may change no more of it than the caller could.
         ObjectNode next = part.merged(admitted, old, type.hasStatus());
         ObjectRules.fill(format, next);
-        prepare(kind, part, next, old);
-        restoreMetadata(kind, part, next, old);
-        tracker.atChange(type, givenOwners, next, old, options.tracking());
+        OwnerReferences.removeDuplicates(next, options.gate());
+        prepare(format, part, next, old);
+        if (part == Part.STATUS || part == Part.APPROVAL) {
+            kind.stampStatus(next, old, clock.instant());
+        }
+        restoreMetadata(format, part, next, old);
+        FieldTracker.undoTimeChange(next, old);
         rules.checkChanged(format, part, next, old);
         options.gate().check(next, old);
         if (DeletionPlan.isOver(next, kind)) {
@@ -266,18 +295,22 @@ final class ObjectWriter {
                 next,
                 old,
                 new StoredObject(path.key(), value, current.revision()),
-                new Write(path.key(), current.revision(), value, reservation));
+                new Write(path.key(), current.revision(), StoredValue.updated(value, current), reservation));
     }
 
     private Reservation reserve(Kind kind, @Nullable ObjectNode next, @Nullable ObjectNode old) {
         return kind.hasClusterAddresses() ? addresses.reserve(next, old) : Reservation.NONE;
     }
 
-    private static void prepare(Strategy strategy, Part part, ObjectNode next, ObjectNode old) {
+    private static void prepare(ObjectFormat format, Part part, ObjectNode next, ObjectNode old) {
         if (part == Part.OBJECT) {
-            strategy.prepareUpdate(next, old);
+            format.kind().prepareUpdate(next, old);
         } else if (part == Part.STATUS) {
-            strategy.prepareStatus(next, old);
+            List<String> stored = StatusMetadata.of(format.type()).stored();
+            StatusMetadata.FIELDS.stream()
+                    .filter(field -> !stored.contains(field))
+                    .forEach(field -> Metadata.of(next).restore(field, Metadata.of(old)));
+            format.kind().prepareStatus(next, old);
         }
     }
 
@@ -302,28 +335,31 @@ final class ObjectWriter {
         if ((version.isEmpty() || version.equals("0")) && kind.needsVersionToUpdate()) {
             throw ApiException.invalid(path.type().kind(), path.type().id().group(), path.name(), List.of(NO_VERSION));
         }
+        if (!version.chars().allMatch(Character::isDigit)) {
+            throw ApiException.unclassified("strconv.ParseUint: parsing \"%s\": invalid syntax".formatted(version));
+        }
         if (!version.isEmpty() && !version.equals("0") && !version.equals(before.resourceVersion())) {
             throw path.conflict(MODIFIED);
         }
     }
 
-    private static void restoreMetadata(Kind kind, Part part, ObjectNode next, ObjectNode old) {
+    private static void restoreMetadata(ObjectFormat format, Part part, ObjectNode next, ObjectNode old) {
         Metadata metadata = Metadata.of(next);
         Metadata before = Metadata.of(old);
-        for (String field : List.of(
-                "name",
-                "namespace",
-                "uid",
-                "creationTimestamp",
-                "generateName",
-                "deletionTimestamp",
-                "deletionGracePeriodSeconds",
-                "generation",
-                "managedFields",
-                "selfLink")) {
+        for (String field :
+                List.of("name", "namespace", "uid", "resourceVersion", "creationTimestamp", "generation", "selfLink")) {
             metadata.restore(field, before);
         }
-        if (part != Part.SERVER && kind.countsGenerations() && Generations.isChanged(next, old)) {
+        // Validation rejects any other change of these two.
+        if (before.isBeingDeleted()) {
+            metadata.restore("deletionTimestamp", before);
+        }
+        if (metadata.deletionGraceSeconds().isEmpty()) {
+            metadata.restore("deletionGracePeriodSeconds", before);
+        }
+        if (part != Part.SERVER
+                && format.kind().countsGenerations()
+                && Generations.isChanged(format.type(), part, next, old)) {
             metadata.set("generation", before.generation() + 1);
         }
     }

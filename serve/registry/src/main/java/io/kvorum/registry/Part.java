@@ -1,5 +1,7 @@
 package io.kvorum.registry;
 
+import io.kvorum.apimachinery.apply.StatusMetadata;
+import java.util.List;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -7,7 +9,7 @@ import tools.jackson.databind.node.ObjectNode;
 public enum Part {
     /** Everything but the status, where the kind has one with a URL of its own. */
     OBJECT,
-    /** Only the status (and annotations, as upstream lets through). */
+    /** Only the status and the metadata that {@link StatusMetadata} lists. */
     STATUS,
     /** Only {@code spec.finalizers} of a Namespace. */
     FINALIZE,
@@ -31,13 +33,11 @@ public enum Part {
             }
             case SERVER -> next;
             case STATUS -> {
-                ObjectNode merged = old.deepCopy();
+                ObjectNode merged = withVersion(next, old);
                 replace(merged, next, "status");
-                ObjectNode metadata = merged.withObjectProperty("metadata");
-                replace(metadata, metadataOf(next), "annotations");
-                replace(metadata, metadataOf(next), "labels");
-                replace(metadata, metadataOf(next), "finalizers");
-                replace(metadata, metadataOf(next), "resourceVersion");
+                for (String field : StatusMetadata.FIELDS) {
+                    replace(metadataOf(merged), metadataOf(next), field);
+                }
                 yield merged;
             }
             case FINALIZE -> specField(next, old, "finalizers");
@@ -62,6 +62,10 @@ public enum Part {
         replace(merged.withObjectProperty("spec"), objectAt(next, "spec"), "resources");
         for (String list : new String[] {"containers", "initContainers"}) {
             JsonNode wanted = objectAt(next, "spec").path(list);
+            if (!names(wanted).equals(names(objectAt(old, "spec").path(list)))) {
+                replace(merged.withObjectProperty("spec"), objectAt(next, "spec"), list); // validation rejects it
+                continue;
+            }
             for (JsonNode container : merged.withObjectProperty("spec").path(list)) {
                 for (JsonNode candidate : wanted) {
                     if (candidate.path("name").equals(container.path("name"))) {
@@ -74,9 +78,18 @@ public enum Part {
         return merged;
     }
 
+    private static List<String> names(JsonNode containers) {
+        return containers
+                .valueStream()
+                .map(container -> container.path("name").asString(""))
+                .toList();
+    }
+
     private static ObjectNode withVersion(ObjectNode next, ObjectNode old) {
         ObjectNode merged = old.deepCopy();
-        replace(merged.withObjectProperty("metadata"), metadataOf(next), "resourceVersion");
+        ObjectNode metadata = merged.withObjectProperty("metadata");
+        replace(metadata, metadataOf(next), "resourceVersion");
+        replace(metadata, metadataOf(next), "managedFields");
         return merged;
     }
 

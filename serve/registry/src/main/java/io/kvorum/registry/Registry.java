@@ -2,6 +2,7 @@ package io.kvorum.registry;
 
 import io.kvorum.apimachinery.apply.FieldManager;
 import io.kvorum.apimachinery.apply.FieldOwnership;
+import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.type.GroupVersionResource;
 import io.kvorum.apimachinery.type.ResourceType;
 import io.kvorum.kinds.Kind;
@@ -14,6 +15,7 @@ import io.kvorum.registry.cache.ValueReader;
 import io.kvorum.registry.cache.WatchCache;
 import io.kvorum.store.Store;
 import io.kvorum.store.StoreException;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Comparator;
 import java.util.List;
@@ -24,6 +26,7 @@ import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
+import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
@@ -211,6 +214,11 @@ public final class Registry implements AutoCloseable {
         return StoreFailures.translated(() -> reader.list(type, options));
     }
 
+    /** Waits until this server has seen the resourceVersion; false when the time is over first. */
+    public boolean awaitVersion(String resourceVersion, Duration patience) {
+        return StoreFailures.translated(() -> reader.awaitVersion(resourceVersion, patience));
+    }
+
     public ObjectWatch watch(ResourceType type, WatchOptions options) {
         return StoreFailures.translated(() -> reader.watch(type, options));
     }
@@ -232,6 +240,11 @@ public final class Registry implements AutoCloseable {
     public Update applying(ResourceType type, ObjectNode configuration, FieldManager manager, boolean isForced) {
         return current ->
                 ownership.apply(type, current, configuration, manager, isForced, Metadata.time(clock.instant()));
+    }
+
+    /** The managedFields that a new object would get, for kinds that are not stored. */
+    public ArrayNode managedFieldsOfNew(ResourceType type, ObjectNode object, FieldManager manager) {
+        return ownership.afterUpdate(type, Tree.object(), object, manager, Metadata.time(clock.instant()));
     }
 
     /** Deletes an object, or marks it when finalizers or a grace period hold it. */

@@ -37,7 +37,8 @@ final class ServiceAddresses {
 
     private final Store store;
     private final List<ServiceRange> ranges;
-    private final RegistryConfiguration.PortRange nodePorts;
+    private final ServiceFamilies families;
+    private final ServiceNodePorts nodePorts;
     private final InstantSource clock;
     private final RandomGenerator random;
     private final Ids ids;
@@ -47,7 +48,9 @@ final class ServiceAddresses {
         this.store = store;
         this.ranges =
                 configuration.serviceRanges().stream().map(ServiceRange::parse).toList();
-        this.nodePorts = configuration.nodePorts();
+        this.families = new ServiceFamilies(
+                ranges.stream().map(ServiceRange::family).distinct().toList());
+        this.nodePorts = new ServiceNodePorts(store, configuration.nodePorts(), random);
         this.clock = clock;
         this.random = random;
         this.ids = ids;
@@ -63,14 +66,13 @@ final class ServiceAddresses {
         List<Compare> compares = new ArrayList<>();
         List<Operation> writes = new ArrayList<>();
         reserveAddresses(next, old, compares, writes);
-        reservePorts(next, old, compares, writes);
-        return new Reservation(compares, writes);
+        return new Reservation(compares, writes).and(nodePorts.reserve(next, old));
     }
 
     private void reserveAddresses(
             @Nullable ObjectNode next, @Nullable ObjectNode old, List<Compare> compares, List<Operation> writes) {
-        Set<String> held = new HashSet<>(old == null ? List.of() : addresses(old));
-        List<String> wanted = next == null ? List.of() : fillAddresses(next, held);
+        Set<String> held = new HashSet<>(old == null ? List.of() : addresses(old.path("spec")));
+        List<String> wanted = next == null ? List.of() : fillAddresses(next, old, held);
         for (String address : wanted) {
             if (!held.remove(address)) {
                 compares.add(Compare.isMissing(addressKey(address)));
@@ -86,9 +88,10 @@ final class ServiceAddresses {
         return Key.of(ADDRESS_PREFIX + address);
     }
 
-    private static List<String> addresses(ObjectNode service) {
+    /** The cluster IPs in a spec; none for a headless Service. */
+    static List<String> addresses(JsonNode spec) {
         List<String> addresses = new ArrayList<>();
-        JsonNode spec = service.path("spec");
+
         spec.path("clusterIPs").forEach(each -> addresses.add(each.asString("")));
         String first = spec.path("clusterIP").asString("");
         if (addresses.isEmpty() && !first.isEmpty()) {
@@ -98,58 +101,29 @@ final class ServiceAddresses {
         return addresses;
     }
 
-    private List<String> fillAddresses(ObjectNode service, Set<String> held) {
+    private List<String> fillAddresses(ObjectNode service, @Nullable ObjectNode old, Set<String> held) {
         ObjectNode spec = service.withObjectProperty("spec");
         if (!ServiceSpec.needsAddress(spec)) {
             return List.of();
         }
-        List<ServiceRange> families = families(spec);
+        List<String> wanted = families.fill(service, old);
         if (spec.path("clusterIP").asString("").equals(HEADLESS)) {
-            fillFamilies(spec, families);
             spec.putArray("clusterIPs").add(HEADLESS);
             return List.of();
         }
-        List<String> addresses = addresses(service);
-        if (addresses.size() < families.size() || !held.containsAll(addresses)) {
+        List<String> addresses = addresses(spec);
+        if (addresses.size() < wanted.size() || !held.containsAll(addresses)) {
             Set<String> taken = addressesOfServices();
             addresses.stream().filter(each -> !held.contains(each)).forEach(each -> checkChosen(service, each, taken));
-            for (int i = addresses.size(); i < families.size(); i++) {
-                addresses.add(anyFree(service, families.get(i), taken));
+            for (int i = addresses.size(); i < wanted.size(); i++) {
+                addresses.add(anyFree(service, wanted.get(i), taken));
             }
         }
         spec.put("clusterIP", addresses.getFirst());
         ArrayNode array = spec.putArray("clusterIPs");
         addresses.forEach(array::add);
-        fillFamilies(spec, families);
+
         return addresses;
-    }
-
-    private List<ServiceRange> families(ObjectNode spec) {
-        List<ServiceRange> chosen = new ArrayList<>();
-        for (JsonNode family : spec.path("ipFamilies")) {
-            ranges.stream()
-                    .filter(range -> range.family().equals(family.asString("")))
-                    .forEach(chosen::add);
-        }
-        String address = spec.path("clusterIP").asString("");
-        if (chosen.isEmpty() && address.contains(":")) {
-            ranges.stream().filter(ServiceRange::isIpv6).forEach(chosen::add);
-        }
-        if (chosen.isEmpty()) {
-            chosen.add(ranges.getFirst());
-        }
-        if (spec.path("ipFamilyPolicy").asString("SingleStack").endsWith("DualStack")) {
-            ranges.stream().filter(range -> !chosen.contains(range)).forEach(chosen::add);
-        }
-        return chosen;
-    }
-
-    private static void fillFamilies(ObjectNode spec, List<ServiceRange> families) {
-        ArrayNode array = spec.putArray("ipFamilies");
-        families.forEach(range -> array.add(range.family()));
-        if (!spec.has("ipFamilyPolicy")) {
-            spec.put("ipFamilyPolicy", "SingleStack");
-        }
     }
 
     private void checkChosen(ObjectNode service, String address, Set<String> taken) {
@@ -191,16 +165,20 @@ final class ServiceAddresses {
         return all;
     }
 
-    private String anyFree(ObjectNode service, ServiceRange wanted, Set<String> taken) {
-        return Optional.ofNullable(freeIn(wanted, taken))
-                .or(() -> allRanges().stream()
-                        .filter(range -> range.family().equals(wanted.family()) && !range.equals(wanted))
-                        .flatMap(range -> Stream.ofNullable(freeIn(range, taken)))
-                        .findFirst())
+    /** Further ServiceCIDRs are read only when the cluster's own range is full. */
+    private String anyFree(ObjectNode service, String family, Set<String> taken) {
+        return firstFree(ranges, family, taken)
+                .or(() -> firstFree(allRanges().stream().skip(ranges.size()).toList(), family, taken))
                 .orElseThrow(() -> ApiException.internal(
                         "failed to allocate a serviceIP: range is full (%s, for service %s); a ServiceCIDR adds another"
-                                .formatted(
-                                        wanted.network(), Metadata.of(service).name())));
+                                .formatted(family, Metadata.of(service).name())));
+    }
+
+    private Optional<String> firstFree(List<ServiceRange> candidates, String family, Set<String> taken) {
+        return candidates.stream()
+                .filter(range -> range.family().equals(family))
+                .flatMap(range -> Stream.ofNullable(freeIn(range, taken)))
+                .findFirst();
     }
 
     private @Nullable String freeIn(ServiceRange range, Set<String> taken) {
@@ -226,7 +204,8 @@ final class ServiceAddresses {
      */
     private Set<String> addressesOfServices() {
         Set<String> taken = new HashSet<>();
-        StoredServices.read(store, Consistency.SERIALIZABLE).forEach(service -> taken.addAll(addresses(service)));
+        StoredServices.read(store, Consistency.SERIALIZABLE)
+                .forEach(service -> taken.addAll(addresses(service.path("spec"))));
         return taken;
     }
 
@@ -253,99 +232,6 @@ final class ServiceAddresses {
             parent.put("namespace", owner.namespace()).put("name", owner.name());
         }
         return Bytes.wrap(JSON.writeValueAsBytes(object));
-    }
-
-    private void reservePorts(
-            @Nullable ObjectNode next, @Nullable ObjectNode old, List<Compare> compares, List<Operation> writes) {
-        boolean needs = next != null && ServiceSpec.needsNodePorts(next.path("spec"));
-        Set<Integer> held = old == null ? Set.of() : ports(old);
-        if (!needs && held.isEmpty()) {
-            return;
-        }
-        if (next != null && !needs) {
-            dropNodePorts(next, held);
-        }
-        if (next != null && held.equals(ports(next)) && !lacksNodePort(next)) {
-            return;
-        }
-        NodePortMap map = NodePortMap.read(store, nodePorts);
-        held.forEach(map::giveBack);
-        if (next != null && needs) {
-            takePorts(next, map, held);
-        }
-        compares.add(map.guard());
-        writes.add(map.write());
-    }
-
-    private static boolean lacksNodePort(ObjectNode service) {
-        JsonNode spec = service.path("spec");
-        boolean lacks = ServiceSpec.needsHealthPort(spec)
-                && spec.path("healthCheckNodePort").asInt(0) == 0;
-        for (JsonNode port : spec.path("ports")) {
-            lacks |= ServiceSpec.needsNodePorts(spec) && port.path("nodePort").asInt(0) == 0;
-        }
-        return lacks;
-    }
-
-    private static Set<Integer> ports(ObjectNode service) {
-        return ServiceSpec.nodePorts(service.path("spec"));
-    }
-
-    private static void dropNodePorts(ObjectNode service, Set<Integer> held) {
-        ObjectNode spec = service.withObjectProperty("spec");
-        for (JsonNode port : spec.path("ports")) {
-            if (held.contains(port.path("nodePort").asInt(0))) {
-                ((ObjectNode) port).remove("nodePort");
-            }
-        }
-        spec.remove("healthCheckNodePort");
-    }
-
-    private void takePorts(ObjectNode service, NodePortMap map, Set<Integer> held) {
-        ObjectNode spec = service.withObjectProperty("spec");
-        Set<Integer> mine = new HashSet<>();
-        for (JsonNode port : spec.path("ports")) {
-            int wanted = port.path("nodePort").asInt(0);
-            if (wanted != 0 && mine.add(wanted)) {
-                takeChosen(service, map, wanted, held);
-            }
-        }
-        for (JsonNode port : spec.path("ports")) {
-            if (port.path("nodePort").asInt(0) == 0) {
-                ((ObjectNode) port).put("nodePort", takeAny(map));
-            }
-        }
-        int health = spec.path("healthCheckNodePort").asInt(0);
-        if (ServiceSpec.needsHealthPort(spec) && health == 0) {
-            spec.put("healthCheckNodePort", takeAny(map));
-        } else if (health != 0) {
-            takeChosen(service, map, health, held);
-        }
-    }
-
-    private int takeAny(NodePortMap map) {
-        int port = map.takeAny(random);
-        if (port == 0) {
-            throw ApiException.internal("failed to allocate a nodePort: range is full");
-        }
-        return port;
-    }
-
-    private void takeChosen(ObjectNode service, NodePortMap map, int port, Set<Integer> held) {
-        if (!nodePorts.contains(port)) {
-            throw invalid(
-                    service,
-                    "spec.ports[0].nodePort",
-                    "Invalid value: %d: provided port is not in the valid range. The range of valid ports is %s"
-                            .formatted(port, nodePorts));
-        }
-        if (map.isTaken(port) && !held.contains(port)) {
-            throw invalid(
-                    service,
-                    "spec.ports[0].nodePort",
-                    "Invalid value: %d: provided port is already allocated".formatted(port));
-        }
-        map.take(port);
     }
 
     private static ApiException invalid(ObjectNode service, String field, String message) {

@@ -106,6 +106,7 @@ final class Transactions {
     }
 
     private StoredObject stored(KeyValue item) {
-        return new StoredObject(item.key(), StoredValue.toJson(seal.open(item.value())), item.modified());
+        Bytes original = seal.open(item.value());
+        return new StoredObject(item.key(), StoredValue.toJson(original), original, item.modified());
     }
 }

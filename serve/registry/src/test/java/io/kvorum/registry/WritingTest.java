@@ -81,7 +81,7 @@ class WritingTest {
     void aNewObjectMustNotCarryAResourceVersion() {
         ObjectNode object = configMap("a", "1");
         object.withObjectProperty("metadata").put("resourceVersion", "5");
-        assertStatus(() -> cluster.create(cluster.configMaps, object), 400, "BadRequest", "resourceVersion");
+        assertStatus(() -> cluster.create(cluster.configMaps, object), 500, "", "resourceVersion should not be set");
     }
 
     @Test
@@ -150,12 +150,17 @@ class WritingTest {
     void anUpdateCannotChangeWhatTheServerDecided() {
         ObjectNode made = cluster.create(cluster.configMaps, configMap("a", "1"));
         ObjectNode updated = cluster.update(cluster.configMaps, "a", current -> {
-            ((ObjectNode) current.get("metadata"))
-                    .put("creationTimestamp", "1999-01-01T00:00:00Z")
-                    .put("deletionTimestamp", "1999-01-01T00:00:00Z");
+            ((ObjectNode) current.get("metadata")).put("creationTimestamp", "1999-01-01T00:00:00Z");
             return current;
         });
         assertThat(updated).isEqualTo(made);
+        ObjectNode deleted = made.deepCopy();
+        deleted.withObjectProperty("metadata").put("deletionTimestamp", "1999-01-01T00:00:00Z");
+        assertStatus(
+                () -> cluster.update(cluster.configMaps, "a", _ -> deleted),
+                422,
+                "Invalid",
+                "metadata.deletionTimestamp");
     }
 
     @Test

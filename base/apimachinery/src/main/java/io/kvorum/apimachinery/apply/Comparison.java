@@ -2,30 +2,31 @@ package io.kvorum.apimachinery.apply;
 
 import io.kvorum.apimachinery.patch.SameValue;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.NullNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** What differs between two states of an object; one thread. */
-final class Comparison {
-    private final FieldSet changed = new FieldSet();
-    private final FieldSet removed = new FieldSet();
-
-    private Comparison() {}
-
-    static Comparison of(@Nullable JsonNode before, @Nullable JsonNode after, Shape shape) {
-        Comparison comparison = new Comparison();
-        comparison.compare(before, after, shape, comparison.changed, comparison.removed);
+/**
+ * The difference between two states of an object. A JSON null is a value, so it differs from an absent field. Not thread-safe.
+ *
+ * @param changed the fields that were added or have another value
+ */
+record Comparison(FieldSet changed, FieldSet removed) {
+    static Comparison of(JsonNode before, JsonNode after, Shape shape) {
+        Comparison comparison = new Comparison(new FieldSet(), new FieldSet());
+        comparison.compare(before, after, shape);
         return comparison;
     }
 
-    /** Whatever a state sets: the fields of its leaves, and each element and entry by itself. */
-    static FieldSet fieldsOf(JsonNode state, Shape shape) {
+    /** The fields that an apply configuration claims: its leaves, and each list element and map entry. */
+    static FieldSet fieldsOf(JsonNode configuration, Shape shape) {
         FieldSet fields = new FieldSet();
-        collect(state, shape, fields);
+        collect(configuration, shape, fields);
         return fields;
     }
 
@@ -34,100 +35,81 @@ final class Comparison {
             object.forEachEntry((name, child) -> {
                 FieldSet below = into.below(Element.field(name));
                 collect(child, shape.field(name), below);
-                if (shape.isMap()) {
+                if (!shape.declares(name)) {
                     below.addSelf();
                 }
             });
         } else if (value instanceof ArrayNode list && shape.isAssociative()) {
-            shape.elements(list).forEach((element, item) -> {
-                FieldSet below = into.below(element);
+            for (JsonNode item : list) {
+                FieldSet below = into.below(shape.element(item));
                 collect(item, shape.item(), below);
                 below.addSelf();
-            });
+            }
         } else {
             into.addSelf();
         }
     }
 
-    /** Added or with another value. */
-    FieldSet changed() {
-        return changed;
+    private Comparison below(String element) {
+        return new Comparison(changed.below(element), removed.below(element));
     }
 
-    FieldSet removed() {
-        return removed;
-    }
-
-    private void compare(
-            @Nullable JsonNode before, @Nullable JsonNode after, Shape shape, FieldSet changes, FieldSet removals) {
-        JsonNode old = absentIfNull(before);
-        JsonNode now = absentIfNull(after);
-        if (old == null && now == null) {
-            return;
+    private void compare(@Nullable JsonNode old, @Nullable JsonNode now, Shape shape) {
+        boolean isLeaf = isEmpty(old) && isEmpty(now);
+        if (!isLeaf && shape.isGranular() && isA(ObjectNode.class, old) && isA(ObjectNode.class, now)) {
+            objects(old == null ? NullNode.getInstance() : old, now == null ? NullNode.getInstance() : now, shape);
+        } else if (!isLeaf && shape.isAssociative() && isA(ArrayNode.class, old) && isA(ArrayNode.class, now)) {
+            lists(shape.elements(old), shape.elements(now), shape.item());
+        } else if (old != null && now != null && !SameValue.of(old, now)) {
+            changed.addSelf();
         }
-        if (isA(ObjectNode.class, old) && isA(ObjectNode.class, now) && shape.isGranular()) {
-            objects((ObjectNode) old, (ObjectNode) now, shape, changes, removals);
-        } else if (isA(ArrayNode.class, old) && isA(ArrayNode.class, now) && shape.isAssociative()) {
-            lists((ArrayNode) old, (ArrayNode) now, shape, changes, removals);
+        if (old == null) {
+            changed.addSelf();
         } else if (now == null) {
-            removals.addSelf();
-        } else if (old == null || !SameValue.of(old, now)) {
-            changes.addSelf();
+            removed.addSelf();
         }
     }
 
-    private static @Nullable JsonNode absentIfNull(@Nullable JsonNode value) {
-        return value == null || value.isNull() || value.isMissingNode() ? null : value;
+    private static boolean isEmpty(@Nullable JsonNode value) {
+        return value == null || value.isEmpty();
     }
 
     private static boolean isA(Class<? extends JsonNode> form, @Nullable JsonNode value) {
-        return value == null || form.isInstance(value);
+        return value == null || value.isNull() || form.isInstance(value);
     }
 
-    private void objects(
-            @Nullable ObjectNode old, @Nullable ObjectNode now, Shape shape, FieldSet changes, FieldSet removals) {
-        Set<String> names = new LinkedHashSet<>();
-        if (old != null) {
-            names.addAll(old.propertyNames());
-        }
-        if (now != null) {
-            names.addAll(now.propertyNames());
-        }
+    private void objects(JsonNode old, JsonNode now, Shape shape) {
+        Set<String> names = new LinkedHashSet<>(old.propertyNames());
+        names.addAll(now.propertyNames());
         for (String name : names) {
-            String element = Element.field(name);
-            compare(
-                    old == null ? null : old.get(name),
-                    now == null ? null : now.get(name),
-                    shape.field(name),
-                    changes.below(element),
-                    removals.below(element));
-        }
-        noteSelf(old, now, shape.isMap() || names.isEmpty(), changes, removals);
-    }
+            JsonNode before = old.get(name);
+            JsonNode after = now.get(name);
 
-    private static void noteSelf(
-            @Nullable JsonNode old, @Nullable JsonNode now, boolean isPlace, FieldSet changes, FieldSet removals) {
-        if (old == null && isPlace) {
-            changes.addSelf();
-        } else if (now == null) {
-            removals.addSelf();
+            if (before == null || !before.equals(after)) {
+                below(Element.field(name)).compare(before, after, shape.field(name));
+            }
         }
     }
 
-    private void lists(
-            @Nullable ArrayNode old, @Nullable ArrayNode now, Shape shape, FieldSet changes, FieldSet removals) {
-        Map<String, JsonNode> before = old == null ? Map.of() : shape.elements(old);
-        Map<String, JsonNode> after = now == null ? Map.of() : shape.elements(now);
+    /** Elements that share a key are compared, and owned, as one value. */
+    private void lists(Map<String, List<JsonNode>> before, Map<String, List<JsonNode>> after, Shape item) {
         Set<String> elements = new LinkedHashSet<>(before.keySet());
         elements.addAll(after.keySet());
         for (String element : elements) {
-            JsonNode oldItem = before.get(element);
-            JsonNode newItem = after.get(element);
-            FieldSet changesBelow = changes.below(element);
-            FieldSet removalsBelow = removals.below(element);
-            compare(oldItem, newItem, shape.item(), changesBelow, removalsBelow);
-            noteSelf(oldItem, newItem, true, changesBelow, removalsBelow);
+            List<JsonNode> old = before.getOrDefault(element, List.of());
+            List<JsonNode> now = after.getOrDefault(element, List.of());
+            if (old.equals(now)) {
+                continue;
+            }
+            Comparison below = below(element);
+            if (old.size() == 1 || now.size() == 1) {
+                below.compare(old.size() == 1 ? old.getFirst() : null, now.size() == 1 ? now.getFirst() : null, item);
+            }
+            if (now.size() > 1) {
+                below.changed.addSelf();
+            } else if (old.size() > 1) {
+                below.removed.addSelf();
+            }
         }
-        noteSelf(old, now, true, changes, removals);
     }
 }

@@ -1,24 +1,24 @@
 package io.kvorum.apimachinery.apply;
 
+import io.kvorum.apimachinery.codec.Normalizer;
+import io.kvorum.apimachinery.patch.SameValue;
 import io.kvorum.apimachinery.status.ApiException;
-import io.kvorum.apimachinery.status.ApiStatus;
-import io.kvorum.apimachinery.status.ApiStatus.Cause;
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.type.Catalogue;
+import io.kvorum.apimachinery.type.GroupVersionKind;
 import io.kvorum.apimachinery.type.ResourceType;
-import java.util.ArrayList;
 import java.util.List;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Keeps {@code managedFields} true through updates, and does server-side apply. Pure, any thread. */
+/** Maintains {@code managedFields} through updates, and implements server-side apply. Stateless. */
 public final class FieldOwnership {
     private static final String MANAGED_FIELDS = "managedFields";
-    private static final FieldManager UNTRACKED = new FieldManager("before-first-apply", "");
+    private static final String UNTRACKED = "before-first-apply";
 
-    /** What the server alone decides belongs to nobody. */
-    private static final List<String> NOBODYS = List.of(
+    /** The fields of metadata that have no owner. */
+    private static final List<String> SET_BY_SERVER = List.of(
             "name",
             "namespace",
             "creationTimestamp",
@@ -34,72 +34,122 @@ public final class FieldOwnership {
         this.catalogue = catalogue;
     }
 
-    private Shape shape(ResourceType type) {
-        return Shape.of(catalogue, type.schema());
-    }
-
     /**
-     * The managedFields of an object that a manager changed other than by apply.
+     * The managedFields of an object after a write other than an apply; may be the array that one of the objects has. An existing
+     * object without managedFields gets none until its first apply.
      *
      * @param before empty for an object that is new
-     * @param after may bring managedFields of its own, which then count instead of the old ones; an empty list clears them
+     * @param after may bring managedFields that replace the old ones, unless they are invalid or come through a subresource; no entry, or an empty one,
+     * clears them
      * @param time in the form of metadata
      */
     public ArrayNode afterUpdate(
             ResourceType type, ObjectNode before, ObjectNode after, FieldManager manager, String time) {
-        if (isCleared(after)) {
-            return Tree.array();
+        ArrayNode base = base(before, after, manager);
+        if (base.isEmpty() && Tree.has(before, "metadata", "uid")) {
+            return base;
         }
-        Comparison comparison = Comparison.of(before, after, shape(type));
-        FieldSet changed = tracked(comparison.changed());
-        FieldSet removed = tracked(comparison.removed());
-        ObjectNode holder = after.path("metadata").path(MANAGED_FIELDS).isArray() ? after : before;
+        Comparison comparison =
+                Comparison.of(before.isEmpty() ? zeroObject(type) : before, after, Shape.of(catalogue, type.schema()));
+        FieldSet changed = tracked(type, manager, comparison.changed());
+        FieldSet removed = tracked(type, manager, comparison.removed());
         if (changed.isEmpty() && removed.isEmpty()) {
-            return Tree.at(holder, "metadata", MANAGED_FIELDS) instanceof ArrayNode same
-                    ? same.deepCopy()
-                    : Tree.array();
+            return base;
         }
-        Owners owners = owners(holder);
-        Owners.Entry mine = Owners.update(manager, type.groupVersion().apiVersion(), time, changed);
-        Owners.Entry known = owners.like(mine);
-        owners.takeFromOthers(mine, changed);
-        owners.takeFromOthers(mine, removed);
-        FieldSet fields = known == null ? new FieldSet() : known.fields().copy();
-        owners.put(mine.with(fields.removeAll(removed).addAll(changed), time));
+        Owners owners = Owners.parse(base);
+        owners.release(removed);
+        if (!changed.isEmpty()) {
+            owners.release(changed);
+            Owners.Entry mine = Owners.update(manager, type.groupVersion().apiVersion(), time, changed);
+            Owners.Entry known = owners.like(mine);
+            owners.put(known == null ? mine : mine.with(changed.addAll(known.fields()), time));
+        }
         return owners.toJson();
     }
 
-    /** An empty list, or one empty entry, is how a client takes all ownership away. */
-    private static boolean isCleared(ObjectNode object) {
-        JsonNode fields = Tree.at(object, "metadata", MANAGED_FIELDS);
-        return fields.isArray()
-                && (fields.isEmpty() || (fields.size() == 1 && fields.get(0).isEmpty()));
+    /** The fields that every object of the type has: its creator owns their content, but has not added them. */
+    private static ObjectNode zeroObject(ResourceType type) {
+        ObjectNode zero = Tree.object();
+        Normalizer.normalize(type.schema(), zero);
+        return zero;
     }
 
-    private static Owners owners(ObjectNode object) {
-        return Owners.parse(Tree.at(object, "metadata", MANAGED_FIELDS));
-    }
-
-    private static FieldSet tracked(FieldSet fields) {
-        FieldSet tracked = fields.copy();
-        tracked.removeSelf();
-        tracked.remove(Element.field("apiVersion"));
-        tracked.remove(Element.field("kind"));
-        FieldSet metadata = tracked.below(Element.field("metadata"));
-        NOBODYS.forEach(name -> metadata.remove(Element.field(name)));
-        if (metadata.elements().isEmpty()) {
-            tracked.remove(Element.field("metadata"));
+    private static ArrayNode base(ObjectNode before, ObjectNode after, FieldManager manager) {
+        if (manager.subresource().isEmpty() && Tree.at(after, "metadata", MANAGED_FIELDS) instanceof ArrayNode given) {
+            if (given.size() == 1 && given.get(0).isEmpty()) {
+                return Tree.array();
+            }
+            if (isValid(given)) {
+                return given;
+            }
         }
-        return tracked;
+        return managedFields(before);
+    }
+
+    /** The object's own array, or an empty one. */
+    public static ArrayNode managedFields(ObjectNode object) {
+        return Tree.at(object, "metadata", MANAGED_FIELDS) instanceof ArrayNode entries ? entries : Tree.array();
+    }
+
+    public static boolean isValid(ArrayNode managedFields) {
+        return managedFields.valueStream().allMatch(Owners::isValid);
+    }
+
+    /** Removes, in place, the fields that this manager cannot own. */
+    private static FieldSet tracked(ResourceType type, FieldManager manager, FieldSet fields) {
+        fields.removeSelf();
+        fields.remove(Element.field("apiVersion"));
+        fields.remove(Element.field("kind"));
+        for (String element : fields.elements()) {
+            if (!isWritable(type, manager, Element.fieldName(element))) {
+                fields.remove(element);
+            }
+        }
+        FieldSet metadata = fields.below(Element.field("metadata"));
+        metadata.removeSelf();
+        SET_BY_SERVER.forEach(name -> metadata.remove(Element.field(name)));
+        if (manager.subresource().equals("status")) {
+            List<String> owned = StatusMetadata.of(type).owned();
+            metadata.elements().stream()
+                    .filter(element -> !owned.contains(Element.fieldName(element)))
+                    .forEach(metadata::remove);
+        }
+        return fields;
+    }
+
+    private static boolean isWritable(ResourceType type, FieldManager manager, String field) {
+        if (field.equals("spec") && type.id().qualified().equals("certificatesigningrequests.certificates.k8s.io")) {
+            return false; // an update cannot change it, so it has no owner
+        }
+        return switch (manager.subresource()) {
+            case "status", "approval" -> field.equals("status") || field.equals("metadata");
+            default -> !field.equals("status") || !type.hasStatus();
+        };
+    }
+
+    /** @throws ApiException 500, as upstream, when the configuration has unknown fields, wrong types or duplicate list keys */
+    public void check(GroupVersionKind kind, String schema, ObjectNode configuration) {
+        List<String> problems = ConfigurationCheck.problems(configuration, Shape.of(catalogue, schema));
+        if (!problems.isEmpty()) {
+            throw ApiException.unclassified("failed to create typed patch object (%s/%s; %s/%s, Kind=%s): %s"
+                    .formatted(
+                            Tree.text(configuration, "metadata", "namespace"),
+                            Tree.text(configuration, "metadata", "name"),
+                            kind.group(),
+                            kind.version(),
+                            kind.kind(),
+                            problems.size() == 1
+                                    ? problems.getFirst()
+                                    : "errors:\n  " + String.join("\n  ", problems)));
+        }
     }
 
     /**
-     * Applies a configuration; the answer carries its managedFields.
+     * Applies a configuration. The result has its managedFields, and the applied values as they were written, nulls included.
      *
-     * @param live empty for an object that is new; left alone
-     * @param configuration what the manager wants, and no more than that
-     * @param isForced whether to take over what others own
-     * @throws ApiException 409 that lists what others own and would change
+     * @param live empty for an object that is new; not changed
+     * @param isForced whether to take over the fields of other managers
+     * @throws ApiException 409 that lists the fields of other managers that would change
      */
     public ObjectNode apply(
             ResourceType type,
@@ -108,61 +158,41 @@ public final class FieldOwnership {
             FieldManager manager,
             boolean isForced,
             String time) {
-        Shape shape = shape(type);
-        Owners owners = owners(live);
-        if (owners.isEmpty() && !live.isEmpty()) {
-            owners.put(Owners.update(
-                    UNTRACKED, type.groupVersion().apiVersion(), time, tracked(Comparison.fieldsOf(live, shape))));
-        }
-        FieldSet wanted = tracked(Comparison.fieldsOf(configuration, shape));
+        Shape shape = Shape.of(catalogue, type.schema());
+        Owners owners = owners(type, live, manager, time);
+        FieldSet wanted = tracked(type, manager, Comparison.fieldsOf(configuration, shape));
         Owners.Entry mine = Owners.apply(manager, type.groupVersion().apiVersion(), time, wanted);
         Owners.Entry last = owners.like(mine);
         ObjectNode merged = (ObjectNode) Merging.merge(live, configuration, shape);
         if (last != null) {
             FieldSet owned = wanted.copy();
             owners.othersThan(mine).forEach(other -> owned.addAll(other.fields()));
-            // nobody owns an object's name and uid, which stay
-            owned.below(Element.field("metadata")).addSelf();
+            owned.below(Element.field("metadata")).addSelf(); // the name and the UID have no owner, but stay
             Merging.prune(merged, last.fields(), owned, shape);
         }
         Comparison comparison = Comparison.of(live, merged, shape);
-        FieldSet changed = tracked(comparison.changed());
+        FieldSet changed = tracked(type, manager, comparison.changed());
+        boolean isKubectl = manager.name().equals(LastApplied.MANAGER);
         if (!isForced) {
-            refuseConflicts(owners.othersThan(mine), changed);
+            Conflicts.reject(
+                    owners.othersThan(mine),
+                    isKubectl ? changed.copy().removeAll(LastApplied.unchangedFields(live, shape)) : changed);
         }
-        owners.takeFromOthers(mine, changed);
-        owners.takeFromOthers(mine, tracked(comparison.removed()));
-        owners.put(mine);
+        owners.release(changed);
+        owners.release(tracked(type, manager, comparison.removed()));
+        owners.put(SameValue.of(live, merged) ? mine.with(wanted, last == null ? "" : last.time()) : mine);
         Tree.ensureObject(merged, "metadata").set(MANAGED_FIELDS, owners.toJson());
+        if (isKubectl) {
+            LastApplied.update(merged, configuration);
+        }
         return merged;
     }
 
-    private static void refuseConflicts(List<Owners.Entry> others, FieldSet changed) {
-        List<Cause> causes = new ArrayList<>();
-        List<String> messages = new ArrayList<>();
-        for (Owners.Entry other : others) {
-            List<String> paths = other.fields().sharedWith(changed).paths();
-            String with = "conflict with " + describe(other);
-            paths.forEach(path -> causes.add(new Cause("FieldManagerConflict", with, path)));
-            if (paths.size() == 1) {
-                messages.add(with + ": " + paths.getFirst());
-            } else if (!paths.isEmpty()) {
-                messages.add("conflicts with " + describe(other) + ":\n- " + String.join("\n- ", paths));
-            }
+    private Owners owners(ResourceType type, ObjectNode live, FieldManager applier, String time) {
+        JsonNode entries = managedFields(live);
+        if (entries.isEmpty() && !live.isEmpty()) {
+            entries = afterUpdate(type, Tree.object(), live, new FieldManager(UNTRACKED, applier.subresource()), time);
         }
-        if (!causes.isEmpty()) {
-            String message = "Apply failed with %d conflict%s: %s"
-                    .formatted(causes.size(), causes.size() == 1 ? "" : "s", String.join("\n", messages));
-            throw new ApiException(
-                    new ApiStatus(409, "Conflict", message, new ApiStatus.Details("", "", "", "", causes, 0)));
-        }
-    }
-
-    private static String describe(Owners.Entry entry) {
-        String who = "\"" + entry.manager() + "\"";
-        if (!entry.subresource().isEmpty()) {
-            who += " with subresource \"" + entry.subresource() + "\"";
-        }
-        return entry.isApply() ? who : who + " using " + entry.apiVersion();
+        return Owners.parse(entries);
     }
 }

@@ -39,7 +39,7 @@ final class FieldSet {
 
     ObjectNode toJson() {
         ObjectNode json = Tree.object();
-        if (holdsSelf && !children.isEmpty()) {
+        if (holdsSelf && !children.values().stream().allMatch(FieldSet::isEmpty)) {
             json.putObject(SELF);
         }
         children.forEach((element, child) -> {
@@ -134,20 +134,12 @@ final class FieldSet {
     }
 
     private void collect(String prefix, List<String> paths) {
-        if (holdsSelf) {
-            paths.add(prefix);
-        }
+        children.forEach((element, child) -> {
+            if (child.holdsSelf) {
+                paths.add(prefix + Element.text(element));
+            }
+        });
         children.forEach((element, child) -> child.collect(prefix + Element.text(element), paths));
-    }
-
-    @Override
-    public boolean equals(Object other) {
-        return other instanceof FieldSet set && toJson().equals(set.toJson());
-    }
-
-    @Override
-    public int hashCode() {
-        return toJson().hashCode();
     }
 
     @Override

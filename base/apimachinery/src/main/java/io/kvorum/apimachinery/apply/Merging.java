@@ -1,8 +1,8 @@
 package io.kvorum.apimachinery.apply;
 
 import io.kvorum.apimachinery.tree.Tree;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -10,71 +10,99 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** How an applied configuration enters an object, and how what it no longer names leaves; pure. */
+/** Merges an apply configuration into an object, and removes the fields that it no longer contains. Stateless. */
 final class Merging {
     private Merging() {}
 
+    /** Returns a new tree. A null replaces a leaf, but leaves a granular map or list as it is, since others may own its content. */
     static JsonNode merge(@Nullable JsonNode live, JsonNode applied, Shape shape) {
-        if (applied instanceof ObjectNode change && live instanceof ObjectNode object && shape.isGranular()) {
-            ObjectNode merged = object.deepCopy();
-            change.forEachEntry((name, value) -> {
-                if (value.isNull()) {
-                    merged.remove(name);
-                } else {
-                    merged.set(name, merge(object.get(name), value, shape.field(name)));
-                }
-            });
+        boolean isNull = applied.isNull();
+        if (live instanceof ObjectNode object
+                && !object.isEmpty()
+                && shape.isGranular()
+                && (isNull || applied.isObject())) {
+            ObjectNode merged = Tree.object();
+            object.forEachEntry((name, value) -> merged.set(name, applied.has(name) ? value : value.deepCopy()));
+            applied.properties()
+                    .forEach(entry -> merged.set(
+                            entry.getKey(),
+                            merge(object.get(entry.getKey()), entry.getValue(), shape.field(entry.getKey()))));
             return merged;
         }
-        if (applied instanceof ArrayNode change && live instanceof ArrayNode list && shape.isAssociative()) {
-            return lists(list, change, shape);
+        if (live instanceof ArrayNode list
+                && !list.isEmpty()
+                && shape.isAssociative()
+                && (isNull || applied.isArray())) {
+            return lists(list, applied, shape);
         }
         return applied.deepCopy();
     }
 
-    /** The applied order holds; what only the live list has stays behind what it stood behind. */
-    private static ArrayNode lists(ArrayNode live, ArrayNode applied, Shape shape) {
-        Map<String, JsonNode> before = shape.elements(live);
-        Map<String, JsonNode> merged = new LinkedHashMap<>();
-        shape.elements(applied)
-                .forEach((element, item) -> merged.put(element, merge(before.get(element), item, shape.item())));
-        List<String> order = new ArrayList<>(merged.keySet());
-        int behind = 0;
-        for (Map.Entry<String, JsonNode> each : before.entrySet()) {
-            int place = order.indexOf(each.getKey());
-            if (place < 0) {
-                order.add(behind, each.getKey());
-                merged.put(each.getKey(), each.getValue().deepCopy());
-                place = behind;
+    /** The applied elements come in their order. The others keep theirs, and precede the next element that both lists have. */
+    private static ArrayNode lists(ArrayNode live, JsonNode applied, Shape shape) {
+        Map<String, List<JsonNode>> before = shape.elements(live);
+        Map<String, List<JsonNode>> wanted = shape.elements(applied);
+        Deque<String> shared = new ArrayDeque<>(
+                wanted.keySet().stream().filter(before::containsKey).toList());
+        Deque<JsonNode> rest = new ArrayDeque<>(live.values());
+        ArrayNode merged = Tree.array();
+        wanted.forEach((element, items) -> {
+            keepUntil(shared.peek(), rest, wanted, merged, shape);
+            List<JsonNode> old = before.getOrDefault(element, List.of());
+            merged.add(merge(old.size() == 1 ? old.getFirst() : null, items.getFirst(), shape.item()));
+            if (!old.isEmpty()) {
+                shared.remove();
             }
-            behind = place + 1;
-        }
-        ArrayNode list = Tree.array();
-        order.forEach(element -> list.add(merged.get(element)));
-        return list;
+        });
+        keepUntil(null, rest, wanted, merged, shape);
+        return merged;
     }
 
-    /** Takes away, in place, what was applied before and nobody owns any more. */
+    private static void keepUntil(
+            @Nullable String end,
+            Deque<JsonNode> rest,
+            Map<String, List<JsonNode>> wanted,
+            ArrayNode merged,
+            Shape shape) {
+        while (!rest.isEmpty()) {
+            String element = shape.element(rest.element());
+            if (element.equals(end)) {
+                return;
+            }
+            JsonNode item = rest.remove();
+            if (!wanted.containsKey(element)) {
+                merged.add(item.deepCopy());
+            }
+        }
+    }
+
+    /**
+     * Removes, in place, what was applied before and has no owner now. A struct is kept by any owned field in it; a list element or
+     * map entry only by a manager that owns the element itself.
+     */
     static void prune(JsonNode value, FieldSet before, FieldSet owned, Shape shape) {
         if (value instanceof ObjectNode object && shape.isGranular()) {
-            for (String element : before.elements()) {
-                if (!Element.isField(element)) {
+            for (String name : List.copyOf(object.propertyNames())) {
+                String element = Element.field(name);
+                if (!before.reaches(element)) {
                     continue;
                 }
-                String name = Element.fieldName(element);
-                JsonNode child = object.get(name);
-                if (child != null && !owned.reaches(element)) {
+                if (shape.declares(name) ? !owned.reaches(element) : isReleased(element, before, owned)) {
                     object.remove(name);
-                } else if (child != null) {
-                    prune(child, before.below(element), owned.below(element), shape.field(name));
+                } else {
+                    prune(object.get(name), before.below(element), owned.below(element), shape.field(name));
                 }
             }
         } else if (value instanceof ArrayNode list && shape.isAssociative()) {
-            list.removeIf(item -> before.reaches(shape.element(item)) && !owned.reaches(shape.element(item)));
+            list.removeIf(item -> isReleased(shape.element(item), before, owned));
             for (JsonNode item : list) {
                 String element = shape.element(item);
                 prune(item, before.below(element), owned.below(element), shape.item());
             }
         }
+    }
+
+    private static boolean isReleased(String element, FieldSet before, FieldSet owned) {
+        return before.below(element).holdsSelf() && !owned.below(element).holdsSelf();
     }
 }

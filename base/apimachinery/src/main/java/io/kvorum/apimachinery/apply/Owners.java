@@ -65,8 +65,10 @@ final class Owners {
         return new Entry(manager.name(), APPLY, apiVersion, manager.subresource(), time, fields);
     }
 
-    boolean isEmpty() {
-        return entries.isEmpty();
+    static boolean isValid(JsonNode entry) {
+        return List.of(APPLY, UPDATE).contains(Tree.text(entry, "operation"))
+                && !Tree.text(entry, "apiVersion").isEmpty()
+                && Tree.text(entry, "fieldsType").equals("FieldsV1");
     }
 
     @Nullable
@@ -78,34 +80,24 @@ final class Owners {
         return entries.stream().filter(entry -> !entry.isSameAs(one)).toList();
     }
 
-    /** What any of them owns. */
-    FieldSet all() {
-        FieldSet all = new FieldSet();
-        entries.forEach(entry -> all.addAll(entry.fields()));
-        return all;
+    /** Takes fields from all managers. */
+    void release(FieldSet fields) {
+        entries.forEach(entry -> entry.fields().removeAll(fields));
     }
 
-    /** Takes fields from everybody but one. */
-    void takeFromOthers(Entry one, FieldSet fields) {
-        entries.replaceAll(entry ->
-                entry.isSameAs(one) ? entry : entry.with(entry.fields().copy().removeAll(fields), entry.time()));
-    }
-
-    /** Puts an entry in the place of the one like it; one with the same fields keeps its time. */
+    /** Adds an entry, or replaces that of the same manager. */
     void put(Entry entry) {
-        Entry before = like(entry);
         entries.removeIf(entry::isSameAs);
-        boolean isUnchanged = before != null
-                && before.fields().equals(entry.fields())
-                && before.apiVersion().equals(entry.apiVersion());
-        entries.add(isUnchanged ? before : entry);
+        entries.add(entry);
     }
 
     /** Folds the oldest updates beyond the limit. */
     private void fold() {
         List<Entry> updates = entries.stream()
-                .filter(entry -> !entry.isApply() && entry.subresource().isEmpty())
-                .sorted(Comparator.comparing(Entry::time))
+                .filter(entry -> !entry.isApply())
+                .sorted(Comparator.comparing((Entry entry) -> !entry.manager().equals(OLDEST))
+                        .thenComparing(Entry::time)
+                        .thenComparing(Entry::manager))
                 .toList();
         int surplus = updates.size() - MAX_UPDATES;
         if (surplus <= 0) {
@@ -126,8 +118,8 @@ final class Owners {
         entries.sort(Comparator.comparing((Entry entry) -> !entry.isApply())
                 .thenComparing(Entry::time)
                 .thenComparing(Entry::manager)
-                .thenComparing(Entry::subresource)
-                .thenComparing(Entry::apiVersion));
+                .thenComparing(Entry::apiVersion)
+                .thenComparing(Entry::subresource));
         ArrayNode json = Tree.array();
         for (Entry entry : entries) {
             ObjectNode node = json.addObject();

@@ -6,27 +6,41 @@ import io.kvorum.apimachinery.schema.ObjectSchema.FieldType;
 import io.kvorum.apimachinery.schema.ObjectSchema.FieldType.ListOf;
 import io.kvorum.apimachinery.schema.ObjectSchema.FieldType.MapOf;
 import io.kvorum.apimachinery.schema.ObjectSchema.FieldType.Reference;
+import io.kvorum.apimachinery.schema.ObjectSchema.Keeps;
 import io.kvorum.apimachinery.type.Catalogue;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
-import tools.jackson.databind.node.ArrayNode;
-import tools.jackson.databind.node.ObjectNode;
 
-/** What the schema says about ownership at one place: a whole, fields, entries or elements. Immutable, any thread. */
-record Shape(Catalogue catalogue, FieldType type, @Nullable String mapType) {
+/**
+ * The schema's rules for ownership at one position of an object. Immutable.
+ *
+ * @param isCustom whether the object is a custom resource, whose free-form maps are owned entry by entry
+ */
+record Shape(Catalogue catalogue, FieldType type, @Nullable String mapType, boolean isCustom) {
     private static final String ATOMIC = "atomic";
 
     static Shape of(Catalogue catalogue, String schema) {
-        return new Shape(catalogue, new Reference(schema), null);
+        boolean isCustom = catalogue
+                .schema(schema)
+                .filter(root -> root.keeps() != Keeps.VALUES)
+                .isPresent();
+        return new Shape(catalogue, new Reference(schema), null, isCustom);
     }
 
-    private static Shape unknown(Catalogue catalogue) {
-        return new Shape(catalogue, new FieldType.Free(), null);
+    private Shape child(FieldType childType, @Nullable String childMapType) {
+        return new Shape(catalogue, childType, childMapType, isCustom);
+    }
+
+    private Optional<Field> declared(String name) {
+        return schema().flatMap(schema -> schema.field(name));
     }
 
     private Optional<ObjectSchema> schema() {
@@ -41,25 +55,27 @@ record Shape(Catalogue catalogue, FieldType type, @Nullable String mapType) {
         return switch (type) {
             case Reference _ -> schema().map(schema -> !schema.isAtomic()).orElse(false);
             case MapOf _ -> true;
-            case FieldType.Scalar _, ListOf _, FieldType.Free() -> false;
+            case FieldType.Free() -> isCustom;
+            case FieldType.Scalar _, ListOf _ -> false;
         };
     }
 
-    /** Whether each entry is somebody's choice, rather than a field that the type has anyway. */
-    boolean isMap() {
-        return type instanceof MapOf;
+    /** Whether the name is a field of a struct, rather than the key of a map entry. */
+    boolean declares(String name) {
+        return declared(name).isPresent();
+    }
+
+    /** Whether the object here may have fields that the schema does not declare. */
+    boolean isOpen() {
+        return schema().map(schema ->
+                        schema.keeps() == Keeps.ALL_FIELDS || schema.fields().isEmpty())
+                .orElse(true);
     }
 
     Shape field(String name) {
-        return switch (type) {
-            case Reference _ ->
-                schema().flatMap(schema -> schema.field(name))
-                        .map(field -> new Shape(
-                                catalogue, field.type(), field.traits().mapType()))
-                        .orElse(unknown(catalogue));
-            case MapOf map -> new Shape(catalogue, map.value(), null);
-            case FieldType.Scalar _, ListOf _, FieldType.Free() -> unknown(catalogue);
-        };
+        return declared(name)
+                .map(field -> child(field.type(), field.traits().mapType()))
+                .orElseGet(() -> child(type instanceof MapOf map ? map.value() : new FieldType.Free(), null));
     }
 
     /** Whether the list here is owned element by element. */
@@ -70,39 +86,46 @@ record Shape(Catalogue catalogue, FieldType type, @Nullable String mapType) {
     }
 
     Shape item() {
-        return type instanceof ListOf list ? new Shape(catalogue, list.item(), null) : unknown(catalogue);
+        return child(type instanceof ListOf list ? list.item() : new FieldType.Free(), null);
     }
 
-    /** The list's elements by what tells them apart; of equal ones the first counts. */
-    Map<String, JsonNode> elements(ArrayNode list) {
-        Map<String, JsonNode> elements = new LinkedHashMap<>();
-        for (JsonNode item : list) {
-            elements.putIfAbsent(element(item), item);
+    /** The list's elements by their key. Updates may store several with one key, such as two environment variables of one name. */
+    Map<String, List<JsonNode>> elements(@Nullable JsonNode list) {
+        Map<String, List<JsonNode>> elements = new LinkedHashMap<>();
+        if (list != null) {
+            list.forEach(item -> elements.computeIfAbsent(element(item), _ -> new ArrayList<>(1))
+                    .add(item));
         }
         return elements;
     }
 
     String element(JsonNode item) {
-        ListOf list = (ListOf) type;
-        if (list.merge().mapKeys().isEmpty() || !(item instanceof ObjectNode object)) {
-            return Element.value(item);
-        }
-        TreeMap<String, JsonNode> keys = new TreeMap<>();
-        for (String key : list.merge().mapKeys()) {
-            JsonNode value = object.get(key);
-            if (value != null && !value.isNull()) {
-                keys.put(key, value);
-            } else {
-                item().defaultOf(key).ifPresent(fallback -> keys.put(key, fallback));
-            }
-        }
-        return Element.keys(keys);
+        return keyFields().isEmpty() || !item.isObject() ? Element.value(item) : Element.keys(keys(item));
     }
 
-    private Optional<JsonNode> defaultOf(String fieldName) {
-        return schema().flatMap(schema -> schema.field(fieldName))
-                .map(Field::traits)
-                .flatMap(traits -> Optional.ofNullable(traits.defaultJson()))
-                .map(text -> JsonMapper.shared().readTree(text));
+    List<String> keyFields() {
+        return type instanceof ListOf list ? list.merge().mapKeys() : List.of();
+    }
+
+    /** The key fields that an element has, or has defaults for. */
+    SortedMap<String, JsonNode> keys(JsonNode item) {
+        SortedMap<String, JsonNode> keys = new TreeMap<>();
+        for (String key : keyFields()) {
+            if (item.hasNonNull(key)) {
+                keys.put(key, item.get(key));
+            } else {
+                item().declared(key).flatMap(this::defaultOf).ifPresent(fallback -> keys.put(key, fallback));
+            }
+        }
+        return keys;
+    }
+
+    /** A required string or number of a built-in type defaults to its zero value. */
+    private Optional<JsonNode> defaultOf(Field field) {
+        String json = field.traits().defaultJson();
+        if (json == null && !isCustom && field.isRequired() && field.type() instanceof FieldType.Scalar scalar) {
+            json = scalar.form() == ObjectSchema.Form.STRING ? "\"\"" : "0";
+        }
+        return Optional.ofNullable(json).map(JsonMapper.shared()::readTree);
     }
 }

@@ -22,11 +22,10 @@ enum Directive {
             return MERGE;
         }
         return switch (Tree.text(object, FIELD)) {
-            case "merge" -> MERGE;
             case "replace" -> REPLACE;
             case "delete" -> DELETE;
             default ->
-                throw ApiException.badRequest("unknown patch type: %s in map: %s"
+                throw ApiException.unclassified("unknown patch type: %s in map: %s"
                         .formatted(object.get(FIELD).asString(""), object));
         };
     }

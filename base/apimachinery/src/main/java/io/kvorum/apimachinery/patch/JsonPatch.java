@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.NullNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /** RFC 6902: a list of operations, all or nothing. */
@@ -37,9 +38,13 @@ public final class JsonPatch implements Patch {
         this.operations = List.copyOf(operations);
     }
 
-    /** @throws ApiException 400 when it is no list of operations, 413 when it has too many */
+    /** @throws ApiException 400 when it is no list of operations, 413 when it has too many, 422 for a malformed one */
     public static JsonPatch of(JsonNode document) {
-        if (!(document instanceof ArrayNode list)) {
+        if (document.isNull()) {
+            return new JsonPatch(document, List.of());
+        }
+        if (!(document instanceof ArrayNode list)
+                || !list.valueStream().allMatch(item -> item.isObject() || item.isNull())) {
             throw ApiException.badRequest(
                     "error decoding patch: json: cannot unmarshal object into Go value of type jsonpatch.Patch");
         }
@@ -63,26 +68,24 @@ public final class JsonPatch implements Patch {
             case "remove" -> new Operation.Remove(path);
             case "move" -> new Operation.Move(pointer(item, "from"), path);
             case "copy" -> new Operation.Copy(pointer(item, "from"), path);
-            default -> throw ApiException.badRequest("Unexpected kind: " + name);
+            default -> throw ApiException.unprocessable();
         };
     }
 
     private static Pointer pointer(JsonNode item, String field) {
         if (!item.path(field).isString()) {
-            throw ApiException.badRequest("error decoding patch: operation has no \"%s\"".formatted(field));
+            throw ApiException.unprocessable();
         }
         try {
             return Pointer.parse(item.path(field).stringValue());
         } catch (NotThere e) {
-            throw ApiException.badRequest("error decoding patch: " + e.getMessage());
+            throw ApiException.unprocessable();
         }
     }
 
+    /** An operation without a value sets null. */
     private static JsonNode value(JsonNode item) {
-        if (!item.has("value")) {
-            throw ApiException.badRequest("error decoding patch: operation has no \"value\"");
-        }
-        return item.get("value");
+        return item.has("value") ? item.get("value") : NullNode.getInstance();
     }
 
     @Override

@@ -48,7 +48,7 @@ final class ListMerging {
             int behind = at + 1;
             int found = order.subList(behind, order.size()).indexOf(key);
             if (found < 0) {
-                throw ApiException.badRequest("the order in patch list:\n%s\n doesn't match %s list:\n%s\n"
+                throw ApiException.unclassified("The order in patch list:\n%s\n doesn't match %s list:\n%s\n"
                         .formatted(changes, "$setElementOrder", order));
             }
             at = behind + found;
@@ -85,7 +85,7 @@ final class ListMerging {
         if (element instanceof ObjectNode object && object.has(shape.mergeKey())) {
             return object.get(shape.mergeKey());
         }
-        throw ApiException.badRequest(
+        throw ApiException.unclassified(
                 "map: %s does not contain declared merge key: %s".formatted(element, shape.mergeKey()));
     }
 

@@ -47,7 +47,7 @@ final class StrategicMerge {
             case ObjectNode object ->
                 objects(original instanceof ObjectNode present ? present : Tree.object(), object, shape);
             case ArrayNode list ->
-                shape.isMergedList()
+                shape.isMergedList() && (original.isArray() || !shape.mergeKey().isEmpty())
                         ? ListMerging.merge(original instanceof ArrayNode present ? present : Tree.array(), list, shape)
                         : withoutDirectives(list);
             default -> change;

@@ -1,6 +1,7 @@
 package io.kvorum.apimachinery.patch;
 
 import io.kvorum.apimachinery.status.ApiException;
+import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.type.Catalogue;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
@@ -21,7 +22,7 @@ public final class StrategicMergePatch implements Patch {
      * @throws ApiException 400 when the patch is not an object
      */
     public static StrategicMergePatch of(JsonNode document, Catalogue catalogue, String schema) {
-        if (document instanceof ObjectNode object) {
+        if ((document.isNull() ? Tree.object() : document) instanceof ObjectNode object) {
             WholeNumbers.in(object);
             return new StrategicMergePatch(object, MergeShape.of(catalogue, schema));
         }

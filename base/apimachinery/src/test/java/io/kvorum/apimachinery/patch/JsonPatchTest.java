@@ -80,12 +80,13 @@ final class JsonPatchTest {
     }
 
     @Test
-    void aMalformedPatchIsABadRequest() {
+    void aMalformedPatchIsRejected() {
         assertThatThrownBy(() -> JsonPatch.of(operations("{}")))
                 .isInstanceOfSatisfying(
                         ApiException.class, e -> assertThat(e.status().code()).isEqualTo(400));
         assertThatThrownBy(() -> JsonPatch.of(operations("[{'op':'jump','path':'/a'}]")))
-                .hasMessage("Unexpected kind: jump");
+                .isInstanceOfSatisfying(
+                        ApiException.class, e -> assertThat(e.status().code()).isEqualTo(422));
     }
 
     @Test

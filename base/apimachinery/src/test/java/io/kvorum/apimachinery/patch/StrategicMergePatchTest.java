@@ -122,7 +122,7 @@ final class StrategicMergePatchTest {
                                 "{}",
                                 "{'$setElementOrder/containers':[{'name':'a'},{'name':'b'}],'containers':[{'name':'b'},{'name':'a'}]}"))
                 .isInstanceOf(ApiException.class)
-                .hasMessageContaining("the order in patch list");
+                .hasMessageContaining("The order in patch list");
     }
 
     @Test

@@ -49,6 +49,11 @@ final class AdmissionGate implements Gate {
     }
 
     @Override
+    public void warn(String text) {
+        call.warn(text);
+    }
+
+    @Override
     public void checkSize(int bytes, int oldBytes) {
         call.memory().server().admit(call.info(), bytes, oldBytes);
     }

@@ -6,13 +6,13 @@ import io.kvorum.apimachinery.codec.JsonText;
 import io.kvorum.apimachinery.codec.MetadataOnly;
 import io.kvorum.apimachinery.codec.Representation;
 import io.kvorum.apimachinery.protobuf.ProtobufCodec;
+import io.kvorum.apimachinery.status.ApiException;
 import io.kvorum.apimachinery.status.ApiStatus;
 import io.kvorum.apimachinery.table.IncludeObject;
 import io.kvorum.apimachinery.table.Layout;
 import io.kvorum.apimachinery.table.Tables;
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.model.MappedList;
-import io.kvorum.model.Revision;
 import io.kvorum.registry.ObjectFormat;
 import io.kvorum.registry.ObjectList;
 import io.kvorum.registry.Registry;
@@ -57,6 +57,10 @@ final class Answers {
     /** An object that is not stored in this form, such as a Scale. */
     void tree(Call call, int code, ObjectNode object) throws IOException {
         Accepted accepted = call.accepted();
+        if (accepted.representation() == Representation.METADATA_LIST) {
+            throw ApiException.notAcceptable(
+                    "you requested PartialObjectMetadataList, but the requested object is not a list");
+        }
         ObjectNode shown = switch (accepted.representation()) {
             case OBJECT -> object;
             case TABLE -> tables.of(columns(call), object, include(call), accepted.metaVersion());
@@ -126,8 +130,8 @@ final class Answers {
         objects(call, list.items(), metadata(list));
     }
 
-    void deleted(Call call, List<StoredObject> objects, Revision revision) throws IOException {
-        objects(call, objects, Tree.object().put("resourceVersion", revision.toString()));
+    void deleted(Call call, List<StoredObject> objects, ObjectList selected) throws IOException {
+        objects(call, objects, metadata(selected));
     }
 
     private void objects(Call call, List<StoredObject> stored, ObjectNode metadata) throws IOException {
@@ -146,6 +150,9 @@ final class Answers {
     /** Sends a list one item at a time, in any representation. */
     void trees(Call call, List<ObjectNode> items, ObjectNode metadata) throws IOException {
         Accepted accepted = call.accepted();
+        if (accepted.representation() == Representation.METADATA) {
+            throw ApiException.notAcceptable("you requested PartialObjectMetadata, but the requested object is a list");
+        }
         String version = accepted.metaVersion();
         ListResponse response = new ListResponse(call, isPretty(call, accepted));
         switch (accepted.representation()) {

@@ -1,8 +1,10 @@
 package io.kvorum.apiserver.handle;
 
+import io.kvorum.apimachinery.codec.Target;
 import io.kvorum.apimachinery.status.ApiException;
 import io.kvorum.apimachinery.status.ApiStatus;
 import io.kvorum.apimachinery.tree.Tree;
+import io.kvorum.apimachinery.type.GroupVersionKind;
 import io.kvorum.apimachinery.type.GroupVersionResource;
 import io.kvorum.apiserver.admission.AdmissionRequest.Operation;
 import io.kvorum.registry.Gate;
@@ -20,6 +22,9 @@ final class Bindings {
     private static final GroupVersionResource PODS = new GroupVersionResource("", "v1", "pods");
     private static final GroupVersionResource BINDING = new GroupVersionResource("", "v1", "pods/binding");
 
+    private static final Target BODY =
+            Target.of(new GroupVersionKind("", "v1", "Binding"), "io.k8s.api.core.v1.Binding");
+
     private final Registry registry;
     private final Bodies bodies;
     private final Answers answers;
@@ -34,7 +39,7 @@ final class Bindings {
 
     /** @param nameInUrl empty when the binding itself names the pod */
     void bind(Call call, String nameInUrl) throws IOException {
-        ObjectNode binding = bodies.loose(call);
+        ObjectNode binding = bodies.object(call, BODY);
         String name = Tree.text(binding, "metadata", "name");
         if (!nameInUrl.isEmpty() && !nameInUrl.equals(name)) {
             throw ApiException.badRequest("name in URL does not match name in Binding object");

@@ -2,15 +2,11 @@ package io.kvorum.apiserver.handle;
 
 import io.kvorum.apimachinery.codec.Decoded;
 import io.kvorum.apimachinery.codec.Encoding;
+import io.kvorum.apimachinery.codec.FieldValidation;
 import io.kvorum.apimachinery.codec.Limits;
 import io.kvorum.apimachinery.codec.Negotiation;
 import io.kvorum.apimachinery.codec.ObjectCodec;
 import io.kvorum.apimachinery.codec.Target;
-import io.kvorum.apimachinery.patch.JsonPatch;
-import io.kvorum.apimachinery.patch.MergePatch;
-import io.kvorum.apimachinery.patch.Patch;
-import io.kvorum.apimachinery.patch.PatchType;
-import io.kvorum.apimachinery.patch.StrategicMergePatch;
 import io.kvorum.apimachinery.status.ApiException;
 import io.kvorum.apimachinery.status.ApiStatus.Cause;
 import io.kvorum.apimachinery.tree.Tree;
@@ -29,21 +25,16 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Reads what requests carry: objects, patches, options; any thread. */
+/** Reads what requests carry: objects and options; any thread. */
 final class Bodies {
-    private static final List<PatchType> PATCHES =
-            List.of(PatchType.JSON, PatchType.MERGE, PatchType.STRATEGIC, PatchType.APPLY);
-    private static final List<PatchType> WITHOUT_STRATEGIC = List.of(PatchType.JSON, PatchType.MERGE, PatchType.APPLY);
-
-    private final Catalogue catalogue;
     private final ObjectCodec codec;
 
     Bodies(Catalogue catalogue) {
-        this.catalogue = catalogue;
+
         this.codec = new ObjectCodec(catalogue, Limits.UPSTREAM);
     }
 
-    private static byte[] read(Call call) throws IOException {
+    static byte[] read(Call call) throws IOException {
         try (InputStream body = call.exchange().body()) {
             byte[] bytes = body.readNBytes(RequestCosts.FREE_BODY_BYTES);
             if (bytes.length == RequestCosts.FREE_BODY_BYTES) {
@@ -74,112 +65,67 @@ final class Bodies {
     }
 
     /** A short body can decode to a large tree. */
-    private static <T extends JsonNode> T reserved(Call call, T tree) {
+    static <T extends JsonNode> T reserved(Call call, T tree) {
         call.memory().work().require(RequestCosts.ofTrees(tree, null));
         return tree;
     }
 
     /** The body as an object of the resource's kind; warns of what it does not know. */
     ObjectNode object(Call call) throws IOException {
+        return object(call, Target.of(call.type()));
+    }
+
+    /** The body as an object of another kind, such as a Binding. */
+    ObjectNode object(Call call, Target target) throws IOException {
         Encoding encoding = Negotiation.body(call.header("Content-Type"));
-        Decoded decoded = codec.decode(read(call), encoding, Target.of(call.type()), call.fieldValidation());
+        byte[] body = read(call);
+        WriteParameters.check(call);
+        Decoded decoded = codec.decode(body, encoding, target, call.fieldValidation());
         call.warn(decoded.warnings());
         return reserved(call, decoded.object());
-    }
-
-    /** The body as an object of some other kind, such as a Binding. */
-    ObjectNode loose(Call call) throws IOException {
-        JsonNode body = codec.parse(read(call), Negotiation.body(call.header("Content-Type")));
-        if (body instanceof ObjectNode object) {
-            return reserved(call, object);
-        }
-        throw ApiException.badRequest("the body of the request must be a JSON object");
-    }
-
-    /** Brings a patched object into the form of its kind. */
-    Decoded conform(Call call, ObjectNode patched) {
-        return codec.conform(patched, Target.of(call.type()), call.fieldValidation());
-    }
-
-    /** @param schema of what is patched */
-    Patch patch(Call call, String schema) throws IOException {
-        PatchType type = patchType(call);
-        if (type == PatchType.APPLY) {
-            throw ApiException.unsupportedMediaType("server-side apply is not served here; apply the object itself");
-        }
-        if (call.exchange().query().flag("force")) {
-            throw patchOption("FieldValueForbidden", "Forbidden: may not be specified for non-apply patch", "force");
-        }
-        JsonNode document = reserved(call, codec.parse(read(call), Encoding.JSON));
-        return switch (type) {
-            case JSON -> JsonPatch.of(document);
-            case STRATEGIC -> StrategicMergePatch.of(document, catalogue, schema);
-            case MERGE, APPLY -> new MergePatch(document);
-        };
-    }
-
-    static boolean isApply(Call call) {
-        return patchType(call) == PatchType.APPLY;
-    }
-
-    private static PatchType patchType(Call call) {
-        return PatchType.of(
-                call.header("Content-Type"), call.kind().takesStrategicMerge() ? PATCHES : WITHOUT_STRATEGIC);
     }
 
     /**
-     * What a server-side apply wants; without a field manager it wants nothing.
+     * The options of a delete, from its body or else from its query.
      *
-     * @param target what the body describes: the resource's kind, or that of a subresource
+     * @param asksForDependents whether {@code orphanDependents} is false, for which a delete that has to wait is answered with 202
      */
-    ObjectNode configuration(Call call, Target target) throws IOException {
-        // read before anything is refused: else HTTP/2 cancels the caller's sending, and with it perhaps the answer
-        byte[] body = read(call);
-        if (call.parameter("fieldManager").isEmpty()) {
-            throw patchOption("FieldValueRequired", "Required value: is required for apply patch", "fieldManager");
-        }
-        Decoded decoded = codec.decode(body, Encoding.YAML, target, call.fieldValidation());
-        ObjectNode metadata = Tree.ensureObject(decoded.object(), "metadata");
-        if (metadata.has("managedFields")) {
-            throw ApiException.badRequest("metadata.managedFields must be nil");
-        }
-        Tree.fill(metadata, "name", call.info().name());
-        if (!call.namespace().isEmpty()) {
-            Tree.fill(metadata, "namespace", call.namespace());
-        }
-        metadata.remove("creationTimestamp");
-        call.warn(decoded.warnings());
-        return reserved(call, decoded.object());
-    }
-
-    private static ApiException patchOption(String reason, String message, String field) {
-        return ApiException.invalid("PatchOptions", "meta.k8s.io", "", List.of(new Cause(reason, message, field)));
-    }
-
-    /** What a delete asks for in its body or else in its query. */
-    record Deletion(DeleteOptions options, boolean isDryRun) {}
+    record Deletion(DeleteOptions options, boolean isDryRun, boolean asksForDependents) {}
 
     Deletion deletion(Call call) throws IOException {
         byte[] bytes = read(call);
-        if (bytes.length == 0) {
-            String grace = call.parameter("gracePeriodSeconds");
-            String propagation = call.parameter("propagationPolicy");
-            Boolean orphans = call.exchange().query().first("orphanDependents").isPresent()
-                    ? call.exchange().query().flag("orphanDependents")
-                    : null;
-            return new Deletion(
-                    new DeleteOptions(
-                            grace.isEmpty() ? null : atLeastAMoment(seconds(grace)),
-                            propagation(propagation, orphans),
-                            "",
-                            ""),
-                    call.isDryRun());
-        }
-        Encoding encoding = Negotiation.body(call.header("Content-Type"));
-        ObjectNode body = codec.decode(bytes, encoding, Target.deleteOptions(), call.fieldValidation())
-                .object();
+        ObjectNode options = bytes.length == 0
+                ? optionsInQuery(call)
+                : optionsInBody(bytes, Negotiation.body(call.header("Content-Type")));
+        List<String> dryRun = Tree.texts(options, "dryRun");
+        WriteParameters.reject(call, WriteParameters.dryRunProblems(dryRun));
         return new Deletion(
-                deleteOptions(body), call.isDryRun() || !body.path("dryRun").isEmpty());
+                deleteOptions(options),
+                call.isDryRun() || !dryRun.isEmpty(),
+                !options.path("orphanDependents").asBoolean(true));
+    }
+
+    private ObjectNode optionsInBody(byte[] body, Encoding encoding) {
+        try {
+            return codec.decode(body, encoding, Target.deleteOptions(), FieldValidation.IGNORE)
+                    .object();
+        } catch (ApiException e) {
+            throw e.status().code() == 400
+                    ? ApiException.unclassified(e.status().message())
+                    : e;
+        }
+    }
+
+    private static ObjectNode optionsInQuery(Call call) {
+        ObjectNode options = Tree.object().put("propagationPolicy", call.parameter("propagationPolicy"));
+        call.number("gracePeriodSeconds").ifPresent(seconds -> options.put("gracePeriodSeconds", seconds));
+        if (call.exchange().query().first("orphanDependents").isPresent()) {
+            options.put("orphanDependents", call.exchange().query().flag("orphanDependents"));
+        }
+        options.putObject("preconditions")
+                .put("uid", call.parameter("uid"))
+                .put("resourceVersion", call.parameter("resourceVersion"));
+        return options;
     }
 
     static DeleteOptions deleteOptions(JsonNode body) {
@@ -223,13 +169,5 @@ final class Bodies {
     /** Upstream reads a negative time as a second. At once would be without waiting for the containers' end. */
     private static long atLeastAMoment(long seconds) {
         return seconds < 0 ? 1 : seconds;
-    }
-
-    private static long seconds(String text) {
-        try {
-            return Long.parseLong(text);
-        } catch (NumberFormatException e) {
-            throw ApiException.badRequest("gracePeriodSeconds: must be a whole number, got \"" + text + "\"");
-        }
     }
 }

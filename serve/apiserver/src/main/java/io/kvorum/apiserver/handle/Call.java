@@ -7,7 +7,7 @@ import io.kvorum.apimachinery.codec.Negotiation;
 import io.kvorum.apimachinery.protobuf.ProtobufCodec;
 import io.kvorum.apimachinery.selector.Selection;
 import io.kvorum.apimachinery.status.ApiException;
-import io.kvorum.apimachinery.status.ApiStatus.Cause;
+import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.type.ResourceType;
 import io.kvorum.apiserver.admission.Admission;
 import io.kvorum.apiserver.admission.AdmissionContext;
@@ -21,7 +21,9 @@ import io.kvorum.registry.ObjectPath;
 import io.kvorum.registry.Tracking;
 import io.kvorum.registry.WriteOptions;
 import java.util.List;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.node.ObjectNode;
 
 /** One request to one resource, and what can be read off it; used by the request's thread. */
 record Call(
@@ -30,7 +32,6 @@ record Call(
     /** Carries the term of our own controllers and scheduler. */
     private static final String TERM_HEADER = "Kvorum-Term";
 
-    private static final int MAX_MANAGER = 128;
     private static final String ACCOUNT_PREFIX = "system:serviceaccount:";
     /** Upstream's limit for all together; what clients take as headers is not much more. */
     private static final int MOST_WARNING_CHARS = 4096;
@@ -52,12 +53,46 @@ record Call(
         return exchange.query().first(name).orElse("");
     }
 
+    /** @throws ApiException 400 when the parameter is not an integer */
+    OptionalLong number(String name) {
+        String text = parameter(name);
+        try {
+            return exchange.query().first(name).isEmpty()
+                    ? OptionalLong.empty()
+                    : OptionalLong.of(Long.parseLong(text));
+        } catch (NumberFormatException e) {
+            throw ApiException.badRequest("%s: must be a whole number, got \"%s\"".formatted(name, text));
+        }
+    }
+
+    /** @throws ApiException 400 when the object's name or namespace is not that of the URL */
+    void checkName(ObjectNode object) {
+        String namespace = Tree.text(object, "metadata", "namespace");
+        if (type.isNamespaced() && !namespace.isEmpty() && !namespace.equals(namespace())) {
+            throw ApiException.badRequest(
+                    "the namespace of the provided object does not match the namespace sent on the request");
+        }
+        String name = Tree.text(object, "metadata", "name");
+        if (name.isEmpty()) {
+            throw ApiException.badRequest(
+                    "the name of the object (%s based on URL) was undeterminable: name must be provided"
+                            .formatted(info().name()));
+        }
+        if (!name.equals(info().name())) {
+            throw ApiException.badRequest("the name of the object (%s) does not match the name on the URL (%s)"
+                    .formatted(name, info().name()));
+        }
+    }
+
     String header(String name) {
         return exchange.requestHeaders().first(name).orElse("");
     }
 
     Accepted accepted() {
         String accept = header("Accept");
+        if (accept.equals("application/*")) {
+            throw ApiException.notAcceptable("406: Not Acceptable");
+        }
         boolean mayBeProtobuf =
                 accept.contains("protobuf") && ProtobufCodec.builtIn().knows(type.schema());
         return Negotiation.answer(accept, true, mayBeProtobuf);
@@ -69,16 +104,7 @@ record Call(
 
     boolean isDryRun() {
         List<String> values = exchange.query().all("dryRun");
-        for (String value : values) {
-            if (!value.equals("All")) {
-                String text = "Unsupported value: \"%s\": supported values: \"All\"".formatted(value);
-                throw ApiException.invalid(
-                        "CreateOptions",
-                        "meta.k8s.io",
-                        "",
-                        List.of(new Cause("FieldValueNotSupported", text, "dryRun")));
-            }
-        }
+        WriteParameters.reject(this, WriteParameters.dryRunProblems(values));
         return !values.isEmpty();
     }
 
@@ -94,16 +120,6 @@ record Call(
     /** Who comes to own the fields that change: whom the caller names, else its program. */
     FieldManager manager() {
         String name = parameter("fieldManager");
-        if (name.length() > MAX_MANAGER) {
-            throw ApiException.invalid(
-                    "PatchOptions",
-                    "meta.k8s.io",
-                    "",
-                    List.of(new Cause(
-                            "FieldValueTooLong",
-                            "Too long: may not be more than %d bytes".formatted(MAX_MANAGER),
-                            "fieldManager")));
-        }
         return new FieldManager(name.isEmpty() ? program() : name, info().subresource());
     }
 
@@ -111,7 +127,9 @@ record Call(
         String agent = header("User-Agent");
         int end = agent.indexOf('/');
         String program = end < 0 ? agent : agent.substring(0, end);
-        return program.isEmpty() ? "unknown" : program.substring(0, Math.min(MAX_MANAGER, program.length()));
+        return program.isEmpty()
+                ? "unknown"
+                : program.substring(0, Math.min(WriteParameters.MAX_MANAGER_BYTES, program.length()));
     }
 
     /** The term that the caller leads in, if it says one: its write then fails once that term is over. */
@@ -130,11 +148,12 @@ record Call(
         return new AdmissionContext(
                 exchange.responseHeaders().first(RequestInfo.ID_HEADER).orElse(""),
                 new AdmissionContext.Options(isDryRun, parameter("fieldManager"), parameter("fieldValidation")),
-                !isOwnComponent(request.caller().user()));
+                !isOwnComponent());
     }
 
     /** Whether nobody would read a warning: the cluster's own programs write what they must. */
-    private static boolean isOwnComponent(String user) {
+    boolean isOwnComponent() {
+        String user = request.caller().user();
         boolean isOtherAccount = user.startsWith(ACCOUNT_PREFIX) && !user.startsWith(ACCOUNT_PREFIX + "kube-system:");
         return user.startsWith("system:") && !user.equals("system:admin") && !isOtherAccount;
     }

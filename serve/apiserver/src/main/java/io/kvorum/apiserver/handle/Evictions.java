@@ -1,11 +1,13 @@
 package io.kvorum.apiserver.handle;
 
+import io.kvorum.apimachinery.codec.Target;
 import io.kvorum.apimachinery.selector.LabelSelector;
 import io.kvorum.apimachinery.status.ApiException;
 import io.kvorum.apimachinery.status.ApiStatus;
 import io.kvorum.apimachinery.status.ApiStatus.Cause;
 import io.kvorum.apimachinery.status.ApiStatus.Details;
 import io.kvorum.apimachinery.tree.Tree;
+import io.kvorum.apimachinery.type.GroupVersionKind;
 import io.kvorum.apimachinery.type.GroupVersionResource;
 import io.kvorum.apimachinery.type.ResourceType;
 import io.kvorum.apiserver.admission.AdmissionRequest.Operation;
@@ -30,6 +32,10 @@ import tools.jackson.databind.node.ObjectNode;
 final class Evictions {
     private static final GroupVersionResource BUDGETS =
             new GroupVersionResource("policy", "v1", "poddisruptionbudgets");
+    /** Clients also send it as policy/v1beta1. */
+    private static final Target EVICTION =
+            new Target(new GroupVersionKind("policy", "v1", "Eviction"), "io.k8s.api.policy.v1.Eviction", true);
+
     private static final Set<String> PHASES_WITHOUT_BUDGET = Set.of("Succeeded", "Failed", "Pending");
     /** How long the budget's controller may need to look at a budget that was just changed. */
     private static final int COUNTING_SECONDS = 10;
@@ -51,11 +57,10 @@ final class Evictions {
     }
 
     void evict(Call call) throws IOException {
-        ObjectNode eviction = bodies.loose(call);
+        ObjectNode eviction = bodies.object(call, EVICTION);
         boolean isDryRun = call.isDryRun()
                 || !Tree.list(eviction, "deleteOptions", "dryRun").isEmpty();
-        Tree.fill(eviction, "kind", "Eviction");
-        Tree.fill(eviction, "apiVersion", "policy/v1");
+
         new AdmissionGate(call, Operation.CREATE, isDryRun).admit(eviction);
         if (!Tree.text(eviction, "metadata", "name").equals(call.info().name())) {
             throw ApiException.badRequest("name in URL does not match name in Eviction object");

@@ -19,6 +19,7 @@ import io.kvorum.registry.WatchOptions;
 import io.kvorum.registry.WatchOptions.InitialEvents;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -55,8 +56,9 @@ final class Reading {
     }
 
     void list(Call call) throws IOException {
+        var _ = call.number("timeoutSeconds"); // only validated: the request's own time limit applies
         if (call.exchange().query().first("sendInitialEvents").isPresent()) {
-            throw forbidden("sendInitialEvents", "sendInitialEvents is forbidden for list");
+            throw invalid(List.of(forbidden("sendInitialEvents", "sendInitialEvents is forbidden for list")));
         }
         ObjectList list = registry.list(call.type(), options(call));
         call.memory().work().await(RequestCosts.ofResponse(list.items().largestBytes()));
@@ -74,12 +76,7 @@ final class Reading {
     }
 
     private static long number(Call call, String name) {
-        String text = call.parameter(name);
-        try {
-            return text.isEmpty() ? 0 : Math.max(0, Long.parseLong(text));
-        } catch (NumberFormatException e) {
-            throw ApiException.badRequest("%s: must be a whole number, got \"%s\"".formatted(name, text));
-        }
+        return Math.max(0, call.number(name).orElse(0));
     }
 
     void watch(Call call) throws IOException {
@@ -99,29 +96,41 @@ final class Reading {
     }
 
     private static InitialEvents initialEvents(Call call) {
-        String match = call.parameter("resourceVersionMatch");
-        Optional<String> asked = call.exchange().query().first("sendInitialEvents");
-        if (asked.isEmpty()) {
-            if (!match.isEmpty()) {
-                throw forbidden(
-                        "resourceVersionMatch",
-                        "resourceVersionMatch is forbidden for watch unless sendInitialEvents is provided");
-            }
-            return InitialEvents.AS_THE_VERSION_SAYS;
+        String field = "resourceVersionMatch";
+        String match = call.parameter(field);
+        boolean isAsked = call.exchange().query().first("sendInitialEvents").isPresent();
+        List<Cause> causes = new ArrayList<>();
+        if (isAsked && !match.equals("NotOlderThan")) {
+            causes.add(forbidden(field, "sendInitialEvents requires setting resourceVersionMatch to NotOlderThan"));
         }
-        if (!match.equals("NotOlderThan")) {
-            throw forbidden(
-                    "resourceVersionMatch", "sendInitialEvents requires setting resourceVersionMatch to NotOlderThan");
+        if (!match.isEmpty() && !isAsked) {
+            causes.add(forbidden(
+                    field, "resourceVersionMatch is forbidden for watch unless sendInitialEvents is provided"));
+        }
+        if (!match.isEmpty() && !match.equals("NotOlderThan")) {
+            causes.add(new Cause(
+                    "FieldValueNotSupported",
+                    "Unsupported value: \"%s\": supported values: \"NotOlderThan\"".formatted(match),
+                    field));
+        }
+        if (!match.isEmpty() && !call.parameter("continue").isEmpty()) {
+            causes.add(forbidden(field, "resourceVersionMatch is forbidden when continue is provided"));
+        }
+        if (!causes.isEmpty()) {
+            throw invalid(causes);
+        }
+        if (!isAsked) {
+            return InitialEvents.AS_THE_VERSION_SAYS;
         }
         return call.exchange().query().flag("sendInitialEvents") ? InitialEvents.ALWAYS : InitialEvents.NEVER;
     }
 
-    private static ApiException forbidden(String field, String why) {
-        return ApiException.invalid(
-                "ListOptions",
-                "meta.k8s.io",
-                "",
-                List.of(new Cause("FieldValueForbidden", "Forbidden: " + why, field)));
+    private static Cause forbidden(String field, String why) {
+        return new Cause("FieldValueForbidden", "Forbidden: " + why, field);
+    }
+
+    private static ApiException invalid(List<Cause> causes) {
+        return ApiException.invalid("ListOptions", "meta.k8s.io", "", causes);
     }
 
     private EventEncoding encoding(Call call) {

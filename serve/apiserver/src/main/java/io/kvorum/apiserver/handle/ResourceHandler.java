@@ -1,8 +1,10 @@
 package io.kvorum.apiserver.handle;
 
+import io.kvorum.apimachinery.codec.Representation;
 import io.kvorum.apimachinery.status.ApiException;
 import io.kvorum.apimachinery.status.ApiStatus;
 import io.kvorum.apimachinery.table.Tables;
+import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apiserver.admission.Admission;
 import io.kvorum.apiserver.authz.Authorized;
 import io.kvorum.apiserver.memory.Reservations;
@@ -13,9 +15,12 @@ import io.kvorum.registry.Registry;
 import java.io.IOException;
 import java.time.InstantSource;
 import java.util.random.RandomGenerator;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The verbs on every resource of the catalogue and its subresources; any thread, a virtual one per request. */
 public final class ResourceHandler {
+    private final Registry registry;
     private final Admission admission;
     private final Delegates delegates;
     private final Reading reading;
@@ -28,6 +33,7 @@ public final class ResourceHandler {
     /** @param chance for the length of watches that name none */
     public ResourceHandler(
             Registry registry, Admission admission, Delegates delegates, InstantSource clock, RandomGenerator chance) {
+        this.registry = registry;
         this.admission = admission;
         this.delegates = delegates;
         this.bodies = new Bodies(registry.kinds());
@@ -35,7 +41,7 @@ public final class ResourceHandler {
         this.answers = new Answers(registry, tables, clock);
         WatchResponder watches = new WatchResponder(registry, chance);
         this.reading = new Reading(registry, answers, tables, watches);
-        this.writing = new Writing(registry, bodies, answers, delegates.creating());
+        this.writing = new Writing(registry, bodies, new Patches(registry), answers, delegates.creating());
         this.components = new ComponentStatuses(registry, answers);
         this.subresources = new Subresources(registry, bodies, answers, writing, reading, delegates, clock);
     }
@@ -56,6 +62,10 @@ public final class ResourceHandler {
     }
 
     private void handle(Call call) throws IOException {
+        if (!call.isOwnComponent()) {
+            call.kind().deprecation().ifPresent(call::warn);
+        }
+        checkPath(call);
         VirtualResource virtual = delegates.virtual().get(call.type().id().qualified());
         if (!call.info().subresource().isEmpty()) {
             subresources.handle(call);
@@ -85,7 +95,25 @@ public final class ResourceHandler {
     }
 
     private void ask(Call call, VirtualResource virtual) throws IOException {
-        answers.tree(call, 201, virtual.create(call.request(), bodies.object(call)));
+        ObjectNode review = bodies.object(call);
+        if (call.accepted().representation() == Representation.TABLE) {
+            throw ApiException.notAcceptable("the resource %s does not support being converted to a Table"
+                    .formatted(call.type().id().qualified()));
+        }
+        ArrayNode owners = registry.managedFieldsOfNew(call.type(), review, call.manager());
+        ObjectNode answer = virtual.create(call.request(), review);
+        if (!owners.isEmpty()) {
+            Tree.ensureObject(answer, "metadata").set("managedFields", owners);
+        }
+        answers.tree(call, 201, answer);
+    }
+
+    private static void checkPath(Call call) {
+        String name = call.info().name();
+        if (name.equals(".") || name.equals("..") || name.contains("%")) {
+            String why = name.contains("%") ? "may not contain '%'" : "may not be '" + name + "'";
+            throw ApiException.badRequest("Name parameter invalid: \"%s\": %s".formatted(name, why));
+        }
     }
 
     private void byVerb(Call call) throws IOException {

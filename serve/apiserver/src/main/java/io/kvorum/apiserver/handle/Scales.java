@@ -1,7 +1,6 @@
 package io.kvorum.apiserver.handle;
 
 import io.kvorum.apimachinery.codec.Target;
-import io.kvorum.apimachinery.patch.Patch;
 import io.kvorum.apimachinery.status.ApiException;
 import io.kvorum.apimachinery.status.ApiStatus.Cause;
 import io.kvorum.apimachinery.table.Column;
@@ -20,8 +19,8 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** The {@code scale} subresource: how many replicas, whatever the kind; any thread. */
 final class Scales {
-    private static final String SCHEMA = "io.k8s.api.autoscaling.v1.Scale";
-    private static final GroupVersionKind SCALE = new GroupVersionKind("autoscaling", "v1", "Scale");
+    private static final Target SCALE =
+            Target.of(new GroupVersionKind("autoscaling", "v1", "Scale"), "io.k8s.api.autoscaling.v1.Scale");
 
     static final Layout COLUMNS = Layout.of(
             row -> row.name()
@@ -35,11 +34,13 @@ final class Scales {
 
     private final Registry registry;
     private final Bodies bodies;
+    private final Patches patches;
     private final Answers answers;
 
-    Scales(Registry registry, Bodies bodies, Answers answers) {
+    Scales(Registry registry, Bodies bodies, Patches patches, Answers answers) {
         this.registry = registry;
         this.bodies = bodies;
+        this.patches = patches;
         this.answers = answers;
     }
 
@@ -47,15 +48,16 @@ final class Scales {
         ObjectNode object = switch (call.info().verb()) {
             case "get" -> registry.tree(call.type(), registry.get(call.path()).object());
             case "update" -> {
-                ObjectNode wanted = bodies.loose(call);
+                ObjectNode wanted = bodies.object(call, SCALE);
+                call.checkName(wanted);
                 yield update(call, current -> scaled(call, current, wanted));
             }
             case "patch" -> {
-                if (Bodies.isApply(call)) {
+                if (Patches.isApply(call)) {
                     yield applied(call);
                 }
-                Patch patch = bodies.patch(call, SCHEMA);
-                yield update(call, current -> scaled(call, current, patch.applyTo(scale(call, current))));
+                Update patch = patches.patch(call, SCALE);
+                yield update(call, current -> scaled(call, current, patch.apply(scale(call, current))));
             }
             default ->
                 throw ApiException.methodNotAllowed(
@@ -71,20 +73,17 @@ final class Scales {
 
     /** What is applied to the scale is applied to the object's own field, where its owner is noted. */
     private ObjectNode applied(Call call) throws IOException {
-        ObjectNode scale = bodies.configuration(call, Target.of(SCALE, SCHEMA));
+        ObjectNode scale = patches.configuration(call, SCALE);
         ObjectNode configuration = Tree.object();
         configuration.put("apiVersion", call.type().groupVersion().apiVersion());
         configuration.put("kind", call.type().kind());
-        configuration.set("metadata", Tree.at(scale, "metadata"));
+        configuration.set(
+                "metadata", Tree.ensureObject(scale, "metadata").retain("name", "namespace", "uid", "resourceVersion"));
         JsonNode replicas = Tree.at(scale, "spec", "replicas");
         if (!replicas.isMissingNode()) {
             call.kind().scale().put(configuration, replicas);
         }
-        Update applying = registry.applying(
-                call.type(),
-                configuration,
-                call.manager(),
-                call.exchange().query().flag("force"));
+        Update applying = patches.apply(call, configuration);
         return registry.tree(
                 call.type(),
                 registry.update(
@@ -108,7 +107,7 @@ final class Scales {
         }
         call.kind().scale().put(current, current.numberNode((int) replicas.longValue(0)));
         ObjectNode metadata = Tree.ensureObject(current, "metadata");
-        metadata.remove("resourceVersion");
+
         copy(scale, metadata, "resourceVersion");
         copy(scale, metadata, "uid");
         return current;
@@ -122,6 +121,16 @@ final class Scales {
     }
 
     private static ObjectNode scale(Call call, ObjectNode object) {
-        return call.kind().scale().scale(object);
+        ObjectNode scale = call.kind().scale().scale(object);
+        if (Tree.number(scale, "spec", "replicas") == 0) {
+            Tree.ensureObject(scale, "spec").remove("replicas");
+        }
+        if (Tree.text(scale, "status", "selector").isEmpty()) {
+            Tree.ensureObject(scale, "status").remove("selector");
+        }
+        if (!call.type().isNamespaced()) {
+            Tree.ensureObject(scale, "metadata").remove("namespace");
+        }
+        return scale;
     }
 }

@@ -1,7 +1,9 @@
 package io.kvorum.apiserver.handle;
 
+import io.kvorum.apimachinery.codec.Target;
 import io.kvorum.apimachinery.status.ApiException;
 import io.kvorum.apimachinery.tree.Tree;
+import io.kvorum.apimachinery.type.GroupVersionKind;
 import io.kvorum.apimachinery.type.ResourceType.Subresource;
 import io.kvorum.apiserver.admission.AdmissionRequest.Operation;
 import io.kvorum.apiserver.authn.TokenRequests;
@@ -13,6 +15,10 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** The parts of objects that have URLs of their own; any thread. */
 final class Subresources {
+    private static final Target TOKEN_REQUEST = Target.of(
+            new GroupVersionKind("authentication.k8s.io", "v1", "TokenRequest"),
+            "io.k8s.api.authentication.v1.TokenRequest");
+
     private final Registry registry;
     private final Bodies bodies;
     private final Answers answers;
@@ -37,7 +43,7 @@ final class Subresources {
         this.writing = writing;
         this.reading = reading;
         this.delegates = delegates;
-        this.scales = new Scales(registry, bodies, answers);
+        this.scales = new Scales(registry, bodies, new Patches(registry), answers);
         this.bindings = new Bindings(registry, bodies, answers, clock);
         this.evictions = new Evictions(registry, bodies, answers, clock);
     }
@@ -76,19 +82,23 @@ final class Subresources {
     }
 
     private void token(Call call) throws IOException {
-        ObjectNode tokenRequest = bodies.loose(call);
+        ObjectNode tokenRequest = bodies.object(call, TOKEN_REQUEST);
         ObjectNode account =
                 registry.tree(call.type(), registry.get(call.path()).object());
-        Tree.fill(tokenRequest, "kind", "TokenRequest");
-        Tree.fill(tokenRequest, "apiVersion", "authentication.k8s.io/v1");
+
         Tree.fill(
                 Tree.ensureObject(tokenRequest, "metadata"), "name", call.info().name());
         Tree.fill(Tree.ensureObject(tokenRequest, "spec"), "expirationSeconds", TokenRequests.DEFAULT_SECONDS);
         new AdmissionGate(call, Operation.CREATE, call.isDryRun()).admit(tokenRequest);
-        answers.tree(call, 201, delegates.tokens().issue(call.request(), account, tokenRequest));
+        ObjectNode issued = delegates.tokens().issue(call.request(), account, tokenRequest);
+        Tree.ensureObject(issued, "spec").putIfAbsent("boundObjectRef", issued.nullNode());
+        answers.tree(call, 201, issued);
     }
 
     private void connect(Call call) throws IOException {
+        if (call.info().subresource().equals("log")) {
+            LogParameters.check(call);
+        }
         ObjectNode target = registry.tree(call.type(), registry.get(call.path()).object());
         if (!call.info().subresource().equals("log")) {
             admitConnection(call);

@@ -1,8 +1,6 @@
 package io.kvorum.apiserver.handle;
 
-import io.kvorum.apimachinery.codec.Decoded;
 import io.kvorum.apimachinery.codec.Target;
-import io.kvorum.apimachinery.patch.Patch;
 import io.kvorum.apimachinery.status.ApiException;
 import io.kvorum.apimachinery.status.ApiStatus;
 import io.kvorum.apimachinery.tree.Tree;
@@ -16,20 +14,23 @@ import io.kvorum.registry.Update;
 import io.kvorum.registry.WriteOptions;
 import io.kvorum.registry.cache.StoredObject;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import tools.jackson.databind.node.ObjectNode;
 
 /** The verbs that change objects; any thread. */
 final class Writing {
+    private static final int APPLY_TRIES = 4;
+
     private final Registry registry;
     private final Bodies bodies;
+    private final Patches patches;
     private final Answers answers;
     private final CreateRight mayCreate;
 
-    Writing(Registry registry, Bodies bodies, Answers answers, CreateRight mayCreate) {
+    Writing(Registry registry, Bodies bodies, Patches patches, Answers answers, CreateRight mayCreate) {
         this.registry = registry;
         this.bodies = bodies;
+        this.patches = patches;
         this.answers = answers;
         this.mayCreate = mayCreate;
     }
@@ -52,12 +53,22 @@ final class Writing {
                 throw e;
             }
             mayCreate.require(call.request());
-            Tree.ensureObject(object, "metadata").remove("resourceVersion");
+            String uid = Tree.text(object, "metadata", "uid");
+            if (!uid.isEmpty()) {
+                throw ApiException.conflict(
+                        call.type().id(),
+                        call.info().name(),
+                        "Precondition failed: UID in precondition: %s, UID in object meta: ".formatted(uid));
+            }
+            if (!call.isDryRun()) {
+                Tree.ensureObject(object, "metadata").remove("resourceVersion");
+            }
             answers.object(call, 201, create(call, object));
         }
     }
 
     private StoredObject replace(Call call, Part part, ObjectNode object) {
+        call.checkName(object);
         return registry.update(call.path(), part, current -> object.deepCopy(), call.writing(Operation.UPDATE));
     }
 
@@ -71,63 +82,42 @@ final class Writing {
             answers.object(call, 200, replace(call, part, bodies.object(call)));
             return;
         }
-        if (Bodies.isApply(call)) {
+        if (Patches.isApply(call)) {
             apply(call, part);
             return;
         }
-        Patch patch = bodies.patch(call, call.type().schema());
-        List<String> warnings = new ArrayList<>();
-        StoredObject patched = registry.update(
-                call.path(),
-                part,
-                current -> {
-                    Decoded decoded = bodies.conform(call, patch.applyTo(current));
-                    warnings.clear();
-                    warnings.addAll(decoded.warnings());
-                    return decoded.object();
-                },
-                call.writing(Operation.UPDATE));
-        call.warn(warnings);
-        answers.object(call, 200, patched);
+        Update patch = patches.patch(call, Target.of(call.type()));
+        answers.object(call, 200, registry.update(call.path(), part, patch, call.writing(Operation.UPDATE)));
     }
 
+    /** Creates the object if it is missing; if another request creates it first, applies to that one. */
     private void apply(Call call, Part part) throws IOException {
-        ObjectNode configuration = bodies.configuration(call, Target.of(call.type()));
-        switch (part) {
-            case OBJECT, SERVER -> {
-                if (call.type().hasStatus()) {
-                    configuration.remove("status");
+        Update applying = patches.apply(call, patches.configuration(call, Target.of(call.type())));
+        for (int tries = 1; ; tries++) {
+            try {
+                WriteOptions options = call.writing(Operation.UPDATE).tracked(new Tracking.Given());
+                answers.object(call, 200, registry.update(call.path(), part, applying, options));
+                return;
+            } catch (ApiException e) {
+                if (!e.status().reason().equals("NotFound") || part != Part.OBJECT) {
+                    throw e;
                 }
             }
-            case STATUS, APPROVAL -> configuration.retain("apiVersion", "kind", "metadata", "status");
-            case FINALIZE, EPHEMERAL_CONTAINERS, RESIZE ->
-                configuration.retain("apiVersion", "kind", "metadata", "spec");
-        }
-        Update applying = registry.applying(
-                call.type(),
-                configuration,
-                call.manager(),
-                call.exchange().query().flag("force"));
-        WriteOptions changing = call.writing(Operation.UPDATE).tracked(new Tracking.Given());
-        try {
-            answers.object(call, 200, registry.update(call.path(), part, applying, changing));
-        } catch (ApiException e) {
-            boolean isMissing = e.status().reason().equals("NotFound");
-            if (!isMissing || part != Part.OBJECT) {
-                throw e;
+            try {
+                answers.object(call, 201, createByApply(call, applying));
+                return;
+            } catch (ApiException e) {
+                if (!e.status().reason().equals("AlreadyExists") || tries == APPLY_TRIES) {
+                    throw e;
+                }
             }
-            answers.object(call, 201, applyAnew(call, applying));
         }
     }
 
-    private StoredObject applyAnew(Call call, Update applying) {
+    private StoredObject createByApply(Call call, Update applying) {
         ObjectNode object = applying.apply(Tree.object());
-        String name = Tree.text(object, "metadata", "name");
-        if (!name.equals(call.info().name())) {
-            throw ApiException.badRequest("the name of the object (%s) does not match the name on the URL (%s)"
-                    .formatted(name, call.info().name()));
-        }
         mayCreate.require(call.request());
+        Tree.ensureObject(object, "metadata").remove("resourceVersion");
         return registry.create(
                 call.type(),
                 call.namespace(),
@@ -136,15 +126,26 @@ final class Writing {
     }
 
     void delete(Call call) throws IOException {
-        Bodies.Deletion deletion = bodies.deletion(call);
+        Bodies.Deletion deletion = deletion(call);
         Deleted deleted =
                 registry.delete(call.path(), deletion.options(), call.writing(Operation.DELETE, deletion.isDryRun()));
         if (!deleted.isGone() || call.type().returnsDeleted()) {
-            answers.object(call, 200, deleted.object());
+            answers.object(call, !deleted.isGone() && deletion.asksForDependents() ? 202 : 200, deleted.object());
         } else {
             ObjectNode metadata = registry.format(call.type()).metadata(deleted.object());
             answers.status(call, success(call, call.info().name(), metadata));
         }
+    }
+
+    private Bodies.Deletion deletion(Call call) throws IOException {
+        Bodies.Deletion deletion = bodies.deletion(call);
+        if (call.type().id().qualified().equals("jobs.batch")
+                && deletion.options().propagation().isEmpty()) {
+            call.warn(
+                    "child pods are preserved by default when jobs are deleted; set propagationPolicy=Background to remove them or set"
+                            + " propagationPolicy=Orphan to suppress this warning");
+        }
+        return deletion;
     }
 
     static ApiStatus success(Call call, String name, ObjectNode object) {
@@ -158,7 +159,7 @@ final class Writing {
     }
 
     void deleteCollection(Call call) throws IOException {
-        Bodies.Deletion deletion = bodies.deletion(call);
+        Bodies.Deletion deletion = deletion(call);
         ObjectList list = registry.list(call.type(), Reading.options(call));
         // who wants everything deleted means what cannot be read as well, or a namespace would leave it behind
         List<StoredObject> deleted = registry.delete(
@@ -167,6 +168,6 @@ final class Writing {
                 call.selection().isEverything(),
                 deletion.options(),
                 () -> call.writing(Operation.DELETE, deletion.isDryRun()));
-        answers.deleted(call, deleted, list.revision());
+        answers.deleted(call, deleted, list);
     }
 }

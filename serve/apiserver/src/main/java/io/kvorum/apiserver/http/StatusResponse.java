@@ -33,7 +33,7 @@ public final class StatusResponse {
         String accept = exchange.requestHeaders().first("Accept").orElse("");
         try {
             return accept.contains("protobuf")
-                    && Negotiation.answer(accept, true, true).encoding() == Encoding.PROTOBUF;
+                    && Negotiation.answer(accept, false, true).encoding() == Encoding.PROTOBUF;
         } catch (ApiException e) {
             return false;
         }

@@ -1,5 +1,6 @@
 package io.kvorum.apiserver.http;
 
+import io.kvorum.apimachinery.status.ApiException;
 import io.kvorum.http.Exchange;
 import io.kvorum.model.GoDuration;
 import java.time.Duration;
@@ -24,6 +25,15 @@ public final class TimeLimit implements AutoCloseable {
         this.clock = new ScheduledThreadPoolExecutor(
                 1, Thread.ofPlatform().daemon().name("request-time-limit").factory());
         clock.setRemoveOnCancelPolicy(true);
+    }
+
+    /** @throws ApiException 400 when the parameter {@code timeout} is no duration */
+    public static void checkParameter(RequestInfo request, Exchange exchange) {
+        String text = exchange.query().first("timeout").orElse("");
+        if (!text.isEmpty() && !LongRunning.is(request) && GoDuration.read(text).isEmpty()) {
+            throw ApiException.badRequest(
+                    "invalid timeout specified in the request URL - time: invalid duration \"%s\"".formatted(text));
+        }
     }
 
     /** Starts the clock for the current thread's request; one that may run long gets none. Close it with the answer. */

@@ -91,6 +91,9 @@ public final class RoutingTable {
         if (request.subresource().equals("proxy")) {
             return true;
         }
+        if (method.equals("HEAD")) {
+            return false;
+        }
         if (!request.subresource().isEmpty()) {
             return type.subresource(request.subresource())
                     .filter(subresource -> subresource.verbs().contains(verb))

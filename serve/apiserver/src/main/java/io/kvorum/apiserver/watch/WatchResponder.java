@@ -18,6 +18,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -55,6 +56,14 @@ public final class WatchResponder {
         ObjectFormat format = registry.format(type);
         boolean isConverted = format.isConvertedElsewhere() && !encoding.isOfMetadata();
         EventWriter writer = writer(format, encoding);
+        ObjectFormat converter = isConverted ? format : null;
+        if (!registry.awaitVersion(options.resourceVersion(), Duration.ZERO)) {
+            try (EventStream out = open(exchange, writer)) {
+                out.flush();
+                awaitWatch(type, options, deadline, out, watch -> new Stream(watch, terms, converter, out));
+            }
+            return;
+        }
         ObjectWatch watch;
         try {
             watch = registry.watch(type, options);
@@ -63,13 +72,42 @@ public final class WatchResponder {
                 throw e;
             }
             try (EventStream out = open(exchange, writer)) {
-                out.error(e.status());
-                out.flush();
+                fail(out, e);
             }
             return;
         }
         try (EventStream out = open(exchange, writer)) {
-            new Stream(watch, terms, isConverted ? format : null, out).run(deadline);
+            new Stream(watch, terms, converter, out).run(deadline);
+        }
+    }
+
+    /**
+     * A watch from a resourceVersion that this server has not seen yet is open and silent until it has. One that asks for initial events
+     * fails soon, as a list does.
+     */
+    private void awaitWatch(
+            ResourceType type,
+            WatchOptions options,
+            long deadline,
+            EventStream out,
+            Function<ObjectWatch, Stream> stream)
+            throws IOException {
+        try {
+            if (options.initialEvents() == WatchOptions.InitialEvents.ALWAYS
+                    || registry.awaitVersion(
+                            options.resourceVersion(), Duration.ofNanos(deadline - System.nanoTime()))) {
+                stream.apply(registry.watch(type, options)).run(deadline);
+            }
+        } catch (ApiException e) {
+            fail(out, e);
+        }
+    }
+
+    /** A server that stops or is overloaded sends no error, so that the client resumes from where it is. */
+    private static void fail(EventStream out, ApiException failure) throws IOException {
+        if (failure.status().code() != 503 && failure.status().code() != 429) {
+            out.error(failure.status());
+            out.flush();
         }
     }
 
@@ -110,11 +148,7 @@ public final class WatchResponder {
                 out.flush();
                 follow(deadline);
             } catch (ApiException e) {
-                // A server that stops or is overloaded lets the watcher resume from where it is.
-                if (e.status().code() != 503 && e.status().code() != 429) {
-                    out.error(e.status());
-                    out.flush();
-                }
+                fail(out, e);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
             }
