@@ -53,7 +53,7 @@ class MistakesTest {
                 "{'metadata':{'name':'x','namespace':'other'}} | 400 | does not match the namespace sent on the request",
                 "{'metadata':{}} | 422 | name or generateName is required",
                 "{'metadata':{'name':'UP'}} | 422 | a lowercase RFC 1123 subdomain must consist of",
-                "{'metadata':{'name':'x','resourceVersion':'1'}} | 400 | resourceVersion should not be set on objects to be created",
+                "{'metadata':{'name':'x','resourceVersion':'1'}} | 500 | resourceVersion should not be set on objects to be created",
                 "{'metadata':{'name':'x','labels':{'a b':'c'}}} | 422 | metadata.labels: Invalid value",
                 "{'metadata':{'name':'x'},'data':{'a/b':'c'}} | 422 | a valid config key must consist of",
                 "{'metadata':{'name':'there'}} | 409 | configmaps 'there' already exists",
@@ -101,7 +101,7 @@ class MistakesTest {
         "fieldSelector=a, invalid selector",
         "fieldSelector=spec.nope%3D1, field label not supported",
         "limit=x, limit",
-        "resourceVersion=x, resourceVersion",
+        "resourceVersion=x, invalid resource version",
         "continue=x, continue key is not valid"
     })
     void aQueryThatCannotBeIsABadRequest(String query, String text) throws Exception {

@@ -195,8 +195,9 @@ class ServerSideApplyTest {
     @Test
     void anApplyNeedsAManagerAndBringsNoOwners() throws Exception {
         Answer nameless = apply(MAPS + "/x", "{'apiVersion':'v1','kind':'ConfigMap'}");
-        Answer owning =
-                apply(MAPS + "/x?fieldManager=a", "{'metadata':{'name':'x','managedFields':[{'manager':'m'}]}}");
+        Answer owning = apply(
+                MAPS + "/x?fieldManager=a",
+                "{'apiVersion':'v1','kind':'ConfigMap','metadata':{'name':'x','managedFields':[{'manager':'m'}]}}");
         Answer unforced = admin.patch(MAPS + "/x?force=true", "merge", "{}");
 
         assertThat(nameless.code()).isEqualTo(422);
@@ -218,13 +219,17 @@ class ServerSideApplyTest {
                 "{'metadata':{'name':'patches'},'roleRef':{'apiGroup':'rbac.authorization.k8s.io','kind':'Role','name':'patches'},'subjects':[{'apiGroup':'rbac.authorization.k8s.io','kind':'User','name':'carl'}]}");
         apply(MAPS + "/old?fieldManager=anne", "{'data':{'a':'b'}}");
         RunningServer.Client carl = server.client("carl");
-        Answer changed = carl.patch(MAPS + "/old?fieldManager=carl", "apply", "{'data':{'c':'d'}}");
+        Answer changed = carl.patch(MAPS + "/old?fieldManager=carl", "apply", configuration("old"));
         for (int tries = 0; changed.code() == 403 && tries < 1000; tries++) {
-            changed = carl.patch(MAPS + "/old?fieldManager=carl", "apply", "{'data':{'c':'d'}}");
+            changed = carl.patch(MAPS + "/old?fieldManager=carl", "apply", configuration("old"));
         }
 
         assertThat(changed.code()).as(changed.text()).isEqualTo(200);
-        Answer refused = carl.patch(MAPS + "/new?fieldManager=carl", "apply", "{'data':{'c':'d'}}");
+        Answer refused = carl.patch(MAPS + "/new?fieldManager=carl", "apply", configuration("new"));
         assertThat(refused.code()).as(refused.text()).isEqualTo(403);
+    }
+
+    private static String configuration(String name) {
+        return "{'apiVersion':'v1','kind':'ConfigMap','metadata':{'name':'%s'},'data':{'c':'d'}}".formatted(name);
     }
 }

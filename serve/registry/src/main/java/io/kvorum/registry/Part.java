@@ -17,7 +17,7 @@ public enum Part {
     EPHEMERAL_CONTAINERS,
     /** Only the resources of a Pod's containers. */
     RESIZE,
-    /** Only {@code status.conditions} of a CertificateSigningRequest. */
+    /** Only the metadata and {@code status.conditions} of a CertificateSigningRequest. */
     APPROVAL,
     /** Whatever the server itself changes, such as a binding; no new generation. */
     SERVER;
@@ -33,18 +33,15 @@ public enum Part {
             }
             case SERVER -> next;
             case STATUS -> {
-                ObjectNode merged = withVersion(next, old);
+                ObjectNode merged = withMetadata(next, old);
                 replace(merged, next, "status");
-                for (String field : StatusMetadata.FIELDS) {
-                    replace(metadataOf(merged), metadataOf(next), field);
-                }
                 yield merged;
             }
             case FINALIZE -> specField(next, old, "finalizers");
             case EPHEMERAL_CONTAINERS -> specField(next, old, "ephemeralContainers");
             case RESIZE -> resized(next, old);
             case APPROVAL -> {
-                ObjectNode merged = withVersion(next, old);
+                ObjectNode merged = withMetadata(next, old);
                 replace(merged.withObjectProperty("status"), objectAt(next, "status"), "conditions");
                 yield merged;
             }
@@ -83,6 +80,12 @@ public enum Part {
                 .valueStream()
                 .map(container -> container.path("name").asString(""))
                 .toList();
+    }
+
+    private static ObjectNode withMetadata(ObjectNode next, ObjectNode old) {
+        ObjectNode merged = withVersion(next, old);
+        StatusMetadata.FIELDS.forEach(field -> replace(metadataOf(merged), metadataOf(next), field));
+        return merged;
     }
 
     private static ObjectNode withVersion(ObjectNode next, ObjectNode old) {

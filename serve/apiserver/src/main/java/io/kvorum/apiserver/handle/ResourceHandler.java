@@ -1,5 +1,6 @@
 package io.kvorum.apiserver.handle;
 
+import io.kvorum.apimachinery.codec.Normalizer;
 import io.kvorum.apimachinery.codec.Representation;
 import io.kvorum.apimachinery.status.ApiException;
 import io.kvorum.apimachinery.status.ApiStatus;
@@ -100,8 +101,10 @@ public final class ResourceHandler {
             throw ApiException.notAcceptable("the resource %s does not support being converted to a Table"
                     .formatted(call.type().id().qualified()));
         }
+        Normalizer.normalizeRequest(call.type().schema(), review);
         ArrayNode owners = registry.managedFieldsOfNew(call.type(), review, call.manager());
         ObjectNode answer = virtual.create(call.request(), review);
+        Normalizer.normalizeRequest(call.type().schema(), answer);
         if (!owners.isEmpty()) {
             Tree.ensureObject(answer, "metadata").set("managedFields", owners);
         }

@@ -1,5 +1,6 @@
 package io.kvorum.apiserver.handle;
 
+import io.kvorum.apimachinery.codec.Normalizer;
 import io.kvorum.apimachinery.codec.Target;
 import io.kvorum.apimachinery.status.ApiException;
 import io.kvorum.apimachinery.status.ApiStatus.Cause;
@@ -122,15 +123,7 @@ final class Scales {
 
     private static ObjectNode scale(Call call, ObjectNode object) {
         ObjectNode scale = call.kind().scale().scale(object);
-        if (Tree.number(scale, "spec", "replicas") == 0) {
-            Tree.ensureObject(scale, "spec").remove("replicas");
-        }
-        if (Tree.text(scale, "status", "selector").isEmpty()) {
-            Tree.ensureObject(scale, "status").remove("selector");
-        }
-        if (!call.type().isNamespaced()) {
-            Tree.ensureObject(scale, "metadata").remove("namespace");
-        }
+        Normalizer.normalizeRequest(SCALE.schema(), scale);
         return scale;
     }
 }

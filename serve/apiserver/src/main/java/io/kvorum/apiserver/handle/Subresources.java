@@ -1,5 +1,6 @@
 package io.kvorum.apiserver.handle;
 
+import io.kvorum.apimachinery.codec.Normalizer;
 import io.kvorum.apimachinery.codec.Target;
 import io.kvorum.apimachinery.status.ApiException;
 import io.kvorum.apimachinery.tree.Tree;
@@ -91,7 +92,7 @@ final class Subresources {
         Tree.fill(Tree.ensureObject(tokenRequest, "spec"), "expirationSeconds", TokenRequests.DEFAULT_SECONDS);
         new AdmissionGate(call, Operation.CREATE, call.isDryRun()).admit(tokenRequest);
         ObjectNode issued = delegates.tokens().issue(call.request(), account, tokenRequest);
-        Tree.ensureObject(issued, "spec").putIfAbsent("boundObjectRef", issued.nullNode());
+        Normalizer.normalizeRequest(TOKEN_REQUEST.schema(), issued);
         answers.tree(call, 201, issued);
     }
 
