@@ -190,7 +190,7 @@ class TenantIsolationTest {
             api/v1/namespaces/web/services | 'spec':{'externalIPs':['127.0.0.1'],'ports':[{'port':1}]} | may not be in the loopback range
             api/v1/namespaces/web/services | 'spec':{'externalIPs':['169.254.0.1'],'ports':[{'port':1}]} | may not be in the link-local range
             apis/discovery.k8s.io/v1/namespaces/web/endpointslices | 'addressType':'IPv4','endpoints':[{'addresses':['0.0.0.0']}] | may not be unspecified
-            apis/discovery.k8s.io/v1/namespaces/web/endpointslices | 'addressType':'IPv4','endpoints':[],'ports':[{'port':70000}] | must be between 1 and 65535
+            apis/discovery.k8s.io/v1/namespaces/web/endpointslices | 'addressType':'IPv4','endpoints':[{'addresses':['169.254.0.1']}] | may not be in the link-local range
             apis/scheduling.k8s.io/v1/priorityclasses | 'value':2147483647 | maximum allowed value of a user defined priority
             apis/resource.k8s.io/v1/namespaces/web/resourceclaims | 'spec':{'devices':{'requests':[{'name':'r','exactly':{'deviceClassName':'c','adminAccess':true}}]}} | admin access to devices requires
             """)

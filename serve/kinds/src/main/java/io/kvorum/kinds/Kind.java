@@ -33,10 +33,6 @@ public interface Kind extends Strategy {
         return Set.of();
     }
 
-    default boolean isRequiredBySchema() {
-        return !traits().contains(Trait.REQUIRED_BY_RULES);
-    }
-
     /** The dotted paths of fields that never change. */
     default List<String> fixedFields() {
         return List.of();

@@ -2,8 +2,6 @@ package io.kvorum.kinds;
 
 /** What a kind does otherwise than most, where that is a plain yes. */
 public enum Trait {
-    /** Its rules alone say which fields are required, whatever the schema calls so. */
-    REQUIRED_BY_RULES,
     /** Its rules alone validate required fields and enumerations; the schema's are ignored. */
     VALIDATED_BY_RULES,
     /** Its changes are not counted in {@code metadata.generation}. */

@@ -142,7 +142,7 @@ public final class Validation {
 
     private void checkContent(ResourceType type, Kind kind, ObjectNode object, Problems problems) {
         if (!kind.traits().contains(Trait.VALIDATED_BY_RULES)) {
-            schema.check(type.schema(), object, kind.isRequiredBySchema(), problems);
+            schema.check(type.schema(), object, problems);
         }
         kind.rules().check(object, problems);
     }

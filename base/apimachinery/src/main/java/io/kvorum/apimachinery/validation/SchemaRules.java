@@ -18,10 +18,7 @@ import java.util.TreeSet;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/**
- * What the schema alone tells: values of enumerations and required fields. It never looks at metadata (which has its own
- * rules) or status (which the server's own parts write). Custom resources have rules of their own for all of this. Any thread.
- */
+/** Validates required fields and enumerations from the schema, for kinds without complete rules of their own. Thread-safe. */
 public final class SchemaRules {
     private static final Set<String> LEFT_OUT = Set.of("metadata", "status", "apiVersion", "kind");
 
@@ -31,33 +28,33 @@ public final class SchemaRules {
         this.catalogue = catalogue;
     }
 
-    public void check(String schemaName, ObjectNode object, boolean requires, Problems problems) {
+    public void check(String schemaName, ObjectNode object, Problems problems) {
         Optional<ObjectSchema> schema = catalogue.schema(schemaName).filter(each -> each.keeps() == Keeps.VALUES);
         if (schema.isPresent()) {
             for (Field field : schema.get().fields()) {
                 if (!LEFT_OUT.contains(field.name())) {
-                    field(field, object, Place.ROOT, requires, problems);
+                    field(field, object, Place.ROOT, problems);
                 }
             }
         }
     }
 
-    private void object(String schemaName, JsonNode object, Place at, boolean requires, Problems problems) {
+    private void object(String schemaName, JsonNode object, Place at, Problems problems) {
         Optional<ObjectSchema> schema = catalogue.schema(schemaName);
         if (schema.isPresent()) {
             for (Field field : schema.get().fields()) {
-                field(field, object, at, requires, problems);
+                field(field, object, at, problems);
             }
         }
     }
 
-    private void field(Field field, JsonNode object, Place at, boolean requires, Problems problems) {
+    private void field(Field field, JsonNode object, Place at, Problems problems) {
         JsonNode value = object.path(field.name());
         Place here = at.field(field.name());
         if (!value.isMissingNode()) {
-            value(field.type(), value, here, requires, problems);
+            value(field.type(), value, here, problems);
         }
-        if (requires && field.isRequired() && isLacking(field.type(), value)) {
+        if (field.isRequired() && isLacking(field.type(), value)) {
             problems.required(here);
         }
     }
@@ -72,18 +69,18 @@ public final class SchemaRules {
         };
     }
 
-    private void value(FieldType type, JsonNode value, Place at, boolean requires, Problems problems) {
+    private void value(FieldType type, JsonNode value, Place at, Problems problems) {
         switch (type) {
             case Scalar scalar -> enumeration(scalar.allowed(), value, at, problems);
-            case Reference reference -> object(reference.schema(), value, at, requires, problems);
+            case Reference reference -> object(reference.schema(), value, at, problems);
             case ListOf list -> {
                 for (int i = 0; i < value.size(); i++) {
-                    value(list.item(), value.path(i), at.index(i), requires, problems);
+                    value(list.item(), value.path(i), at.index(i), problems);
                 }
             }
             case MapOf map -> {
                 for (Map.Entry<String, JsonNode> entry : value.properties()) {
-                    value(map.value(), entry.getValue(), at.key(entry.getKey()), requires, problems);
+                    value(map.value(), entry.getValue(), at.key(entry.getKey()), problems);
                 }
             }
             case FieldType.Free() -> {}
