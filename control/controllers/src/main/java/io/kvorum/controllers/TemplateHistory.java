@@ -1,11 +1,16 @@
 package io.kvorum.controllers;
 
 import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.LabelSelector;
 import io.fabric8.kubernetes.api.model.PodTemplateSpec;
 import io.fabric8.kubernetes.api.model.apps.ControllerRevision;
 import io.fabric8.kubernetes.api.model.apps.ControllerRevisionBuilder;
+import io.fabric8.kubernetes.api.model.apps.DaemonSet;
+import io.fabric8.kubernetes.api.model.apps.StatefulSet;
+import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.kvorum.client.Informer;
 import io.kvorum.client.Json;
+import io.kvorum.client.LabelSelectors;
 import io.kvorum.client.ObjectApi;
 import io.kvorum.client.ObjectKey;
 import java.util.Comparator;
@@ -13,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
+import tools.jackson.core.JacksonException;
 import tools.jackson.databind.node.ObjectNode;
 
 /** The templates a DaemonSet or StatefulSet has had, as ControllerRevisions. One thread per owner. */
@@ -20,35 +26,31 @@ public final class TemplateHistory {
     public static final String HASH_LABEL = "controller-revision-hash";
 
     private final ObjectApi api;
+    private final Claims claims;
     private final Informer<ControllerRevision> revisions;
 
     public TemplateHistory(ObjectApi api, Informer<ControllerRevision> revisions) {
         this.api = api;
+        this.claims = new Claims(api);
         this.revisions = revisions;
     }
 
     /**
-     * The revision of the present template, made if it is new, renumbered if it was an older one. One that another Kubernetes
-     * recorded has its name from elsewhere, and nothing is rolled out for it.
+     * The revision of the current template, created if it is new and renumbered if it is an older one. Adopts orphaned revisions.
+     * Revisions are found by their template and not by their name, because other releases compute other hashes.
      */
     public ControllerRevision current(HasMetadata owner, PodTemplateSpec template) {
         String hash = PodTemplates.hash(template, null);
         String name = owner.getMetadata().getName() + "-" + hash;
         ObjectKey key = new ObjectKey(owner.getMetadata().getNamespace(), name);
-        List<ControllerRevision> known = of(owner);
+        List<ControllerRevision> known =
+                claims.settle(owner, revisions.claimableBy(owner), revision -> belongsTo(owner, revision));
         long newest =
                 known.stream().mapToLong(ControllerRevision::getRevision).max().orElse(0);
-        Optional<ControllerRevision> found = known.stream()
-                .filter(revision -> revision.getMetadata().getName().equals(name))
-                .findFirst()
-                .or(() -> recorded(known, template))
-                .or(() -> api.find(ControllerRevision.class, key));
+        Optional<ControllerRevision> found =
+                recorded(known, template).or(() -> api.find(ControllerRevision.class, key));
         if (found.isPresent()) {
-            return found.get().getRevision() >= newest
-                    ? found.get()
-                    : api.update(new ControllerRevisionBuilder(found.get())
-                            .withRevision(newest + 1)
-                            .build());
+            return found.get().getRevision() >= newest ? found.get() : renumbered(found.get(), newest + 1);
         }
         ControllerRevision revision = new ControllerRevisionBuilder()
                 .withNewMetadata()
@@ -68,9 +70,24 @@ public final class TemplateHistory {
         return api.create(revision);
     }
 
+    private static boolean belongsTo(HasMetadata owner, ControllerRevision revision) {
+        LabelSelector selector = owner instanceof StatefulSet set
+                ? set.getSpec().getSelector()
+                : ((DaemonSet) owner).getSpec().getSelector();
+        return LabelSelectors.matches(selector, revision.getMetadata().getLabels());
+    }
+
+    /** A patch, because the data is immutable and the model classes do not write it back exactly. */
+    private ControllerRevision renumbered(ControllerRevision revision, long number) {
+        api.mergePatch(ControllerRevision.class, ObjectKey.of(revision), "{\"revision\":%d}".formatted(number));
+        return new ControllerRevisionBuilder(revision).withRevision(number).build();
+    }
+
     private static Optional<ControllerRevision> recorded(List<ControllerRevision> known, PodTemplateSpec template) {
         return known.stream()
-                .filter(revision -> PodTemplates.areEqual(template(revision), template, HASH_LABEL))
+                .filter(revision -> template(revision)
+                        .filter(each -> PodTemplates.areEqual(each, template, HASH_LABEL))
+                        .isPresent())
                 .max(Comparator.comparingLong(ControllerRevision::getRevision));
     }
 
@@ -92,13 +109,20 @@ public final class TemplateHistory {
         return revisions
                 .find(key)
                 .or(() -> api.find(ControllerRevision.class, key))
-                .map(TemplateHistory::template);
+                .flatMap(TemplateHistory::template);
     }
 
-    private static PodTemplateSpec template(ControllerRevision revision) {
-        ObjectNode tree = Json.of(revision).withObject("/data/spec/template");
+    /** Empty if the data, which anyone may have written, holds no template. */
+    private static Optional<PodTemplateSpec> template(ControllerRevision revision) {
+        if (!(Json.of(revision).at("/data/spec/template") instanceof ObjectNode tree)) {
+            return Optional.empty();
+        }
         tree.remove("$patch");
-        return Json.read(tree.toString(), PodTemplateSpec.class);
+        try {
+            return Optional.of(Json.read(tree.toString(), PodTemplateSpec.class));
+        } catch (KubernetesClientException | JacksonException e) {
+            return Optional.empty();
+        }
     }
 
     /** Removes the oldest unused ones beyond the limit. */
