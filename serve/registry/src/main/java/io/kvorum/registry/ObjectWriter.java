@@ -1,7 +1,7 @@
 package io.kvorum.registry;
 
 import io.kvorum.apimachinery.apply.StatusMetadata;
-import io.kvorum.apimachinery.codec.QuantitySpellings;
+import io.kvorum.apimachinery.codec.EquivalentValues;
 import io.kvorum.apimachinery.status.ApiException;
 import io.kvorum.apimachinery.status.ApiStatus;
 import io.kvorum.apimachinery.status.ApiStatus.Cause;
@@ -259,7 +259,7 @@ final class ObjectWriter {
         ObjectNode admitted = part.merged(wanted, old, type.hasStatus());
         ObjectRules.fill(format, admitted);
         if (part != Part.STATUS) {
-            QuantitySpellings.keep(type.schema(), admitted, old);
+            EquivalentValues.keep(type.schema(), admitted, old);
         }
         OwnerReferences.removeDuplicates(admitted, options.gate());
         ArrayNode owners = tracker.track(type, admitted, old, options.tracking());

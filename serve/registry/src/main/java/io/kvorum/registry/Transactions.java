@@ -72,7 +72,7 @@ final class Transactions {
 
     Outcome write(Write write, @Nullable Fence fence) {
         for (int tries = 1; ; tries++) {
-            Sealed sealed = write.value == null ? NOTHING : seal.seal(write.key, write.value);
+            Sealed sealed = write.value == null ? NOTHING : seal.seal(write.key, StoredValue.toStore(write.value));
             Outcome outcome = write(write, sealed, fence);
             boolean isFinal =
                     outcome instanceof Outcome.Written || sealed.compares().isEmpty() || tries >= SEAL_TRIES;

@@ -9,13 +9,13 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * Keeps an update from changing only the spelling of a quantity. Both {@code 1.125} and {@code 1125m} are stored as written, and
- * objects are compared as trees, so replacing one with the other would raise the generation or replace pods. Thread-safe.
+ * Keeps an update from replacing a value with an equivalent one: the quantity {@code 1.125} with {@code 1125m}, or a null list with
+ * an empty one. Objects are compared as trees, so that would raise the generation or replace pods. Thread-safe.
  */
-public final class QuantitySpellings {
-    private QuantitySpellings() {}
+public final class EquivalentValues {
+    private EquivalentValues() {}
 
-    /** Gives each quantity of {@code next} the text that it has in {@code old}, if both have the same canonical form. */
+    /** Gives each value of {@code next} the form that it has in {@code old}, if the two are equivalent. */
     public static void keep(String schema, ObjectNode next, JsonNode old) {
         GoFields.Struct struct = GoFields.BUILT_IN.struct(schema);
         if (struct == null) {
@@ -32,6 +32,9 @@ public final class QuantitySpellings {
     private static JsonNode kept(FieldType type, JsonNode next, JsonNode old) {
         if (old.isMissingNode()) {
             return next;
+        }
+        if (type instanceof FieldType.ListOf && next.isEmpty() && old.isEmpty()) {
+            return old;
         }
         if (type instanceof FieldType.Reference reference && next instanceof ObjectNode object) {
             keep(reference.schema(), object, old);
