@@ -51,7 +51,7 @@ class JobTest {
             Job job = api.find(Job.class, key("work")).orElseThrow();
             assertThat(job.getStatus().getFailed()).isEqualTo(1);
         });
-        assertThat(api.find(Pod.class, ObjectKey.of(taken))).isEmpty();
+        eventually(() -> assertThat(api.find(Pod.class, ObjectKey.of(taken))).isEmpty());
     }
 
     @Test

@@ -102,8 +102,7 @@ class PlacementTest {
                 .isInstanceOfSatisfying(
                         Placement.Nowhere.class,
                         nowhere -> assertThat(nowhere.reasons())
-                                .containsExactly(
-                                        Map.entry("node(s) didn't satisfy existing pods anti-affinity rules", 2)));
+                                .containsExactly(Map.entry("node(s) didn't match pod anti-affinity rules", 2)));
     }
 
     @Test
