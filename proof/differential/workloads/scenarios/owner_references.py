@@ -63,7 +63,8 @@ def namespace_waits_for_finalizers(c):
     config_map(c, "held", finalizers=["a.example/b"])
     c.afterwards(lambda: finalize(c, "held"))
     c.delete("Namespace", c.namespace)
-    namespace = c.wait_for("Namespace", c.namespace, lambda thing: condition(thing, "NamespaceFinalizersRemaining").get("status") == "True")
+    # The namespaces of other scenarios may be ahead in the controller's queue.
+    namespace = c.wait_for("Namespace", c.namespace, lambda thing: condition(thing, "NamespaceFinalizersRemaining").get("status") == "True", 300)
     c.observe("conditions", [[condition(namespace, name).get(key) for key in ("status", "reason", "message")]
                              for name in ("NamespaceContentRemaining", "NamespaceFinalizersRemaining", "NamespaceDeletionContentFailure")])
     finalize(c, "held")

@@ -119,6 +119,8 @@ def affinities(c, pool):
     c.observe("anti-affinity", pool.place("far", {"affinity": {"podAntiAffinity": {REQUIRED: [term(HOST, role="db"), term(HOST, role="cache")]}}}))
     c.observe("anti-affinity of an existing pod", pool.place("late", labels={"role": "db"}, on="a"))
     c.observe("anti-affinity not met", pool.place("apart", {"affinity": {"podAntiAffinity": {REQUIRED: [term("zone", role="cache")]}}}, on="a"))
+    mutual = {"affinity": {"podAntiAffinity": {REQUIRED: [term("zone", role="cache")]}}}
+    c.observe("its own anti-affinity is reported first", pool.place("mutual", mutual, {"role": "db"}, on="a"))
     preferred = {"podAffinity": {PREFERRED: [{"weight": 10, "podAffinityTerm": term(HOST, role="cache")}]}}
     c.observe("preferred pod affinity", pool.place("close", {"affinity": preferred}))
     pool.clear()

@@ -185,10 +185,15 @@ public final class DeploymentController extends KeyedController {
             long own = Math.max(revision, Revisions.of(found.get()));
             ReplicaSet current = annotate(deployment, found.get(), own);
             noteRevision(deployment, own);
-            if (Progress.condition(Progress.before(deployment), Progress.PROGRESSING)
-                    .isEmpty()) {
+            // The informer may not show the condition NewReplicaSetCreated yet.
+            if (lacksProgress(deployment)
+                    && context.api()
+                            .find(Deployment.class, ObjectKey.of(deployment))
+                            .filter(DeploymentController::lacksProgress)
+                            .isPresent()) {
                 noteProgress(deployment, "FoundNewReplicaSet", "Found new replica set", current);
             }
+
             return current;
         }
         ReplicaSet created = create(deployment, revision, Rollout.count(sets));
@@ -203,6 +208,12 @@ public final class DeploymentController extends KeyedController {
         noteRevision(deployment, revision);
         noteProgress(deployment, "NewReplicaSetCreated", "Created new replica set", created);
         return created;
+    }
+
+    private static boolean lacksProgress(Deployment deployment) {
+        return Progress.hasDeadline(deployment)
+                && Progress.condition(Progress.before(deployment), Progress.PROGRESSING)
+                        .isEmpty();
     }
 
     private ReplicaSet create(Deployment deployment, long revision, int total) {
