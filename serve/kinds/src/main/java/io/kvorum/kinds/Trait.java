@@ -6,8 +6,6 @@ public enum Trait {
     VALIDATED_BY_RULES,
     /** Its changes are not counted in {@code metadata.generation}. */
     WITHOUT_GENERATION,
-    /** A change of its annotations raises {@code metadata.generation}. */
-    GENERATION_COUNTS_ANNOTATIONS,
     /** An update makes the object that it does not find. */
     CREATED_BY_UPDATE,
     /** An update must name the version that it replaces; for other kinds that is the client's choice. */

@@ -36,7 +36,7 @@ public final class Deployment implements PodSpecKind {
 
     @Override
     public Set<Trait> traits() {
-        return Set.of(Trait.VALIDATED_BY_RULES, Trait.GENERATION_COUNTS_ANNOTATIONS);
+        return Set.of(Trait.VALIDATED_BY_RULES);
     }
 
     @Override

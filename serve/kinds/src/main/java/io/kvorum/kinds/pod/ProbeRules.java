@@ -2,14 +2,11 @@ package io.kvorum.kinds.pod;
 
 import io.kvorum.apimachinery.naming.Names;
 import io.kvorum.apimachinery.validation.Field;
-import io.kvorum.apimachinery.validation.Place;
-import io.kvorum.apimachinery.validation.Problems;
 import java.util.List;
 import java.util.regex.Pattern;
-import tools.jackson.databind.JsonNode;
 
 /** Validates the probes and lifecycle hooks of a container. Stateless. */
-public final class ProbeRules {
+final class ProbeRules {
     private static final List<String> HANDLERS = List.of("exec", "httpGet", "tcpSocket", "grpc", "sleep");
     private static final List<String> COUNTS =
             List.of("initialDelaySeconds", "timeoutSeconds", "periodSeconds", "successThreshold", "failureThreshold");
@@ -82,10 +79,6 @@ public final class ProbeRules {
     }
 
     /** Validates a port number or the name of a container port. */
-    public static void port(JsonNode port, Place at, Problems problems) {
-        port(Field.of(port, at, problems));
-    }
-
     private static void port(Field port) {
         if (port.value().isString()) {
             port.check(Names::portName);

@@ -2,7 +2,6 @@ package io.kvorum.kinds.pod;
 
 import io.kvorum.apimachinery.naming.Names;
 import io.kvorum.apimachinery.validation.Field;
-import io.kvorum.kinds.pod.volume.Paths;
 import io.kvorum.kinds.pod.volume.SourceRules;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -10,7 +9,7 @@ import java.util.Map;
 import java.util.Set;
 
 /** Validates the list of a pod's volumes. Stateless. */
-public final class VolumeRules {
+final class VolumeRules {
     private static final int MAX_ISCSI_INTERFACE_CHARS = 64;
 
     private VolumeRules() {}
@@ -61,9 +60,5 @@ public final class VolumeRules {
                 claim.invalid("must not reference a PVC that gets created for an ephemeral volume");
             }
         }
-    }
-
-    public static boolean hasBacksteps(String path) {
-        return Paths.hasBacksteps(path);
     }
 }
