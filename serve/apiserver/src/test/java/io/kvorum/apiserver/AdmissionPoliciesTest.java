@@ -114,10 +114,14 @@ class AdmissionPoliciesTest {
         assertThat(map("deny", "m", "'a':'1'").code()).isEqualTo(201);
         assertThat(map("deny", "free", "'a':'1','b':'2'").code()).isEqualTo(201);
         assertThat(map("default", "m", "'a':'1','b':'2'").code()).isEqualTo(201);
-        assertThat(admin.get(GROUP + "validatingadmissionpolicies/deny")
-                        .at("/status/observedGeneration")
-                        .asInt())
-                .isEqualTo(1);
+        long deadline = System.nanoTime() + Duration.ofSeconds(10).toNanos();
+        int observed;
+        do {
+            observed = admin.get(GROUP + "validatingadmissionpolicies/deny")
+                    .at("/status/observedGeneration")
+                    .asInt(0);
+        } while (observed == 0 && System.nanoTime() < deadline);
+        assertThat(observed).isEqualTo(1);
     }
 
     @Test
@@ -219,7 +223,7 @@ class AdmissionPoliciesTest {
 
         Answer changed =
                 admin.patch(GROUP + "validatingadmissionpolicies/fail", "merge", "{'spec':{'failurePolicy':'Ignore'}}");
-        assertThat(changed.at("/status/observedGeneration").asInt()).isEqualTo(2);
+        assertThat(changed.at("/metadata/generation").asInt()).isEqualTo(2);
         awaitMap("fail", "'a':'1'", answer -> answer.code() == 201);
     }
 

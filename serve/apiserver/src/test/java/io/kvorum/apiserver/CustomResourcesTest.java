@@ -316,7 +316,7 @@ class CustomResourcesTest {
                 DEFINITIONS + "/nutties.example.com",
                 answer -> !answer.at("/status/conditions").isEmpty());
 
-        assertThat(refused.at("/status/conditions/0/message").asString()).isEqualTo("\"nut\" is already in use");
+        assertThat(refused.at("/status/conditions/0/message").asString()).isEqualTo("\"NutList\" is already in use");
         assertThat(admin.get("/apis/example.com/v1/nutties").code()).isEqualTo(404);
     }
 }

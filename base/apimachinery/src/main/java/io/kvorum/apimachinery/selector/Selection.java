@@ -9,6 +9,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.node.ObjectNode;
 
 /** Which objects of one kind a list or watch is about: labels and fields together. Immutable, any thread. */
@@ -22,7 +24,15 @@ public final class Selection {
     private final Set<String> paths;
     private final ObjectScanner scanner;
 
+    private final @Nullable UnaryOperator<Bytes> conversion;
+
     private Selection(LabelSelector labels, FieldSelector fields, FieldLabels known) {
+        this(labels, fields, known, null);
+    }
+
+    private Selection(
+            LabelSelector labels, FieldSelector fields, FieldLabels known, @Nullable UnaryOperator<Bytes> conversion) {
+        this.conversion = conversion;
         this.labels = labels;
         this.fields = fields;
         this.known = known;
@@ -45,6 +55,17 @@ public final class Selection {
         } catch (MalformedSelector e) {
             throw ApiException.badRequest(e.problem());
         }
+    }
+
+    /** Matches stored objects after converting them, if it selects by fields that a conversion can change. */
+    public Selection after(UnaryOperator<Bytes> toServedVersion) {
+        return paths.stream().allMatch(path -> path.startsWith("metadata."))
+                ? this
+                : new Selection(labels, fields, known, toServedVersion);
+    }
+
+    boolean needsConversion() {
+        return conversion != null;
     }
 
     public boolean isEverything() {
@@ -70,7 +91,7 @@ public final class Selection {
 
     /** Looks into the stored JSON of an object without building a tree. */
     public boolean matches(Bytes json) {
-        return isEverything() || matches(scan(json));
+        return isEverything() || matches(scan(conversion == null ? json : conversion.apply(json)));
     }
 
     Scanned scan(Bytes json) {

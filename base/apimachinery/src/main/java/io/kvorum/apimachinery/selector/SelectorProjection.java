@@ -29,7 +29,7 @@ public final class SelectorProjection {
 
     /** False for a selection by a field that became selectable later, or only in another version of the resource. */
     public boolean covers(Selection selection) {
-        return paths.containsAll(selection.paths());
+        return !selection.needsConversion() && paths.containsAll(selection.paths());
     }
 
     public Bytes of(Bytes json) {

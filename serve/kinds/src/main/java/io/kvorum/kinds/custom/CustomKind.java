@@ -1,8 +1,10 @@
 package io.kvorum.kinds.custom;
 
 import io.kvorum.apimachinery.selector.FieldLabels;
+import io.kvorum.apimachinery.status.ApiException;
 import io.kvorum.apimachinery.table.Layout;
 import io.kvorum.apimachinery.tree.Tree;
+import io.kvorum.apimachinery.type.GroupVersionResource;
 import io.kvorum.apimachinery.type.ResourceType;
 import io.kvorum.apimachinery.validation.Field;
 import io.kvorum.apimachinery.validation.KindRules;
@@ -16,6 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -28,12 +31,19 @@ final class CustomKind implements Kind {
     private final Optional<String> deprecation;
     private final Function<ResourceType, VersionConversion> conversion;
 
-    /** @param version of the definition */
+    private final @Nullable GroupVersionResource terminating;
+
+    /**
+     * @param version of the definition
+     * @param terminating the resource if its definition is being deleted, otherwise null
+     */
     CustomKind(
             ObjectNode version,
             VersionSchema schema,
             Optional<String> deprecation,
-            Function<ResourceType, VersionConversion> conversion) {
+            Function<ResourceType, VersionConversion> conversion,
+            @Nullable GroupVersionResource terminating) {
+        this.terminating = terminating;
         this.deprecation = deprecation;
         this.conversion = conversion;
 
@@ -80,6 +90,12 @@ final class CustomKind implements Kind {
     /** The status that a create request loses is read back with its default. */
     @Override
     public void prepareCreate(ObjectNode object) {
+        if (terminating != null) {
+            throw ApiException.forbidden(
+                    terminating,
+                    Tree.text(object, "metadata", "name"),
+                    "create not allowed while custom resource definition is terminating");
+        }
         JsonNode written = schema.get().written();
         if (Tree.has(written, "properties", "status", "default")) {
             SchemaDefaults.fill(written, object);

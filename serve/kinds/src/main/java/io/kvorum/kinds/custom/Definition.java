@@ -1,6 +1,7 @@
 package io.kvorum.kinds.custom;
 
 import io.kvorum.apimachinery.naming.Names;
+import io.kvorum.apimachinery.schema.ObjectSchema;
 import io.kvorum.apimachinery.status.ApiException;
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.type.GroupVersion;
@@ -124,20 +125,30 @@ public final class Definition {
                     Tree.text(version, "name"),
                     new VersionSchema(() -> compile(type(version), version, whole.get(), patterns)));
         }
-        Function<ResourceType, VersionConversion> conversion = type -> new SchemaConversion(
-                hasConverter() ? new ProgramConversion(type, converter) : new VersionConversion.OfApiVersion(type),
+        Function<ResourceType, VersionConversion> conversion = served -> new SchemaConversion(
+                hasConverter() ? new ProgramConversion(served, converter) : new VersionConversion.OfApiVersion(served),
                 schemas,
                 currentFrom());
         List<CustomResource> resources = new ArrayList<>();
         for (ObjectNode version : Tree.objects(spec, "versions")) {
             if (Tree.flag(version, "served")) {
                 VersionSchema schema = Objects.requireNonNull(schemas.get(Tree.text(version, "name")));
-                Kind kind = new CustomKind(version, schema, deprecation(version), conversion);
-                resources.add(
-                        new CustomResource(type(version), () -> schema.get().schemas(), kind, revision()));
+                ResourceType type = type(version);
+                Kind kind = new CustomKind(
+                        version, schema, deprecation(version), conversion, isBeingDeleted() ? type.id() : null);
+                resources.add(new CustomResource(type, () -> schemas(type, schema), kind, revision()));
             }
         }
         return resources;
+    }
+
+    /** A version that was just removed has an open schema, so that the OpenAPI documents can still be built. */
+    private static Map<String, ObjectSchema> schemas(ResourceType type, VersionSchema schema) {
+        try {
+            return schema.get().schemas();
+        } catch (ApiException removed) {
+            return SchemaCompiler.compile(type.schema(), ALL_FIELDS);
+        }
     }
 
     private long currentFrom() {
@@ -198,9 +209,7 @@ public final class Definition {
                 kind,
                 Tree.text(names(), "singular"),
                 Tree.text(spec, "scope").equals("Namespaced"),
-                VERBS.stream()
-                        .filter(verb -> !(verb.equals("create") && isBeingDeleted()))
-                        .toList(),
+                VERBS,
                 Tree.texts(names(), "shortNames"),
                 Tree.texts(names(), "categories"),
                 subresources(version, groupVersion.kind(kind)),

@@ -159,7 +159,8 @@ final class ConcernedPolicies {
 
     private void failed(AdmissionRequest request, Policy policy, @Nullable Binding binding, String why) {
         if (!policy.mayFail()) {
-            throw refusal(request, policy, binding, why);
+            ApiStatus status = refusal(request, policy, binding, why).status();
+            throw new ApiException(new ApiStatus(422, "Invalid", status.message(), status.details()));
         }
     }
 

@@ -58,8 +58,7 @@ public final class PolicyTypeChecks implements AutoCloseable {
     }
 
     private static boolean isChecked(ObjectNode policy) {
-        return Tree.has(policy, "status", PolicyTypeCheck.FIELD)
-                && Tree.number(policy, "status", "observedGeneration") >= Tree.number(policy, "metadata", "generation");
+        return Tree.number(policy, "status", "observedGeneration") >= Tree.number(policy, "metadata", "generation");
     }
 
     private void run() {
@@ -111,10 +110,16 @@ public final class PolicyTypeChecks implements AutoCloseable {
     private static ObjectNode withFindings(ObjectNode current, ObjectNode checked, ObjectNode findings) {
         boolean isSame = Tree.at(current, "spec").equals(Tree.at(checked, "spec"));
         if (isSame && !isChecked(current)) {
-            Tree.ensureObject(current, "status")
-                    .put("observedGeneration", Tree.number(current, "metadata", "generation"))
-                    .set(PolicyTypeCheck.FIELD, findings);
+            ObjectNode status = Tree.ensureObject(current, "status");
+            status.put("observedGeneration", Tree.number(current, "metadata", "generation"));
+            // Upstream removes the field when its last warning is resolved.
+            if (findings.isEmpty() && !Tree.at(status, PolicyTypeCheck.FIELD).isEmpty()) {
+                status.remove(PolicyTypeCheck.FIELD);
+            } else {
+                status.set(PolicyTypeCheck.FIELD, findings);
+            }
         }
+
         return current;
     }
 
