@@ -217,7 +217,7 @@ class ServerSideApplyTest {
         admin.post(
                 "/apis/rbac.authorization.k8s.io/v1/namespaces/default/rolebindings",
                 "{'metadata':{'name':'patches'},'roleRef':{'apiGroup':'rbac.authorization.k8s.io','kind':'Role','name':'patches'},'subjects':[{'apiGroup':'rbac.authorization.k8s.io','kind':'User','name':'carl'}]}");
-        apply(MAPS + "/old?fieldManager=anne", "{'data':{'a':'b'}}");
+        apply(MAPS + "/old?fieldManager=anne", configuration("old"));
         RunningServer.Client carl = server.client("carl");
         Answer changed = carl.patch(MAPS + "/old?fieldManager=carl", "apply", configuration("old"));
         for (int tries = 0; changed.code() == 403 && tries < 1000; tries++) {

@@ -37,7 +37,8 @@ public record StatusMetadata(List<String> stored, List<String> owned) {
             case "", "apps", "autoscaling", "batch", "policy", "networking.k8s.io", "certificates.k8s.io" ->
                 new StatusMetadata(FIELDS, FIELDS);
             case "admissionregistration.k8s.io", "storage.k8s.io" -> new StatusMetadata(NAME, NONE);
-            default -> new StatusMetadata(NONE, NONE);
+            case "flowcontrol.apiserver.k8s.io", "apiregistration.k8s.io" -> new StatusMetadata(NONE, NONE);
+ default -> new StatusMetadata(NONE, FIELDS);
         };
     }
 
