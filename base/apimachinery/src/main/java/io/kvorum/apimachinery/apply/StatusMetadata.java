@@ -38,7 +38,7 @@ public record StatusMetadata(List<String> stored, List<String> owned) {
                 new StatusMetadata(FIELDS, FIELDS);
             case "admissionregistration.k8s.io", "storage.k8s.io" -> new StatusMetadata(NAME, NONE);
             case "flowcontrol.apiserver.k8s.io", "apiregistration.k8s.io" -> new StatusMetadata(NONE, NONE);
- default -> new StatusMetadata(NONE, FIELDS);
+            default -> new StatusMetadata(NONE, FIELDS);
         };
     }
 

@@ -1,10 +1,12 @@
 package io.kvorum.apiserver.admission;
 
+import io.kvorum.apimachinery.tree.Tree;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import tools.jackson.databind.node.ObjectNode;
 
 /** What the plugins share about one try to write: how it was asked for, and what they say beside yes or no. One thread. */
 public final class AdmissionContext {
@@ -13,8 +15,13 @@ public final class AdmissionContext {
      *
      * @param fieldManager empty when the caller names none
      * @param fieldValidation empty, {@code Ignore}, {@code Warn} or {@code Strict}
+     * @param deletion the DeleteOptions of a delete request, not to be changed; else empty
      */
-    public record Options(boolean isDryRun, String fieldManager, String fieldValidation) {}
+    public record Options(boolean isDryRun, String fieldManager, String fieldValidation, ObjectNode deletion) {
+        public Options(boolean isDryRun, String fieldManager, String fieldValidation) {
+            this(isDryRun, fieldManager, fieldValidation, Tree.object());
+        }
+    }
 
     private final String id;
     private final Options options;

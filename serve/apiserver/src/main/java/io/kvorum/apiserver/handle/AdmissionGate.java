@@ -1,5 +1,6 @@
 package io.kvorum.apiserver.handle;
 
+import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apiserver.admission.AdmissionContext;
 import io.kvorum.apiserver.admission.AdmissionRequest;
 import io.kvorum.apiserver.admission.AdmissionRequest.Operation;
@@ -14,9 +15,16 @@ final class AdmissionGate implements Gate {
     private final Call call;
     private final Operation operation;
     private final boolean isDryRun;
+    private final ObjectNode deletion;
     private @Nullable AdmissionContext context;
 
     AdmissionGate(Call call, Operation operation, boolean isDryRun) {
+        this(call, operation, isDryRun, Tree.object());
+    }
+
+    /** @param deletion the DeleteOptions of a delete request */
+    AdmissionGate(Call call, Operation operation, boolean isDryRun, ObjectNode deletion) {
+        this.deletion = deletion;
         this.call = call;
         this.operation = operation;
         this.isDryRun = isDryRun;
@@ -26,7 +34,7 @@ final class AdmissionGate implements Gate {
     @Override
     public void change(@Nullable ObjectNode object, @Nullable ObjectNode old) {
         call.memory().work().require(RequestCosts.ofTrees(object, old));
-        AdmissionContext fresh = call.admissionContext(isDryRun);
+        AdmissionContext fresh = call.admissionContext(isDryRun, deletion);
         context = fresh;
         try {
             call.admission().change(request(object, old, fresh));

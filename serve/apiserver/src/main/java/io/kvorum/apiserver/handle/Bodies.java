@@ -88,9 +88,14 @@ final class Bodies {
     /**
      * The options of a delete, from its body or else from its query.
      *
-     * @param asksForDependents whether {@code orphanDependents} is false, for which a delete that has to wait is answered with 202
+     * @param sent as a DeleteOptions object, for admission
      */
-    record Deletion(DeleteOptions options, boolean isDryRun, boolean asksForDependents) {}
+    record Deletion(DeleteOptions options, boolean isDryRun, ObjectNode sent) {
+        /** With {@code orphanDependents: false}, a delete that has to wait is answered with 202. */
+        boolean asksForDependents() {
+            return !sent.path("orphanDependents").asBoolean(true);
+        }
+    }
 
     Deletion deletion(Call call) throws IOException {
         byte[] bytes = read(call);
@@ -99,10 +104,7 @@ final class Bodies {
                 : optionsInBody(bytes, Negotiation.body(call.header("Content-Type")));
         List<String> dryRun = Tree.texts(options, "dryRun");
         WriteParameters.reject(call, WriteParameters.dryRunProblems(dryRun));
-        return new Deletion(
-                deleteOptions(options),
-                call.isDryRun() || !dryRun.isEmpty(),
-                !options.path("orphanDependents").asBoolean(true));
+        return new Deletion(deleteOptions(options), call.isDryRun() || !dryRun.isEmpty(), options);
     }
 
     private ObjectNode optionsInBody(byte[] body, Encoding encoding) {
@@ -117,14 +119,22 @@ final class Bodies {
     }
 
     private static ObjectNode optionsInQuery(Call call) {
-        ObjectNode options = Tree.object().put("propagationPolicy", call.parameter("propagationPolicy"));
+        ObjectNode options = Tree.object();
+        call.exchange()
+                .query()
+                .first("propagationPolicy")
+                .ifPresent(policy -> options.put("propagationPolicy", policy));
         call.number("gracePeriodSeconds").ifPresent(seconds -> options.put("gracePeriodSeconds", seconds));
         if (call.exchange().query().first("orphanDependents").isPresent()) {
             options.put("orphanDependents", call.exchange().query().flag("orphanDependents"));
         }
-        options.putObject("preconditions")
-                .put("uid", call.parameter("uid"))
-                .put("resourceVersion", call.parameter("resourceVersion"));
+        for (String field : List.of("uid", "resourceVersion")) {
+            call.exchange()
+                    .query()
+                    .first(field)
+                    .ifPresent(
+                            value -> Tree.ensureObject(options, "preconditions").put(field, value));
+        }
         return options;
     }
 

@@ -109,12 +109,16 @@ record Call(
     }
 
     WriteOptions writing(Operation operation) {
-        return writing(operation, isDryRun());
-    }
-
-    WriteOptions writing(Operation operation, boolean isDryRun) {
+        boolean isDryRun = isDryRun();
         return new WriteOptions(
                 isDryRun, term(), new AdmissionGate(this, operation, isDryRun), new Tracking.By(manager()));
+    }
+
+    WriteOptions deleting(Bodies.Deletion deletion) {
+        return new WriteOptions(
+                deletion.isDryRun(),
+                term(),
+                new AdmissionGate(this, Operation.DELETE, deletion.isDryRun(), deletion.sent()));
     }
 
     /** Who comes to own the fields that change: whom the caller names, else its program. */
@@ -144,10 +148,11 @@ record Call(
     }
 
     /** For one try to write. */
-    AdmissionContext admissionContext(boolean isDryRun) {
+    AdmissionContext admissionContext(boolean isDryRun, ObjectNode deletion) {
         return new AdmissionContext(
                 exchange.responseHeaders().first(RequestInfo.ID_HEADER).orElse(""),
-                new AdmissionContext.Options(isDryRun, parameter("fieldManager"), parameter("fieldValidation")),
+                new AdmissionContext.Options(
+                        isDryRun, parameter("fieldManager"), parameter("fieldValidation"), deletion),
                 !isOwnComponent());
     }
 

@@ -127,8 +127,7 @@ final class Writing {
 
     void delete(Call call) throws IOException {
         Bodies.Deletion deletion = deletion(call);
-        Deleted deleted =
-                registry.delete(call.path(), deletion.options(), call.writing(Operation.DELETE, deletion.isDryRun()));
+        Deleted deleted = registry.delete(call.path(), deletion.options(), call.deleting(deletion));
         if (!deleted.isGone() || call.type().returnsDeleted()) {
             answers.object(call, !deleted.isGone() && deletion.asksForDependents() ? 202 : 200, deleted.object());
         } else {
@@ -163,11 +162,7 @@ final class Writing {
         ObjectList list = registry.list(call.type(), Reading.options(call));
         // who wants everything deleted means what cannot be read as well, or a namespace would leave it behind
         List<StoredObject> deleted = registry.delete(
-                call.type(),
-                list,
-                call.selection().isEverything(),
-                deletion.options(),
-                () -> call.writing(Operation.DELETE, deletion.isDryRun()));
+                call.type(), list, call.selection().isEverything(), deletion.options(), () -> call.deleting(deletion));
         answers.deleted(call, deleted, list);
     }
 }

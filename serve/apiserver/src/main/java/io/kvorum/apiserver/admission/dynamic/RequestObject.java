@@ -79,6 +79,7 @@ public final class RequestObject {
         }
         Options given = asked.context().options();
         ObjectNode options = request.putObject("options");
+        options.setAll(given.deletion());
         options.put("kind", kind).put("apiVersion", "meta.k8s.io/v1");
         if (given.isDryRun()) {
             options.putArray("dryRun").add("All");
