@@ -62,12 +62,12 @@ record LeafContent(
     void addExtensions(JcaX509v3CertificateBuilder builder, PublicKey authority)
             throws IOException, GeneralSecurityException {
         var identifiers = new JcaX509ExtensionUtils();
-        builder.addExtension(Extension.basicConstraints, true, new BasicConstraints(false));
         if (keyUsage != 0) {
             builder.addExtension(Extension.keyUsage, true, new KeyUsage(keyUsage));
         }
         builder.addExtension(
                         Extension.extendedKeyUsage, false, new ExtendedKeyUsage(purposes.toArray(KeyPurposeId[]::new)))
+                .addExtension(Extension.basicConstraints, true, new BasicConstraints(false))
                 .addExtension(
                         Extension.authorityKeyIdentifier, false, identifiers.createAuthorityKeyIdentifier(authority))
                 .addExtension(Extension.subjectKeyIdentifier, false, identifiers.createSubjectKeyIdentifier(key));

@@ -158,7 +158,7 @@ io.k8s.apimachinery.pkg.apis.meta.v1.WatchEvent:
   type: object
   required: [type, object]
   properties:
-    object: {$ref: io.k8s.apimachinery.pkg.runtime.RawExtension}
+    object: {$ref: io.k8s.apimachinery.pkg.runtime.RawExtension, x-kubernetes-preserve-unknown-fields: null}
     type: {type: string}
   x-kubernetes-group-version-kind: [{group: '', kind: WatchEvent, version: v1}]
 io.k8s.apimachinery.pkg.version.Info:
