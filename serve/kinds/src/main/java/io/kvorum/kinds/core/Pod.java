@@ -81,6 +81,9 @@ public final class Pod implements PodSpecKind {
                     .addObject()
                     .put("type", "PodScheduled")
                     .put("status", "False")
+                    .put(
+                            "lastTransitionTime",
+                            object.at("/metadata/creationTimestamp").stringValue(null))
                     .put("reason", "SchedulingGated")
                     .put("message", "Scheduling is blocked due to non-empty scheduling gates");
         }
