@@ -7,6 +7,11 @@ from workloads.runner import scenario
 UNSCHEDULED = {"schedulerName": "nobody"}
 
 
+def given_part(value, given):
+    """Leaves out the fields that controllers add, such as a node's pod CIDR."""
+    return {key: value[key] for key in given} if isinstance(given, dict) else value
+
+
 def life_cycle(c, kind, fields, change):
     """Creates three objects; reads, patches, replaces, lists, watches and deletes them."""
     names, selector = [f"{c.namespace}-{index}" for index in range(3)], f"labelSelector=test%3D{c.namespace}"
@@ -15,7 +20,8 @@ def life_cycle(c, kind, fields, change):
     def listed():
         return [each["metadata"]["name"] for each in c.list(kind, f"test={c.namespace}")]
     c.observe("listed", listed())
-    c.observe("read", {key: c.get(kind, names[0])[key] == created[0][key] for key in fields})
+    read = c.get(kind, names[0])
+    c.observe("read", {key: given_part(read[key], given) == given_part(created[0][key], given) for key, given in fields.items()})
     patched = c.patch(kind, names[0], {**change, "metadata": {"labels": {"patched": "yes"}}})
     c.observe("patched", [patched["metadata"]["labels"]["patched"], {key: patched[key] for key in change}])
     replaced = c.update(kind, names[0], lambda thing: thing["metadata"].update(annotations={"replaced": "yes"}))

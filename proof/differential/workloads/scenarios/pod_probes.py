@@ -48,12 +48,13 @@ def http_probes(c):
 
 @scenario
 def other_probes(c):
+    """The long periods keep the pod within its limit of 25 warning events."""
     variables = [{"name": "W", "value": "y"}, {"name": "N", "valueFrom": {"fieldRef": {"fieldPath": "metadata.name"}}}]
     containers = [
-        container(fields={"env": variables, "readinessProbe": run("sh", "-c", "echo '$(W) $(N) $(NONE) $$(W)'; exit 1")}, name="variables"),
-        container(fields={"readinessProbe": run("sleep", "5", timeoutSeconds=1, periodSeconds=10)}, name="timeout"),
-        container(fields={"readinessProbe": {**TIMING, "tcpSocket": {"port": 81}}}, name="tcp"),
-        container(fields={"livenessProbe": run("/none", failureThreshold=1)}, name="no-command"),
+        container(fields={"env": variables, "readinessProbe": run("sh", "-c", "echo '$(W) $(N) $(NONE) $$(W)'; exit 1", periodSeconds=15)}, name="variables"),
+        container(fields={"readinessProbe": run("sleep", "5", timeoutSeconds=1, periodSeconds=15)}, name="timeout"),
+        container(fields={"readinessProbe": {"periodSeconds": 15, "tcpSocket": {"port": 81}}}, name="tcp"),
+        container(fields={"livenessProbe": run("/none", failureThreshold=1, periodSeconds=5)}, name="no-command"),
         container(fields={"livenessProbe": {**TIMING, "tcpSocket": {"port": "none"}, "failureThreshold": 1}}, name="no-port"),
     ]
     c.pod("p", spec={"containers": containers})
