@@ -73,7 +73,7 @@ public final class Addons implements ServerPart {
 
         @Override
         public ObjectNode apply(String path, ObjectNode object) throws IOException {
-            return api.apply(path, object, MANAGER);
+            return LenientApply.apply(object, each -> api.apply(path, each, MANAGER));
         }
 
         @Override
