@@ -69,8 +69,8 @@ final class FlowUpkeep implements AutoCloseable {
         try {
             while (!Thread.currentThread().isInterrupted()) {
                 Duration pause = succeeds() ? EVERY : RETRY;
-                changes.poll(pause.toMillis(), TimeUnit.MILLISECONDS);
                 Thread.sleep(LEAST_PAUSE);
+                changes.poll(pause.toMillis(), TimeUnit.MILLISECONDS);
             }
         } catch (InterruptedException closing) {
             Thread.currentThread().interrupt();
