@@ -61,10 +61,6 @@ public final class StaticPods implements PodStatusSink {
         return StaticPod.isMirror(pod);
     }
 
-    public static boolean isStatic(Pod pod) {
-        return StaticPod.is(pod);
-    }
-
     /** Runs what is new in the folder and ends what is gone from it. */
     public void look() {
         Map<String, Pod> wanted = read();

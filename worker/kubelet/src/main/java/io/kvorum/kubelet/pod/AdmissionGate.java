@@ -8,9 +8,9 @@ import io.kvorum.kubelet.admission.NodeFit;
 import io.kvorum.kubelet.admission.PodDemand;
 import io.kvorum.kubelet.admission.Preemption;
 import io.kvorum.kubelet.admission.Rejection;
+import io.kvorum.kubelet.desired.PodSource;
 import io.kvorum.kubelet.desired.QosClass;
 import io.kvorum.kubelet.desired.SetupFailed;
-import io.kvorum.kubelet.manifest.StaticPods;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -41,7 +41,7 @@ final class AdmissionGate {
         this.acts = acts;
         this.uid = pod.getMetadata().getUid();
         boolean hasStarted = pod.getStatus() != null && pod.getStatus().getStartTime() != null;
-        this.isPending = !hasStarted && !PodPhase.isOverInApi(pod) && !StaticPods.isStatic(pod);
+        this.isPending = !hasStarted && !PodPhase.isOverInApi(pod) && !PodSource.isFile(pod);
         if (isPending) {
             allocations.enqueue(uid, wake);
         }
@@ -97,7 +97,7 @@ final class AdmissionGate {
 
     private boolean preempts(Pod pod, Node own, PodDemand used) {
         List<Pod> admitted = node.all().get().stream()
-                .filter(other -> allocations.isAdmitted(other.getMetadata().getUid()) && !StaticPods.isStatic(other))
+                .filter(other -> allocations.isAdmitted(other.getMetadata().getUid()) && !PodSource.isFile(other))
                 .toList();
         List<Pod> victims = Preemption.victims(pod, own, used, admitted);
         victims.forEach(node.preempt());

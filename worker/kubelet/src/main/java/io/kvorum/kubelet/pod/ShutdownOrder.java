@@ -4,10 +4,10 @@ import static java.util.Objects.requireNonNullElse;
 
 import io.fabric8.kubernetes.api.model.Pod;
 import io.kvorum.kubelet.config.ShutdownSettings;
+import io.kvorum.kubelet.desired.PodSource;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.NavigableMap;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -40,8 +40,7 @@ record ShutdownOrder(ShutdownSettings settings) {
      * survives a reboot, as on K3s. Other pods must fail: a container that exits with 0 on SIGTERM has not completed its work.
      */
     boolean fails(Pod pod) {
-        Map<String, String> annotations = requireNonNullElse(pod.getMetadata().getAnnotations(), Map.of());
-        boolean isStatic = "file".equals(annotations.get("kubernetes.io/config.source"));
+        boolean isStatic = PodSource.isFile(pod);
         boolean restarts =
                 requireNonNullElse(pod.getSpec().getRestartPolicy(), "Always").equals("Always");
         return !isStatic && (settings.isConfigured() || !restarts);
