@@ -7,13 +7,16 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
 
 /**
- * Lets a deleted claim stay while a pod uses it, and a deleted volume while a claim has it: controllers take off the finalizers
- * that are put on here. Any thread.
+ * Adds the finalizers that keep a claim, a volume or a VolumeAttributesClass while it is in use. Controllers remove them. Thread-safe.
  */
 final class StorageProtection implements Plugin {
     private static final Map<GroupVersionResource, String> FINALIZERS = Map.of(
-            KnownResources.VOLUME_CLAIMS, "kubernetes.io/pvc-protection",
-            KnownResources.VOLUMES, "kubernetes.io/pv-protection");
+            KnownResources.VOLUME_CLAIMS,
+            "kubernetes.io/pvc-protection",
+            KnownResources.VOLUMES,
+            "kubernetes.io/pv-protection",
+            new GroupVersionResource("storage.k8s.io", "v1", "volumeattributesclasses"),
+            "kubernetes.io/vac-protection");
 
     @Override
     public void change(AdmissionRequest request) {
