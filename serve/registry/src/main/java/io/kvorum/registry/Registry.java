@@ -2,12 +2,15 @@ package io.kvorum.registry;
 
 import io.kvorum.apimachinery.apply.FieldManager;
 import io.kvorum.apimachinery.apply.FieldOwnership;
+import io.kvorum.apimachinery.selector.Selection;
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.type.GroupVersionResource;
 import io.kvorum.apimachinery.type.ResourceType;
 import io.kvorum.kinds.Kind;
 import io.kvorum.kinds.Kinds;
 import io.kvorum.kinds.ServedKinds;
+import io.kvorum.model.Key;
+import io.kvorum.model.Revision;
 import io.kvorum.registry.cache.ObjectWatch;
 import io.kvorum.registry.cache.ResourceUsage;
 import io.kvorum.registry.cache.StoredObject;
@@ -211,7 +214,8 @@ public final class Registry implements AutoCloseable {
     }
 
     public ObjectList list(ResourceType type, ListOptions options) {
-        return StoreFailures.translated(() -> reader.list(type, options));
+        ListOptions served = options.selecting(inServedVersion(type, options.selection()));
+        return StoreFailures.translated(() -> reader.list(type, served));
     }
 
     /** Waits until this server has seen the resourceVersion; false when the time is over first. */
@@ -220,7 +224,23 @@ public final class Registry implements AutoCloseable {
     }
 
     public ObjectWatch watch(ResourceType type, WatchOptions options) {
-        return StoreFailures.translated(() -> reader.watch(type, options));
+        var served = new WatchOptions(
+                options.namespace(),
+                inServedVersion(type, options.selection()),
+                options.resourceVersion(),
+                options.initialEvents());
+        return StoreFailures.translated(() -> reader.watch(type, served));
+    }
+
+    /** A field selector names fields of the served version, which a conversion webhook may compute from other stored fields. */
+    private Selection inServedVersion(ResourceType type, Selection selection) {
+        if (selection.fields().isEverything() || !format(type).isConvertedElsewhere()) {
+            return selection;
+        }
+        return selection.after(value -> format(type)
+                .converted(List.of(new StoredObject(Key.of(type.storagePrefix()), value, Revision.ZERO)))
+                .getFirst()
+                .value());
     }
 
     /**

@@ -43,7 +43,7 @@ final class ServiceNodePorts {
         }
         NodePortMap map = NodePortMap.read(store, range);
         held.forEach(map::giveBack);
-        if (next != null) {
+        if (next != null && ServiceSpec.needsAddress(next.path("spec"))) {
             takeRequested(next, map, held);
             takeMissing(next.withObjectProperty("spec"), map, old == null);
         }
@@ -51,7 +51,9 @@ final class ServiceNodePorts {
     }
 
     private static Set<Integer> ports(@Nullable ObjectNode service) {
-        return service == null ? Set.of() : ServiceSpec.nodePorts(service.path("spec"));
+        return service == null || !ServiceSpec.needsAddress(service.path("spec"))
+                ? Set.of()
+                : ServiceSpec.nodePorts(service.path("spec"));
     }
 
     private static boolean lacksPort(JsonNode spec) {

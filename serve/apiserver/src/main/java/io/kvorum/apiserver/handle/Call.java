@@ -95,7 +95,8 @@ record Call(
         }
         boolean mayBeProtobuf =
                 accept.contains("protobuf") && ProtobufCodec.builtIn().knows(type.schema());
-        return Negotiation.answer(accept, true, mayBeProtobuf);
+        // Resources that are not stored, such as reviews, have no Table.
+        return Negotiation.answer(accept, type.verbs().contains("get"), mayBeProtobuf);
     }
 
     FieldValidation fieldValidation() {

@@ -1,7 +1,6 @@
 package io.kvorum.apiserver.handle;
 
 import io.kvorum.apimachinery.codec.Normalizer;
-import io.kvorum.apimachinery.codec.Representation;
 import io.kvorum.apimachinery.status.ApiException;
 import io.kvorum.apimachinery.status.ApiStatus;
 import io.kvorum.apimachinery.table.Tables;
@@ -97,10 +96,6 @@ public final class ResourceHandler {
 
     private void ask(Call call, VirtualResource virtual) throws IOException {
         ObjectNode review = bodies.object(call);
-        if (call.accepted().representation() == Representation.TABLE) {
-            throw ApiException.notAcceptable("the resource %s does not support being converted to a Table"
-                    .formatted(call.type().id().qualified()));
-        }
         Normalizer.normalizeRequest(call.type().schema(), review);
         ArrayNode owners = registry.managedFieldsOfNew(call.type(), review, call.manager());
         ObjectNode answer = virtual.create(call.request(), review);
