@@ -64,7 +64,9 @@ final class Conformer {
                         ? value(entry.getValue(), field.get().type(), schemaName, at.field(name))
                         : valueIfFit(entry.getValue(), field.get().type(), schemaName, at.field(name));
                 freeFormStructs(schemaName, value, at.field(name));
-                if (name.equals("managedFields") && schemaName.equals(OBJECT_META) && value.isEmpty()) {
+                if (name.equals("managedFields")
+                        && value.isEmpty()
+                        && at.indexed().equals("metadata")) {
                     // Clears the managers, whereas an absent list keeps them.
                     object.putArray(name).addObject();
                 } else if (keeps == Keeps.VALUES && isLeftOut(value, field.get(), schemaName)) {
