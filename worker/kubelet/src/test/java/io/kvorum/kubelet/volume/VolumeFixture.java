@@ -1,5 +1,6 @@
 package io.kvorum.kubelet.volume;
 
+import io.fabric8.kubernetes.api.model.VolumeMountBuilder;
 import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
 import io.fabric8.kubernetes.api.model.ContainerBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -50,7 +51,15 @@ public final class VolumeFixture {
                 .endMetadata()
                 .withNewSpec()
                 .withNodeName("h2")
-                .withContainers(new ContainerBuilder().withName("main").build())
+                .withContainers(new ContainerBuilder()
+                        .withName("main")
+                        .withVolumeMounts(Stream.of(volumes)
+                                .map(volume -> new VolumeMountBuilder()
+                                        .withName(volume.getName())
+                                        .withMountPath("/" + volume.getName())
+                                        .build())
+                                .toList())
+                        .build())
                 .withVolumes(volumes)
                 .endSpec();
     }
