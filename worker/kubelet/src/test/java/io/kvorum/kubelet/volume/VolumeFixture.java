@@ -1,6 +1,5 @@
 package io.kvorum.kubelet.volume;
 
-import io.fabric8.kubernetes.api.model.VolumeMountBuilder;
 import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
 import io.fabric8.kubernetes.api.model.ContainerBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -8,6 +7,7 @@ import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.SecretBuilder;
 import io.fabric8.kubernetes.api.model.Volume;
 import io.fabric8.kubernetes.api.model.VolumeBuilder;
+import io.fabric8.kubernetes.api.model.VolumeMountBuilder;
 import io.kvorum.kubelet.config.NodePaths;
 import io.kvorum.kubelet.csi.DriverVolumes;
 import io.kvorum.kubelet.csi.StorageDrivers;
@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** A node of 1 GiB and pod "till" on it, with a ConfigMap "settings" and a Secret "keys" that both say a=1. */
 public final class VolumeFixture {
@@ -54,6 +55,7 @@ public final class VolumeFixture {
                 .withContainers(new ContainerBuilder()
                         .withName("main")
                         .withVolumeMounts(Stream.of(volumes)
+                                .filter(volume -> volume.getPersistentVolumeClaim() == null)
                                 .map(volume -> new VolumeMountBuilder()
                                         .withName(volume.getName())
                                         .withMountPath("/" + volume.getName())
