@@ -15,6 +15,9 @@ sealed interface DeletionPlan {
     /** Keep it, marked, until somebody finishes. */
     record Mark(ObjectNode marked) implements DeletionPlan {}
 
+    /** Ends the grace period and then removes the object, so that its last watch event has a grace period of 0. */
+    record MarkAndRemove(ObjectNode marked) implements DeletionPlan {}
+
     /** It is on its way already. */
     record Wait() implements DeletionPlan {}
 
@@ -34,7 +37,11 @@ sealed interface DeletionPlan {
         long grace = Math.max(0, strategy.graceSeconds(current, options.graceSeconds()));
         boolean isHeld = !metadata.finalizers().isEmpty() || strategy.isHeld(next);
         if (grace == 0 && !isHeld) {
-            return new Remove();
+            if (metadata.deletionGraceSeconds().orElse(0) == 0) {
+                return new Remove();
+            }
+            shorten(metadata, grace, options);
+            return new MarkAndRemove(next);
         }
         if (metadata.isBeingDeleted()) {
             shorten(metadata, grace, options);

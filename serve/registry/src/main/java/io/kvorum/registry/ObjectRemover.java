@@ -41,6 +41,14 @@ final class ObjectRemover {
             Outcome outcome = transactions.write(step.write(), options.fence());
             switch (outcome) {
                 case Outcome.Written(Revision at) -> {
+                    if (step.result().isGone() && step.write().value() != null) {
+                        return removeMarked(
+                                format,
+                                path,
+                                delete,
+                                options,
+                                step.result().object().at(at));
+                    }
                     if (step.result().isGone()) {
                         upkeep.removed(path);
                     }
@@ -51,6 +59,26 @@ final class ObjectRemover {
             }
         }
         throw path.conflict("it changes faster than it can be deleted; try again");
+    }
+
+    /** If another request removes the object first, this one has still succeeded. */
+    private Deleted removeMarked(
+            ObjectFormat format, ObjectPath path, DeleteOptions delete, WriteOptions options, StoredObject marked) {
+        var removal = new Write(path.key(), marked.revision(), null, Reservation.NONE);
+        return switch (transactions.write(removal, options.fence())) {
+            case Outcome.Written(Revision at) -> {
+                upkeep.removed(path);
+                yield new Deleted(marked.at(at), true);
+            }
+            case Outcome.Raced(StoredObject found) ->
+                found != null && uid(format, found).equals(uid(format, marked))
+                        ? delete(format, path, delete, options)
+                        : new Deleted(marked, true);
+        };
+    }
+
+    private static String uid(ObjectFormat format, StoredObject object) {
+        return Metadata.of(format.treeToDelete(object)).text("uid");
     }
 
     /** Whoever names an object that cannot be read may delete it, since nothing else can be done with it. */
@@ -82,12 +110,15 @@ final class ObjectRemover {
                                 current.revision(),
                                 null,
                                 kind.hasClusterAddresses() ? addresses.reserve(null, object) : Reservation.NONE));
-            case DeletionPlan.Mark(ObjectNode marked) -> {
-                Bytes value = format.encodeDeleted(marked);
-                yield new Step(
-                        new Deleted(new StoredObject(path.key(), value, current.revision()), false),
-                        new Write(path.key(), current.revision(), value, Reservation.NONE));
-            }
+            case DeletionPlan.Mark(ObjectNode marked) -> mark(path, current, format.encodeDeleted(marked), false);
+            case DeletionPlan.MarkAndRemove(ObjectNode marked) ->
+                mark(path, current, format.encodeDeleted(marked), true);
         };
+    }
+
+    private static Step mark(ObjectPath path, StoredObject current, Bytes value, boolean isGone) {
+        return new Step(
+                new Deleted(new StoredObject(path.key(), value, current.revision()), isGone),
+                new Write(path.key(), current.revision(), value, Reservation.NONE));
     }
 }
