@@ -6,13 +6,10 @@ import yaml
 
 
 def _load():
-    sections = {"newerFields": [], "fields": [], "cases": [], "observations": []}
-    for file in sorted(pathlib.Path(__file__).parent.glob("intended*.yaml")):
-        for name, entries in (yaml.safe_load(file.read_text()) or {}).items():
-            for entry in entries:
-                if not entry.get("reason") or not entry.get("source"):
-                    raise ValueError(f"{file.name}: {entry} needs a reason and a source")
-            sections[name] += entries
+    sections = yaml.safe_load((pathlib.Path(__file__).parent / "intended.yaml").read_text())
+    for entry in (entry for entries in sections.values() for entry in entries):
+        if not entry.get("reason") or not entry.get("source"):
+            raise ValueError(f"intended.yaml: {entry} needs a reason and a source")
     return sections
 
 

@@ -24,6 +24,7 @@ fields:
 - {case: ^(update|status) v1 Node, path: taints, reason: Controllers add taints at any time., source: api/changes.py}
 - {case: PersistentVolumeClaim, path: storageClassName, values: '^<absent> \| (local-path|\{\})$', reason: K3s has a default StorageClass.,
   source: 'https://docs.k3s.io/storage'}
+- {case: 'metadata\.selfLink added', path: '^\.metadata\.selfLink$', reason: Upstream returns it from a dry run but never stores it., source: the same request without dryRun}
 
 # A whole API case. responses: "upstream's | Kvorum's", each "accepted" or the Status.
 cases:
@@ -35,6 +36,16 @@ cases:
 - {responses: ^RemoteDisconnected, reason: Upstream panics and sends no response., source: the log of kube-apiserver}
 - {case: stopSignal|clusterTrustBundle|podCertificate, reason: Their feature gates are off in 1.34 and may be on in 1.36.,
   source: 'https://kubernetes.io/docs/reference/command-line-tools-reference/feature-gates/'}
+- {case: 'Error\.errorCode', reason: Its feature gate is off in 1.34 and on since 1.35., source: feature gate MutableCSINodeAllocatableCount}
+- {case: 'runtimeClassName added empty', responses: 'resource name may not be empty', reason: Upstream rejects it with a 500 and Kvorum with a 422.,
+  source: the recorded response}
+- {case: '^watch .*sendInitialEvents=true.*allowWatchBookmarks=true', responses: '^accepted \| accepted', source: the ERROR event of the recorded response,
+  reason: "Upstream ends the watch with a 500, because its etcd is too old for progress requests. WatchingTest covers streaming lists."}
+- {case: '^apply Merge: \{.free.: 1\}', responses: 'expected map', reason: Upstream rejects it with a 500 and Kvorum with a 422., source: the recorded response}
+- {case: '^apply the scale$', responses: 'request to convert CR', reason: Upstream fails with a 500., source: the recorded response}
+- {case: 'a taken health port', responses: 'failed to allocate requested HealthCheck', reason: Upstream rejects it with a 500 and Kvorum with a 422.,
+  source: the recorded response}
+- {case: '^/openapi/v3/.* as protobuf$', reason: OpenAPI v3 is served only as JSON., source: docs/decisions/catalogue.md}
 
 # Workload observations, by "area/scenario: observation".
 observations: []
