@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -41,7 +40,7 @@ record FailFast(List<String> callers, List<String> unreachable) {
                 .ifPresent(service -> endpoints
                         .computeIfAbsent(service, _ -> new ArrayList<>())
                         .addAll(Objects.requireNonNullElse(slice.getEndpoints(), List.of()))));
-        SortedSet<String> unreachable = new TreeSet<>(this.unreachable);
+        Set<String> unreachable = new TreeSet<>(this.unreachable);
         addresses(endpoints.values().stream().flatMap(List::stream)).forEach(unreachable::remove);
         Set<String> needed = new HashSet<>();
         for (List<Endpoint> ofService : endpoints.values()) {
