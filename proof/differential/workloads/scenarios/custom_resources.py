@@ -240,3 +240,23 @@ def kubectl_with_unknown_fields_at_the_root(c):
 @scenario
 def kubectl_with_unknown_fields_in_an_object(c):
     _with_kubectl(c, {"type": "object", "properties": {"spec": {**OPEN, "description": "Any fields."}}}, {"unknown": {"spec": {"more": 1}}}, [".spec"])
+
+
+@scenario
+def published_keywords(c):
+    fields = """{bounded: {type: integer, minimum: 1, maximum: 9, default: 2, format: int32}, text: {type: string, pattern: ^a, maxLength: 5, format: date},
+        nothing: {type: object, nullable: true, properties: {a: {type: string}}}, nothings: {type: array, nullable: true, items: {type: string}},
+        port: {x-kubernetes-int-or-string: true}, either: {type: string, oneOf: [{enum: [a]}, {enum: [b]}]},
+        open: {type: object, x-kubernetes-preserve-unknown-fields: true, properties: {a: {type: string}}},
+        opens: {type: array, x-kubernetes-preserve-unknown-fields: true, items: {type: string}},
+        map: {type: object, additionalProperties: {type: number, nullable: true}}, set: {type: array, items: {type: string}, x-kubernetes-list-type: set},
+        rule: {type: string, x-kubernetes-validations: [{rule: "self != ''"}]}}"""
+    define(c, "Widget", version("v1", "{type: object, properties: {spec: {type: object, required: [bounded, nothing], properties: FIELDS}}}".replace("FIELDS", fields)))
+    documents = {"v2": _until_published(c, ["v1.Widget"])["v1.Widget"][0]}
+    path = f"/openapi/v3/apis/{group_of(c)}/v1"
+    c.until(lambda: c.server.get(path).ok)
+    documents["v3"] = c.server.get(path).body["components"]["schemas"][f"com.example.{c.namespace}.v1.Widget"]["properties"]["spec"]
+    for dialect, spec in documents.items():
+        c.observe(dialect + " required", spec["required"])
+        for name, schema in spec["properties"].items():
+            c.observe(f"{dialect} {name}", schema)

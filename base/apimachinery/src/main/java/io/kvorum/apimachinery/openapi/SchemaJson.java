@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
+import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -161,6 +162,12 @@ final class SchemaJson {
     }
 
     private void writeField(ObjectSchema schema, Field field) {
+        JsonNode declared = field.traits().declared();
+        if (declared != null && DeclaredSchema.isComplete(declared)) {
+            out.writeName(field.name());
+            out.writeRawValue(DeclaredSchema.published(declared, dialect).toString());
+            return;
+        }
         out.writeObjectPropertyStart(field.name());
         writeDescription(descriptionOf(field));
         Traits traits = field.traits();

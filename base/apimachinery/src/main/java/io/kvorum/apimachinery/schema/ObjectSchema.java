@@ -3,6 +3,7 @@ package io.kvorum.apimachinery.schema;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /**
  * The fields of one type.
@@ -57,13 +58,18 @@ public record ObjectSchema(String name, String description, List<Field> fields, 
      * @param mapType {@code atomic} or {@code granular}, which overrules the field's type; null without one
      * @param patchStrategies of strategic merge, also for what is not a list (a Deployment's strategy retains keys)
      * @param isNullable whether null is a value, and not the same as an absent field
+     * @param declared the field's schema in its CustomResourceDefinition, which is published as it is; must not be modified
      */
     public record Traits(
-            @Nullable String defaultJson, @Nullable String mapType, List<String> patchStrategies, boolean isNullable) {
+            @Nullable String defaultJson,
+            @Nullable String mapType,
+            List<String> patchStrategies,
+            boolean isNullable,
+            @Nullable JsonNode declared) {
         public static final Traits NONE = new Traits(null, null, List.of());
 
         public Traits(@Nullable String defaultJson, @Nullable String mapType, List<String> patchStrategies) {
-            this(defaultJson, mapType, patchStrategies, false);
+            this(defaultJson, mapType, patchStrategies, false, null);
         }
 
         public Traits {

@@ -90,7 +90,8 @@ final class SchemaCompiler {
                 standard.isMissingNode() ? null : standard.toString(),
                 textOrNull(schema, "x-kubernetes-map-type"),
                 List.of(),
-                Tree.flag(schema, "nullable"));
+                Tree.flag(schema, "nullable"),
+                schema);
     }
 
     private static @Nullable String textOrNull(JsonNode schema, String field) {
