@@ -24,7 +24,8 @@ fields:
 - {case: ^(update|status) v1 Node, path: taints, reason: Controllers add taints at any time., source: api/changes.py}
 - {case: PersistentVolumeClaim, path: storageClassName, values: '^<absent> \| (local-path|\{\})$', reason: K3s has a default StorageClass.,
   source: 'https://docs.k3s.io/storage'}
-- {case: 'metadata\.selfLink added', path: '^\.metadata\.selfLink$', reason: Upstream returns it from a dry run but never stores it., source: the same request without dryRun}
+- {case: 'metadata\.(selfLink|resourceVersion) added', path: '^\.metadata\.(selfLink|resourceVersion)$',
+  reason: Upstream returns the sent value from a dry run but never stores it., source: the same request without dryRun}
 
 # A whole API case. responses: "upstream's | Kvorum's", each "accepted" or the Status.
 cases:

@@ -198,7 +198,9 @@ class EveryResourceTest {
         assertThat(last.at("/metadata/labels").propertyNames())
                 .contains("merge", "json", "strategic")
                 .doesNotContain("put");
-        assertThat(last.at("/metadata/generation")).isEqualTo(put.at("/metadata/generation"));
+        int labelChangesThatCount = path.contains("/endpointslices/") ? 3 : 0; // as upstream
+        assertThat(last.at("/metadata/generation").asInt(0))
+                .isEqualTo(put.at("/metadata/generation").asInt(0) + labelChangesThatCount);
         assertThat(last.at("/metadata/uid").asString())
                 .isEqualTo(object.at("/metadata/uid").asString());
     }

@@ -233,7 +233,7 @@ class PagesTest {
                         "process_resident_memory_bytes ",
                         "process_start_time_seconds ");
         assertThat(metrics.lines().filter(line -> !line.startsWith("#")))
-                .allMatch(line -> line.matches("[a-z_]+(\\{[^}]*})? -?[0-9.E+]+"));
+                .allMatch(line -> line.matches("[a-z_]+(\\{[^}]*})? -?[0-9.]+(E[+-]?[0-9]+)?"));
     }
 
     @Test
