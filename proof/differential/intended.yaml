@@ -49,4 +49,5 @@ cases:
 - {case: '^/openapi/v3/.* as protobuf$', reason: OpenAPI v3 is served only as JSON., source: docs/decisions/catalogue.md}
 
 # Workload observations, by "area/scenario: observation".
-observations: []
+observations:
+- {name: '^auth/token_secret: extra$', reason: The token of a Secret is a bound token and has a credential ID., source: docs/operating/k3s.md}
