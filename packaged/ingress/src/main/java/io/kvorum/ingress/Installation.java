@@ -1,5 +1,6 @@
 package io.kvorum.ingress;
 
+import io.fabric8.kubernetes.api.model.Status;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.kvorum.client.Json;
 import io.kvorum.client.ObjectApi;
@@ -8,6 +9,7 @@ import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
@@ -110,12 +112,19 @@ final class Installation {
         try {
             send(manifest, true);
         } catch (KubernetesClientException e) {
-            if (!REJECTED.contains(e.getCode()) || e.getStatus() == null) {
+            if (e.getStatus() == null || !isRejection(e.getCode(), e.getStatus())) {
                 throw e;
             }
             throw new InvalidValues("the API rejects the %s: %s"
                     .formatted(manifest.title(), e.getStatus().getMessage()));
         }
+    }
+
+    /** Server-side apply rejects an unknown field or a wrong type with a 500 that has no reason. */
+    private static boolean isRejection(int code, Status status) {
+        return REJECTED.contains(code)
+                || (code == 500
+                        && Objects.requireNonNullElse(status.getReason(), "").isEmpty());
     }
 
     /**

@@ -89,14 +89,21 @@ class TraefikRoutesTest {
 
     @Test
     void aSecretWithAnImpossibleNameAffectsNoOtherRoute() {
-        server.apply("""
+        String ingress = """
                 apiVersion: networking.k8s.io/v1
                 kind: Ingress
                 metadata: {name: odd-secrets}
                 spec:
                   tls: [{secretName: my cert}, {secretName: a%b}, {secretName: "cert?x"}]
                   rules: [{host: odd.example, http: {paths: [{path: /, pathType: Prefix, backend: {service: {name: echo, port: {number: 80}}}}]}}]
-                """);
+                """;
+        assertThat(server.kubectlWith(ingress, "apply", "-f", "-").err())
+                .contains("spec.tls[0].secretName: Invalid value");
+        // the API does not check this name in Traefik's own kinds
+        site.traefikObject(
+                "IngressRoute",
+                "odd-secret",
+                "{tls: {secretName: my cert}, routes: [{match: 'Host(`odd.example`)', services: [{name: echo, port: 80}]}]}");
         site.expectNewIngressToBeServed("after-secrets");
     }
 
