@@ -88,6 +88,7 @@ def remove(c, pod):
 def summary(thing):
     """The status without times, revision names and UIDs. Conditions are keyed by type."""
     status = {key: value for key, value in (thing.get("status") or {}).items() if not key.endswith(("Time", "Revision"))}
+    status.pop("terminatingReplicas", None)  # added in 1.35
     if "conditions" in status:
         status["conditions"] = {each["type"]: [each["status"], each.get("reason"), generic(each.get("message", ""))] for each in status["conditions"]}
     return status

@@ -61,7 +61,10 @@ class DeploymentTest {
         eventually(() -> assertComplete("web", 4));
         setImage("web", "unready:2");
         eventually(() -> assertThat(images()).filteredOn("unready:2"::equals).hasSize(2));
-        assertThat(cluster.pods().stream().filter(PodState::isReady).count()).isEqualTo(3);
+        // The two ReplicaSets are reconciled independently, so the old pod may be deleted after the new one exists.
+        eventually(() -> assertThat(
+                        cluster.pods().stream().filter(PodState::isReady).count())
+                .isEqualTo(3));
         assertThat(condition("web", "Available").getStatus()).isEqualTo("True");
     }
 
@@ -101,6 +104,20 @@ class DeploymentTest {
         api.create(cluster.deployment("busy", 1, "image:1"));
         eventually(() -> assertThat(scalings()).anyMatch(message -> message.endsWith("from 0 to 1")));
         assertThat(scalings()).noneMatch(message -> message.endsWith("from 0 to 0"));
+    }
+
+    @Test
+    void statusCountsTerminatingPods() {
+        Deployment web = cluster.deployment("web", 2, "image:1");
+        web.getSpec().getTemplate().getMetadata().setFinalizers(List.of("example.com/hold"));
+        web.getSpec().getTemplate().getSpec().setSchedulerName("none");
+        web.getSpec().getTemplate().getSpec().setNodeName("absent");
+        api.create(web);
+        eventually(() -> assertThat(deployment("web").getStatus().getReplicas()).isEqualTo(2));
+        assertThat(deployment("web").getStatus().getTerminatingReplicas()).isZero();
+        scale("web", 1);
+        eventually(() -> assertThat(deployment("web").getStatus().getTerminatingReplicas())
+                .isEqualTo(1));
     }
 
     private List<String> scalings() {

@@ -49,6 +49,11 @@ final class Progress {
                                 ? 0
                                 : Values.or(set.getStatus().getReadyReplicas(), 0))
                         .sum()))
+                .withTerminatingReplicas(all.stream()
+                        .mapToInt(set -> set.getStatus() == null
+                                ? 0
+                                : Values.or(set.getStatus().getTerminatingReplicas(), 0))
+                        .sum())
                 .withAvailableReplicas(Values.omitZero(available))
                 .withUnavailableReplicas(Values.omitZero(Math.max(0, Rollout.count(all) - available)))
                 .build();

@@ -135,8 +135,15 @@ public final class ReplicaController<T extends HasMetadata> extends KeyedControl
                         .count(),
                 (int) active.stream().filter(PodState::isReady).count(),
                 (int) active.stream().filter(minReady::isAvailable).count(),
+                replicated.countsTerminating() ? terminating(owner) : 0,
                 Values.or(owner.getMetadata().getGeneration(), 0L),
                 failure);
+    }
+
+    private int terminating(T owner) {
+        return (int) pods.controlledBy(owner.getMetadata().getUid()).stream()
+                .filter(pod -> PodState.isDeleting(pod) && !PodState.isFinished(pod))
+                .count();
     }
 
     private void report(T owner, ReplicaStatus status) {

@@ -46,6 +46,11 @@ final class ReplicaSets implements Replicated<ReplicaSet> {
     }
 
     @Override
+    public boolean countsTerminating() {
+        return true;
+    }
+
+    @Override
     public ReplicaStatus status(ReplicaSet object) {
         ReplicaSetStatus status = object.getStatus() == null ? new ReplicaSetStatus() : object.getStatus();
         return new ReplicaStatus(
@@ -53,6 +58,7 @@ final class ReplicaSets implements Replicated<ReplicaSet> {
                 Values.or(status.getFullyLabeledReplicas(), 0),
                 Values.or(status.getReadyReplicas(), 0),
                 Values.or(status.getAvailableReplicas(), 0),
+                Values.or(status.getTerminatingReplicas(), -1),
                 Values.or(status.getObservedGeneration(), 0L),
                 status.getConditions().stream()
                         .filter(condition -> "ReplicaFailure".equals(condition.getType()))
@@ -68,6 +74,7 @@ final class ReplicaSets implements Replicated<ReplicaSet> {
                 .withFullyLabeledReplicas(status.fullyLabeled())
                 .withReadyReplicas(status.ready())
                 .withAvailableReplicas(status.available())
+                .withTerminatingReplicas(status.terminating())
                 .withObservedGeneration(status.observedGeneration())
                 .withConditions(conditions(object, status.failure(), now))
                 .endStatus()

@@ -19,6 +19,9 @@ interface Replicated<T extends HasMetadata> {
 
     int minReadySeconds(T object);
 
+    /** Whether the status has {@code terminatingReplicas}. */
+    boolean countsTerminating();
+
     ReplicaStatus status(T object);
 
     /** A copy with this status, and the condition ReplicaFailure as given. */

@@ -47,6 +47,11 @@ final class ReplicationControllers implements Replicated<ReplicationController> 
     }
 
     @Override
+    public boolean countsTerminating() {
+        return false;
+    }
+
+    @Override
     public ReplicaStatus status(ReplicationController object) {
         ReplicationControllerStatus status =
                 object.getStatus() == null ? new ReplicationControllerStatus() : object.getStatus();
@@ -55,6 +60,7 @@ final class ReplicationControllers implements Replicated<ReplicationController> 
                 Values.or(status.getFullyLabeledReplicas(), 0),
                 Values.or(status.getReadyReplicas(), 0),
                 Values.or(status.getAvailableReplicas(), 0),
+                0,
                 Values.or(status.getObservedGeneration(), 0L),
                 status.getConditions().stream()
                         .filter(condition -> "ReplicaFailure".equals(condition.getType()))
