@@ -39,20 +39,10 @@ final class NamespaceContent {
         this.api = api;
     }
 
-    /** Pods go first: what they use stays until they have ended. */
     Left delete(String namespace, List<ApiResource> resources) {
         Left left = new Left(new TreeMap<>(), new TreeMap<>(), new ArrayList<>());
-        resources.stream().filter(NamespaceContent::isPods).forEach(pods -> delete(namespace, pods, left));
-        if (left.isEmpty()) {
-            resources.stream()
-                    .filter(resource -> !isPods(resource))
-                    .forEach(resource -> delete(namespace, resource, left));
-        }
+        resources.forEach(resource -> delete(namespace, resource, left));
         return left;
-    }
-
-    private static boolean isPods(ApiResource resource) {
-        return resource.groupResource().equals("pods");
     }
 
     private void delete(String namespace, ApiResource resource, Left left) {

@@ -25,6 +25,7 @@ import java.util.Optional;
  */
 public final class NamespaceController extends KeyedController {
     private static final String FINALIZER = "kubernetes";
+    private static final ApiResource PODS = new ApiResource("", "v1", "pods", "Pod", true, List.of("deletecollection"));
     private static final Duration SOON = Duration.ofMillis(500);
     private static final Duration LATER = Duration.ofSeconds(2);
 
@@ -34,7 +35,7 @@ public final class NamespaceController extends KeyedController {
     private final NamespaceContent content;
 
     public NamespaceController(ControllerContext context) {
-        super("namespace", 3);
+        super("namespace", 10);
         this.context = context;
         this.namespaces = context.informers().of(Namespace.class);
         this.discovery = new Discovery(context.api().client());
@@ -56,13 +57,20 @@ public final class NamespaceController extends KeyedController {
         if (namespace.getSpec() == null || !namespace.getSpec().getFinalizers().contains(FINALIZER)) {
             return Result.done();
         }
-        Discovery.Found resources = discovery.preferred();
-        List<ApiResource> emptied = resources.resources().stream()
-                .filter(resource -> resource.namespaced() && resource.can("delete") && resource.can("list"))
-                .toList();
-        NamespaceContent.Left left = content.delete(key.name(), emptied);
-        report(namespace, resources.failed(), left);
-        if (!left.isEmpty() || !resources.failed().isEmpty()) {
+        // Pods go first, because they use the other objects until they have terminated.
+        NamespaceContent.Left left = content.delete(key.name(), List.of(PODS));
+        List<String> undiscovered = List.of();
+        if (left.isEmpty()) {
+            Discovery.Found resources = discovery.preferred();
+            undiscovered = resources.failed();
+            left = content.delete(
+                    key.name(),
+                    resources.resources().stream()
+                            .filter(resource -> resource.namespaced() && resource.can("delete") && resource.can("list"))
+                            .toList());
+        }
+        report(namespace, undiscovered, left);
+        if (!left.isEmpty() || !undiscovered.isEmpty()) {
             boolean isOld = Duration.between(
                                     Values.time(namespace.getMetadata().getDeletionTimestamp()),
                                     context.clock().instant())
