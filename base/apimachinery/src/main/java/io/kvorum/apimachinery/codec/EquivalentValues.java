@@ -59,7 +59,8 @@ public final class EquivalentValues {
                 && next.isString()
                 && old.isString()
                 && Quantity.parse(next.stringValue())
-                        .toString()
-                        .equals(Quantity.parse(old.stringValue()).toString());
+                                .amount()
+                                .compareTo(Quantity.parse(old.stringValue()).amount())
+                        == 0;
     }
 }
