@@ -8,8 +8,6 @@ import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.kvorum.cri.CriException;
 import io.kvorum.kubelet.desired.PodRef;
 import io.kvorum.kubelet.desired.SetupFailed;
-import io.kvorum.kubelet.image.ImageAnswer;
-import io.kvorum.kubelet.image.ImagePulls;
 import io.kvorum.kubelet.probe.Checks;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -55,6 +53,7 @@ final class PodLife {
     private final ResizeActs resizeActs;
     private final PodProbes probes;
     private final PodHooks hooks;
+    private final PodImages images;
     private final BackoffNews backoffs;
     /** When it is full the oldest news wait in their senders, for at most 5 s; the slow relist repairs what is lost. */
     private final BlockingQueue<News> inbox = new ArrayBlockingQueue<>(256);
@@ -92,6 +91,7 @@ final class PodLife {
         this.backoffs = new BackoffNews(environment.events());
         Checks checks = new Checks(environment.cri());
         this.probes = new PodProbes(ref, environment, checks, this::send);
+        this.images = new PodImages(environment, this::note, this::send);
         this.hooks = new PodHooks(environment, checks, this::send);
     }
 
@@ -435,7 +435,7 @@ final class PodLife {
         Pod pod = situation.pod();
         Container container = container(pod, start.name());
         Optional<ObservedSandbox> sandbox = situation.observed().currentSandbox();
-        if (sandbox.isEmpty() || !imageIsReady(pod, container)) {
+        if (sandbox.isEmpty() || !images.isReady(pod, container)) {
             return;
         }
         try {
@@ -484,58 +484,6 @@ final class PodLife {
                 .filter(each -> each.getName().equals(name))
                 .findFirst()
                 .orElseThrow(() -> new IllegalStateException("plan names container " + name + " that the pod lacks"));
-    }
-
-    private boolean imageIsReady(Pod pod, Container container) {
-        String name = container.getName();
-        return switch (environment.images().require(pod, container, new PullNews(pod, name))) {
-            case ImageAnswer.Ready ready -> {
-                environment.events().normal(pod, Optional.of(name), "Pulled", ready.how());
-                yield true;
-            }
-            case ImageAnswer.Underway _ -> {
-                Instant until = environment.clock().instant().plus(Duration.ofMinutes(30));
-                note(name, old -> old.notBefore(until));
-                yield false;
-            }
-            case ImageAnswer.Missing missing -> {
-                missing.told(container.getImage()).forEach(told -> tell(pod, name, told));
-                note(
-                        name,
-                        old -> old.waitingFor(
-                                new ContainerNote.Waiting(missing.reason(), missing.message()), missing.retryAt()));
-                yield false;
-            }
-        };
-    }
-
-    private void tell(Pod pod, String container, ImageAnswer.Told told) {
-        if (told.warning()) {
-            environment.events().warning(pod, Optional.of(container), told.reason(), told.message());
-        } else {
-            environment.events().normal(pod, Optional.of(container), told.reason(), told.message());
-        }
-    }
-
-    /** Told from the pull's thread. */
-    private final class PullNews implements ImagePulls.PullListener {
-        private final Pod pod;
-        private final String container;
-
-        PullNews(Pod pod, String container) {
-            this.pod = pod;
-            this.container = container;
-        }
-
-        @Override
-        public void began(String message) {
-            environment.events().normal(pod, Optional.of(container), "Pulling", message);
-        }
-
-        @Override
-        public void ended() {
-            send(container, old -> old.notBefore(Instant.EPOCH));
-        }
     }
 
     /** The postStart hook, and then the probes. */
