@@ -1,4 +1,4 @@
-"""Reads intended.yaml: the differences from upstream that are not bugs."""
+"""Reads intended.yaml, the differences from upstream that are not bugs, and known-bugs.yaml, those that are."""
 import pathlib
 import re
 
@@ -24,6 +24,11 @@ def _patterns(section, *keys):
 _FIELDS = _patterns("fields", "case", "path", "values")
 _CASES = _patterns("cases", "case", "responses")
 _OBSERVATIONS = _patterns("observations", "name")
+_KNOWN_BUGS = [re.compile(entry["case"]) for entry in yaml.safe_load((pathlib.Path(__file__).parent / "known-bugs.yaml").read_text())]
+
+
+def is_known_bug(case):
+    return any(pattern.search(case) for pattern in _KNOWN_BUGS)
 
 
 def is_newer(type_name, field):

@@ -22,6 +22,7 @@ class Pair:
         self.log = log
         self.tally = collections.defaultdict(collections.Counter)
         self.left_out = 0
+        self.unexpected = 0
         self.section = None
         self._resources = {}
         self._stored = []
@@ -72,6 +73,7 @@ class Pair:
             return []
         verdict, details = compare.judge(*answers, lambda found: found[0].startswith(tuple(known)) or intended.explains(name, *found))
         self.tally[self.section][verdict] += 1
+        self.unexpected += verdict != compare.SAME and not intended.is_known_bug(name)
         if self.log and verdict != compare.SAME:
             entry = {"section": self.section, "case": name, "verdict": verdict, "codes": [answer.code for answer in answers], "details": details,
                      "upstream": _gist(answers[0]), "kvorum": _gist(answers[1]), "sent": str(sent)[:3000]}
