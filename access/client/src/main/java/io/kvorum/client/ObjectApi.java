@@ -51,6 +51,11 @@ public final class ObjectApi {
         return client.resource(object).create();
     }
 
+    /** Creates an object at the path of a list or subresource, without decoding the response. */
+    public void createAt(String path, Object body) {
+        client.raw(path, "POST", body);
+    }
+
     /** Creates unless an object of that name exists; says whether it did. */
     public <T extends HasMetadata> boolean createIfAbsent(T object) {
         try {
