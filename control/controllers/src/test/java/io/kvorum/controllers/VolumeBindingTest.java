@@ -140,6 +140,20 @@ class VolumeBindingTest {
     }
 
     @Test
+    void aVolumeWhoseClaimIsDeletedBeforeItsPhaseIsBoundIsReleased() {
+        PersistentVolumeClaim wanted = claim("data", "1Gi", "");
+        wanted.getSpec().setVolumeName("late");
+        PersistentVolumeClaim claim = api.create(wanted);
+        api.delete(claim, ObjectApi.Dependents.BACKGROUND);
+
+        PersistentVolume volume = volume("late", "1Gi", "", null);
+        volume.getSpec().setClaimRef(reference(claim));
+        api.create(volume);
+
+        eventually(() -> assertThat(volume("late").getStatus().getPhase()).isEqualTo("Released"));
+    }
+
+    @Test
     void aVolumeFromABackupIsNotReleasedBeforeItsClaimIsBack() {
         api.create(new PersistentVolumeBuilder(volume("back", "1Gi", "", null))
                 .editSpec()

@@ -4,10 +4,7 @@ import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import java.util.LinkedHashSet;
 import java.util.Set;
 
-/**
- * Claims that were deleted before they had a volume: a provisioner may be about to make one for them still. Any thread; of many
- * only the last ones are known.
- */
+/** The UIDs of the most recently deleted claims, whose volumes may not exist or have the phase Bound yet. Thread-safe. */
 final class DeletedClaims {
     private static final int KNOWN = 1000;
 

@@ -24,7 +24,7 @@ public final class VolumePhases extends KeyedController {
     private final ControllerContext context;
     private final Informer<PersistentVolume> volumes;
     private final Informer<PersistentVolumeClaim> claims;
-    private final DeletedClaims unserved = new DeletedClaims();
+    private final DeletedClaims deleted = new DeletedClaims();
 
     public VolumePhases(ControllerContext context) {
         super("persistentvolume-phases", 1);
@@ -34,10 +34,12 @@ public final class VolumePhases extends KeyedController {
         follow(volumes);
         claims.onChange((before, after) -> {
             PersistentVolumeClaim claim = newest(before, after);
+            if (after == null) {
+                deleted.add(claim);
+            }
             if (VolumeMatch.hasVolume(claim)) {
                 enqueue(ObjectKey.ofCluster(claim.getSpec().getVolumeName()));
             } else if (after == null) {
-                unserved.add(claim);
                 volumes.all().stream()
                         .filter(volume -> volume.getSpec().getClaimRef() != null
                                 && isNamed(volume.getSpec().getClaimRef(), claim))
@@ -60,7 +62,7 @@ public final class VolumePhases extends KeyedController {
         }
         Optional<PersistentVolumeClaim> claim = claimOf(holder);
         if (claim.isEmpty()) {
-            if (isSaid(volume, "Bound") || unserved.contains(holder.getUid())) {
+            if (isSaid(volume, "Bound") || deleted.contains(holder.getUid())) {
                 release(volume);
             }
         } else if (volume.getMetadata().getName().equals(claim.get().getSpec().getVolumeName())) {
