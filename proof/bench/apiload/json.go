@@ -1,0 +1,42 @@
+package main
+
+import "encoding/json"
+
+const jsonMediaType = "application/json"
+
+func encodeJSON(m manifest) []byte {
+	body, err := json.Marshal(m.content)
+	if err != nil {
+		panic(err)
+	}
+	return body
+}
+
+func (o object) MarshalJSON() ([]byte, error) {
+	members := map[string]any{}
+	o.addTo(members)
+	return json.Marshal(members)
+}
+
+func (o object) addTo(members map[string]any) {
+	for _, f := range o {
+		if f.name == "" {
+			f.value.(object).addTo(members)
+		} else {
+			members[f.name] = f.value
+		}
+	}
+}
+
+func decodeJSONPodEvent(frame []byte) (podEvent, error) {
+	var event struct {
+		Type   string
+		Object item
+	}
+	err := json.Unmarshal(frame, &event)
+	if event.Type == "ERROR" {
+		// The object is a Status, whose field "status" is a string.
+		err = nil
+	}
+	return podEvent{eventType: event.Type, name: event.Object.Metadata.Name, ready: event.Object.ready()}, err
+}

@@ -1,0 +1,191 @@
+package main
+
+import (
+	"encoding/json"
+	"fmt"
+	"io"
+	"math"
+	"os"
+	"slices"
+	"strconv"
+	"strings"
+)
+
+const (
+	absent            = "-"
+	significantDigits = 3
+	scaleTarget       = "at most 1.5"
+)
+
+// results is a selection of the lines of a results file, in their original order.
+type results []result
+
+// report prints one table for each combination of settings in the file.
+func report(path string, out io.Writer) error {
+	all, err := readResults(path)
+	if err != nil {
+		return err
+	}
+	for _, table := range groupBy(all, func(r result) settings { return r.settings }) {
+		printHeading(out, table)
+		printTable(out, table)
+		printScaling(out, table)
+		printFailures(out, table)
+	}
+	return nil
+}
+
+func readResults(path string) (results, error) {
+	file, err := os.Open(path)
+	if err != nil {
+		return nil, err
+	}
+	defer file.Close()
+	var all results
+	for lines := json.NewDecoder(file); lines.More(); {
+		var r result
+		if err := lines.Decode(&r); err != nil {
+			return nil, fmt.Errorf("%s: result %d: %w", path, len(all)+1, err)
+		}
+		all = append(all, r)
+	}
+	if len(all) == 0 {
+		return nil, fmt.Errorf("%s has no results", path)
+	}
+	return all, nil
+}
+
+func printHeading(out io.Writer, table results) {
+	s := table[0].settings
+	servers := "1 server"
+	if s.Servers > 1 {
+		servers = fmt.Sprint(s.Servers, " servers")
+	}
+	fmt.Fprintf(out, "## %s, %s clients\n\n", servers, strings.Replace(s.Encoding, "json", "JSON", 1))
+	for _, version := range groupBy(table, func(r result) string { return r.Version }) {
+		fmt.Fprintf(out, "- %s\n", version[0].Version)
+	}
+	fmt.Fprintf(out, "\nTimed loads last %d s; sizes are %d %% of the default. Figures are medians, failures are sums. Pairs are upstream / Kvorum.\n\n",
+		s.Seconds, s.SizePercent)
+}
+
+func printTable(out io.Writer, table results) {
+	fmt.Fprintln(out, "| case | load | upstream | Kvorum | ratio | target | CPU per operation, ms | p99, ms | RSS, MB | failures | runs |")
+	fmt.Fprintln(out, "|---|---|---:|---:|---:|---:|---:|---:|---:|---:|---:|")
+	for _, loads := range groupBy(table, func(r result) string { return r.Case }) {
+		for _, row := range groupBy(loads, func(r result) string { return r.Load }) {
+			fmt.Fprintf(out, "| %s |\n", strings.Join(cells(row), " | "))
+		}
+	}
+	fmt.Fprintln(out)
+}
+
+func cells(row results) []string {
+	theirs, ours := row.of(upstream), row.of(kvorum)
+	value := func(r result) float64 { return r.Value }
+	withUnit := func(runs results) string {
+		if len(runs) == 0 || row[0].Unit == "" {
+			return absent
+		}
+		return rounded(runs.median(value)) + " " + row[0].Unit
+	}
+	pair := func(figure func(result) float64) string {
+		if theirs.median(figure) == 0 && ours.median(figure) == 0 {
+			return ""
+		}
+		return rounded(theirs.median(figure)) + " / " + rounded(ours.median(figure))
+	}
+	return []string{
+		row[0].Case, row[0].Title, withUnit(theirs), withUnit(ours), ratio(ours.median(value), theirs.median(value)), row[0].Target,
+		pair(cpuPerOperation),
+		pair(func(r result) float64 { return r.P99Millis }),
+		pair(func(r result) float64 { return r.RSSMB }),
+		fmt.Sprint(theirs.failures(), " / ", ours.failures()),
+		fmt.Sprint(len(theirs), " / ", len(ours)),
+	}
+}
+
+func printScaling(out io.Writer, table results) {
+	for _, cluster := range []string{upstream, kvorum} {
+		cpuAt := func(scale string) float64 {
+			return table.of(cluster).filter(func(r result) bool { return r.Case == scale && r.Load == scaleLoad }).median(cpuPerOperation)
+		}
+		if small, large := cpuAt(smallScale), cpuAt(largeScale); small > 0 && large > 0 {
+			fmt.Fprintf(out, "CPU per pod of %s, %s divided by %s: %s (target: %s).\n\n", cluster, largeScale, smallScale, ratio(large, small), scaleTarget)
+		}
+	}
+}
+
+func printFailures(out io.Writer, table results) {
+	failed := table.filter(func(r result) bool { return r.Failures > 0 })
+	if len(failed) == 0 {
+		return
+	}
+	fmt.Fprint(out, "Failures:\n\n")
+	for _, r := range failed {
+		fmt.Fprintf(out, "- %s, %s, %s: %d, the first: `%s`\n", r.Cluster, r.Case, r.Load, r.Failures, strings.Join(strings.Fields(r.FirstFailure), " "))
+	}
+	fmt.Fprintln(out)
+}
+
+func cpuPerOperation(r result) float64 { return r.CPUMillis }
+
+// groupBy keeps the groups in the order of their first results.
+func groupBy[K comparable](all results, key func(result) K) []results {
+	var groups []results
+	positions := map[K]int{}
+	for _, r := range all {
+		position, known := positions[key(r)]
+		if !known {
+			position, positions[key(r)] = len(groups), len(groups)
+			groups = append(groups, nil)
+		}
+		groups[position] = append(groups[position], r)
+	}
+	return groups
+}
+
+func (all results) filter(keep func(result) bool) results {
+	return slices.DeleteFunc(slices.Clone(all), func(r result) bool { return !keep(r) })
+}
+
+func (all results) of(cluster string) results {
+	return all.filter(func(r result) bool { return r.Cluster == cluster })
+}
+
+// median returns 0 if there are no results.
+func (all results) median(figure func(result) float64) float64 {
+	if len(all) == 0 {
+		return 0
+	}
+	var values []float64
+	for _, r := range all {
+		values = append(values, figure(r))
+	}
+	slices.Sort(values)
+	return (values[(len(values)-1)/2] + values[len(values)/2]) / 2
+}
+
+func (all results) failures() int {
+	sum := 0
+	for _, r := range all {
+		sum += r.Failures
+	}
+	return sum
+}
+
+func ratio(dividend, divisor float64) string {
+	if dividend == 0 || divisor == 0 {
+		return absent
+	}
+	return fmt.Sprintf("%.2f", dividend/divisor)
+}
+
+// rounded keeps all integer digits, and decimals up to the number of significant digits.
+func rounded(value float64) string {
+	if value <= 0 {
+		return absent
+	}
+	integerDigits := int(math.Floor(math.Log10(value))) + 1
+	return strconv.FormatFloat(value, 'f', max(0, significantDigits-integerDigits), 64)
+}
