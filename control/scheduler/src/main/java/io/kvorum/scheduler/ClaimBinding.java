@@ -1,5 +1,6 @@
 package io.kvorum.scheduler;
 
+import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.PersistentVolume;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
@@ -9,7 +10,6 @@ import io.kvorum.client.Informer;
 import io.kvorum.client.Informers;
 import io.kvorum.client.ObjectApi;
 import io.kvorum.client.ObjectKey;
-import io.kvorum.client.PodClaims;
 import io.kvorum.client.PodState;
 import io.kvorum.client.VolumeAnnotations;
 import io.kvorum.client.VolumeMatch;
@@ -17,13 +17,15 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
-/**
- * Tells for which node a pod's claims need their volumes, and waits until they have them: only then may the pod be bound. Any
- * thread; {@link #changed} wakes those that wait.
- */
+/** Sets the selected node on a pod's unbound claims and waits until they have volumes. Create it before the informers start. Thread-safe. */
 final class ClaimBinding {
     /** As upstream's bindTimeoutSeconds. */
     private static final Duration PATIENCE = Duration.ofMinutes(10);
@@ -44,52 +46,86 @@ final class ClaimBinding {
     private final ObjectApi api;
     private final Informer<Pod> pods;
     private final Informer<PersistentVolumeClaim> claims;
+    private final Informer<PersistentVolume> volumes;
     private final Informer<Node> nodes;
+    /** The threads that wait, by the key of their pod and by that of their claim. */
+    private final Map<ObjectKey, Set<Semaphore>> waiters = new ConcurrentHashMap<>();
 
     ClaimBinding(ObjectApi api, Informers informers) {
         this.api = api;
-        this.pods = informers.of(Pod.class);
-        this.claims = informers.of(PersistentVolumeClaim.class);
+        this.pods = informers.of(Pod.class).onChange(this::changed);
+        this.claims = informers.of(PersistentVolumeClaim.class).onChange(this::changed);
+        this.volumes = informers.of(PersistentVolume.class);
         this.nodes = informers.of(Node.class);
     }
 
-    /** A claim or a pod changed. */
-    synchronized void changed() {
-        notifyAll();
+    private void changed(@Nullable HasMetadata before, @Nullable HasMetadata after) {
+        if (!waiters.isEmpty()) {
+            waiters.getOrDefault(ObjectKey.of(after == null ? Objects.requireNonNull(before) : after), Set.of())
+                    .forEach(Semaphore::release);
+        }
     }
 
-    /** @throws Unbound when the pod or a claim is gone, or nobody could make a volume there */
-    void await(Pod pod, String node) throws InterruptedException {
-        List<ObjectKey> waiting = PodClaims.of(pod).stream()
-                .filter(key -> claims.find(key)
-                        .filter(claim -> !VolumeMatch.hasVolume(claim))
-                        .isPresent())
-                .toList();
+    /** Sets the selected node on the unbound claims, and returns the resourceVersion that each has since then. */
+    Map<ObjectKey, Long> select(List<ObjectKey> keys, String node) {
         Map<ObjectKey, Long> selected = new LinkedHashMap<>();
-        for (ObjectKey key : waiting) {
-            selected.put(key, select(key, node));
+        for (ObjectKey key : keys) {
+            if (claims.find(key).filter(claim -> !VolumeMatch.hasVolume(claim)).isPresent()) {
+                selected.put(key, select(key, node));
+            }
         }
+        return selected;
+    }
+
+    /** @throws Unbound if the pod or a claim is deleted, or provisioning fails or times out */
+    void await(Pod pod, Map<ObjectKey, Long> selected) throws InterruptedException {
         long deadline = System.nanoTime() + PATIENCE.toNanos();
         for (Map.Entry<ObjectKey, Long> each : selected.entrySet()) {
-            awaitVolume(pod, each.getKey(), each.getValue(), deadline);
+            Semaphore changes = new Semaphore(0);
+            List<ObjectKey> keys = List.of(ObjectKey.of(pod), each.getKey());
+            keys.forEach(key -> register(key, changes));
+            try {
+                while (!hasVolume(pod, each.getKey(), each.getValue())) {
+                    if (deadline - System.nanoTime() <= 0
+                            || !changes.tryAcquire(deadline - System.nanoTime(), TimeUnit.NANOSECONDS)) {
+                        throw new Unbound("timed out waiting for the condition");
+                    }
+                }
+            } finally {
+                keys.forEach(key ->
+                        waiters.computeIfPresent(key, (_, all) -> all.remove(changes) && all.isEmpty() ? null : all));
+            }
         }
-        refuseElsewhere(pod, node);
     }
 
-    /** Another pod with the same claim may have been quicker, on another node. */
-    private void refuseElsewhere(Pod pod, String node) {
+    private void register(ObjectKey key, Semaphore changes) {
+        waiters.compute(key, (_, before) -> {
+            Set<Semaphore> all = before == null ? ConcurrentHashMap.newKeySet() : before;
+            all.add(changes);
+            return all;
+        });
+    }
+
+    /** @throws Unbound if another pod with the same claim was faster and the volume is on another node */
+    void rejectIfUnreachable(List<ObjectKey> keys, String node) {
         Optional<Node> there = nodes.find(ObjectKey.ofCluster(node));
-        boolean isElsewhere = PodClaims.of(pod).stream()
-                .flatMap(key -> claims.find(key).filter(VolumeMatch::hasVolume).stream())
-                .map(claim -> ObjectKey.ofCluster(claim.getSpec().getVolumeName()))
-                .flatMap(key -> api.find(PersistentVolume.class, key).stream())
-                .anyMatch(volume -> there.isPresent() && !VolumeMatch.isReachable(volume, there.get()));
-        if (isElsewhere) {
-            throw new Unbound("node(s) didn't match PersistentVolume's node affinity");
+        for (ObjectKey key : keys) {
+            Optional<PersistentVolume> volume =
+                    claims.find(key).filter(VolumeMatch::hasVolume).flatMap(this::volumeOf);
+            if (volume.isPresent() && there.isPresent() && !VolumeMatch.isReachable(volume.get(), there.get())) {
+                throw new Unbound("node(s) didn't match PersistentVolume's node affinity");
+            }
         }
     }
 
-    /** The claim's resourceVersion since then. */
+    /** The informer may not have a new volume yet. */
+    private Optional<PersistentVolume> volumeOf(PersistentVolumeClaim claim) {
+        ObjectKey key = ObjectKey.ofCluster(claim.getSpec().getVolumeName());
+        return volumes.find(key)
+                .filter(volume -> volume.getSpec().getClaimRef() != null && VolumeMatch.isFor(volume, claim))
+                .or(() -> api.find(PersistentVolume.class, key));
+    }
+
     private long select(ObjectKey key, String node) {
         return api.change(PersistentVolumeClaim.class, key, claim -> selected(claim, node))
                 .map(ClaimBinding::version)
@@ -113,29 +149,19 @@ final class ClaimBinding {
         return new Unbound("persistentvolumeclaim \"%s\" not found".formatted(key.name()));
     }
 
-    private synchronized void awaitVolume(Pod pod, ObjectKey key, long selectedAt, long deadline)
-            throws InterruptedException {
-        while (true) {
-            PersistentVolumeClaim claim = claims.find(key).orElseThrow(() -> gone(key));
-            if (VolumeMatch.hasVolume(claim)) {
-                return;
-            }
-            boolean isGivenUp = version(claim) > selectedAt
-                    && VolumeAnnotations.of(claim, VolumeAnnotations.SELECTED_NODE)
-                            .isEmpty();
-            if (isGivenUp) {
-                throw new Unbound("provisioning failed for PVC \"%s\"".formatted(key.name()));
-            }
-            Optional<Pod> live = pods.find(ObjectKey.of(pod)).filter(PodState::isActive);
-            if (live.isEmpty()) {
-                throw new Unbound("the pod is gone");
-            }
-            long left = deadline - System.nanoTime();
-            if (left <= 0) {
-                throw new Unbound("timed out waiting for the condition");
-            }
-            TimeUnit.NANOSECONDS.timedWait(this, left);
+    private boolean hasVolume(Pod pod, ObjectKey key, long selectedAt) {
+        PersistentVolumeClaim claim = claims.find(key).orElseThrow(() -> gone(key));
+        if (VolumeMatch.hasVolume(claim)) {
+            return true;
         }
+        if (version(claim) > selectedAt
+                && VolumeAnnotations.of(claim, VolumeAnnotations.SELECTED_NODE).isEmpty()) {
+            throw new Unbound("provisioning failed for PVC \"%s\"".formatted(key.name()));
+        }
+        if (pods.find(ObjectKey.of(pod)).filter(PodState::isActive).isEmpty()) {
+            throw new Unbound("the pod is gone");
+        }
+        return false;
     }
 
     private static long version(PersistentVolumeClaim claim) {

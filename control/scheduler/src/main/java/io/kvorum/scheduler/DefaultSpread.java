@@ -1,98 +1,117 @@
 package io.kvorum.scheduler;
 
 import io.fabric8.kubernetes.api.model.LabelSelector;
-import io.fabric8.kubernetes.api.model.LabelSelectorBuilder;
 import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.ReplicationController;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.TopologySpreadConstraint;
-import io.fabric8.kubernetes.api.model.TopologySpreadConstraintBuilder;
 import io.fabric8.kubernetes.api.model.apps.ReplicaSet;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.kvorum.client.Informer;
 import io.kvorum.client.Informers;
 import io.kvorum.client.LabelSelectors;
 import io.kvorum.client.ObjectKey;
+import io.kvorum.scheduler.state.Nodes;
+import io.kvorum.scheduler.state.PodInfo;
+import io.kvorum.scheduler.state.PodSelector;
+import io.kvorum.scheduler.state.SelectorIndex;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The constraints of pods that bring none: replicas of one Service or one controller go to different nodes and zones where
- * they can. Built before the informers start, asked from any thread.
+ * The constraints of pods that declare none: replicas of one Service or one controller go to different nodes and zones where
+ * they can. Create it before the informers start. Not thread-safe.
  */
 final class DefaultSpread {
-    private final Informer<Service> services;
+    private final SelectorIndex<Service> bySelector = new SelectorIndex<>();
+    private final Map<ObjectKey, SelectorIndex.Entry<Service>> services = new HashMap<>();
     private final Informer<ReplicaSet> replicaSets;
     private final Informer<ReplicationController> replicationControllers;
     private final Informer<StatefulSet> statefulSets;
 
     DefaultSpread(Informers informers) {
-        this.services = informers.of(Service.class);
         this.replicaSets = informers.of(ReplicaSet.class);
         this.replicationControllers = informers.of(ReplicationController.class);
         this.statefulSets = informers.of(StatefulSet.class);
     }
 
-    PodView applyTo(PodView pod) {
-        return pod.spread().isEmpty()
-                ? pod.withSpread(
-                        constraints(pod.pod(), services.inNamespace(pod.namespace()), ownerSelector(pod.pod())))
-                : pod;
+    /** Returns the pod's own constraints, or else the default ones. */
+    List<TopologySpreadConstraint> constraintsOf(PodInfo pod) {
+        List<TopologySpreadConstraint> own = pod.pod().getSpec().getTopologySpreadConstraints();
+        return own.isEmpty()
+                ? constraints(pod.pod(), bySelector.matching(pod, Map.of()), ownerSelector(pod.pod()))
+                : own;
+    }
+
+    /** @param service null if it was deleted */
+    void putService(ObjectKey key, @Nullable Service service) {
+        SelectorIndex.Entry<Service> before = services.remove(key);
+        if (before != null) {
+            bySelector.remove(before);
+        }
+        Map<String, String> selector =
+                service == null ? null : service.getSpec().getSelector();
+        if (service != null && selector != null && !selector.isEmpty()) {
+            services.put(key, bySelector.add(PodSelector.of(key.namespace(), selector), service));
+        }
     }
 
     private Optional<LabelSelector> ownerSelector(Pod pod) {
-        Optional<OwnerReference> owner = pod.getMetadata().getOwnerReferences().stream()
-                .filter(reference -> Boolean.TRUE.equals(reference.getController()))
-                .findFirst();
-        if (owner.isEmpty()) {
-            return Optional.empty();
+        for (OwnerReference owner : pod.getMetadata().getOwnerReferences()) {
+            if (Boolean.TRUE.equals(owner.getController())) {
+                return selectorOf(
+                        owner.getKind(), new ObjectKey(pod.getMetadata().getNamespace(), owner.getName()));
+            }
         }
-        ObjectKey key =
-                new ObjectKey(pod.getMetadata().getNamespace(), owner.get().getName());
-        return switch (owner.get().getKind()) {
+        return Optional.empty();
+    }
+
+    private Optional<LabelSelector> selectorOf(String kind, ObjectKey key) {
+        return switch (kind) {
             case "ReplicaSet" -> replicaSets.find(key).map(set -> set.getSpec().getSelector());
             case "StatefulSet" ->
                 statefulSets.find(key).map(set -> set.getSpec().getSelector());
             case "ReplicationController" ->
                 replicationControllers
                         .find(key)
-                        .map(controller -> new LabelSelectorBuilder()
-                                .withMatchLabels(controller.getSpec().getSelector())
-                                .build());
+                        .map(controller -> new LabelSelector(
+                                List.of(), controller.getSpec().getSelector()));
             default -> Optional.empty();
         };
     }
 
-    /** Upstream's default constraints; none for a pod that has no replicas. */
+    /** Returns upstream's default constraints; none for a pod that has no replicas. */
     static List<TopologySpreadConstraint> constraints(
             Pod pod, Collection<Service> services, Optional<LabelSelector> owner) {
-        Map<String, String> labels = pod.getMetadata().getLabels();
-        LabelSelectorBuilder alike = new LabelSelectorBuilder(owner.orElseGet(LabelSelector::new));
+        Map<String, String> labels = new HashMap<>();
+        if (owner.isPresent() && owner.get().getMatchLabels() != null) {
+            labels.putAll(owner.get().getMatchLabels());
+        }
         for (Service service : services) {
             Map<String, String> selector = service.getSpec().getSelector();
-            if (selector != null && !selector.isEmpty() && labels != null && LabelSelectors.matches(selector, labels)) {
-                alike.addToMatchLabels(selector);
+            if (selector != null
+                    && LabelSelectors.matches(selector, pod.getMetadata().getLabels())) {
+                labels.putAll(selector);
             }
         }
-        LabelSelector selector = alike.build();
-        boolean selectsAny =
-                selector.getMatchLabels() != null && !selector.getMatchLabels().isEmpty();
-        return selectsAny || !selector.getMatchExpressions().isEmpty()
-                ? List.of(
-                        constraint("kubernetes.io/hostname", 3, selector),
-                        constraint("topology.kubernetes.io/zone", 5, selector))
-                : List.of();
+        LabelSelector selector =
+                new LabelSelector(owner.isPresent() ? owner.get().getMatchExpressions() : List.of(), labels);
+        return labels.isEmpty() && selector.getMatchExpressions().isEmpty()
+                ? List.of()
+                : List.of(constraint("kubernetes.io/hostname", 3, selector), constraint(Nodes.ZONE, 5, selector));
     }
 
     private static TopologySpreadConstraint constraint(String key, int maxSkew, LabelSelector selector) {
-        return new TopologySpreadConstraintBuilder()
-                .withTopologyKey(key)
-                .withMaxSkew(maxSkew)
-                .withWhenUnsatisfiable("ScheduleAnyway")
-                .withLabelSelector(selector)
-                .build();
+        TopologySpreadConstraint constraint = new TopologySpreadConstraint();
+        constraint.setTopologyKey(key);
+        constraint.setMaxSkew(maxSkew);
+        constraint.setWhenUnsatisfiable("ScheduleAnyway");
+        constraint.setLabelSelector(selector);
+        return constraint;
     }
 }

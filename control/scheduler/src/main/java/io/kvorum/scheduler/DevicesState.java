@@ -12,6 +12,7 @@ import io.kvorum.client.PodResourceClaims;
 import io.kvorum.scheduler.devices.DeviceOffers;
 import io.kvorum.scheduler.devices.DevicePools;
 import io.kvorum.scheduler.devices.DeviceSelectors;
+import io.kvorum.scheduler.state.DevicesView;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -77,8 +78,8 @@ final class DevicesState {
 
     /** Promises devices to claims until the API shows them there, or {@link #settle} takes the promise back. */
     synchronized void assume(Map<ObjectKey, AllocationResult> allocations) {
-        view = null;
         allocations.forEach((key, allocation) -> {
+            view = null;
             ResourceClaim claim = claims.get(key);
             if (claim != null) {
                 ResourceClaim promised = new ResourceClaimBuilder(claim)

@@ -1,188 +1,245 @@
 package io.kvorum.scheduler;
 
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodResourceClaimStatus;
+import io.fabric8.kubernetes.api.model.TopologySpreadConstraint;
 import io.kvorum.client.Backoff;
 import io.kvorum.client.ObjectKey;
+import io.kvorum.scheduler.placement.Spread;
+import io.kvorum.scheduler.state.AffinityTerm;
+import io.kvorum.scheduler.state.PodInfo;
+import io.kvorum.scheduler.state.PodSelector;
+import io.kvorum.scheduler.state.SelectorIndex;
 import java.time.Duration;
-import java.util.Comparator;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.Condition;
-import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Pods that wait for a node: ready ones by priority and age; failed ones until something changes that may help, yet never
- * before their back-off and never longer than five minutes. Bounded by the number of pending pods. Any thread.
+ * The pending pods. Ready ones are ordered by priority and age. An unschedulable pod is parked until an event that can help it, but
+ * at least for its back-off and at most for five minutes. An event costs time only for the pods that it wakes. Bounded by the
+ * number of pending pods. Not thread-safe.
  */
-final class SchedulingQueue implements AutoCloseable {
+final class SchedulingQueue {
     private static final Backoff BACKOFF = new Backoff(Duration.ofSeconds(1), Duration.ofSeconds(10));
     private static final Duration LONGEST = Duration.ofMinutes(5);
-    /** From here on the back-off does not grow any more. */
+    /** The back-off has reached its maximum by this attempt. */
     private static final int LATE_ATTEMPT = 10;
 
-    /** One attempt's ticket: what had changed so far when it began. */
-    record Attempt(ObjectKey key, long changes) {}
-
-    private record Waiting(ObjectKey key, int priority, long order) {}
+    /** The kinds of events that parked pods wait for. A claim is identified by its {@link ObjectKey} instead. */
+    enum Event {
+        NODE_CHANGED,
+        POD_REMOVED,
+        NAMESPACE_CHANGED,
+        VOLUME_FREED,
+        STORAGE_CHANGED,
+        DEVICES_CHANGED
+    }
 
     private static final class Entry {
-        private Waiting waiting;
+        private final long order;
+        private final int priority;
+        private PodInfo pod;
         private int attempts;
         private long notBeforeNanos;
-        private long notAfterNanos;
-        private boolean ready = true;
+        private long dueNanos;
+        private List<Object> events = List.of();
+        private List<SelectorIndex.Entry<Entry>> selectors = List.of();
 
-        Entry(Waiting waiting) {
-            this.waiting = waiting;
+        Entry(PodInfo pod, long order) {
+            this.pod = pod;
+            this.priority = pod.priority();
+            this.order = order;
         }
     }
 
-    private final ReentrantLock lock = new ReentrantLock();
-    private final Condition changed = lock.newCondition();
-    private final Map<ObjectKey, Entry> entries = new HashMap<>();
-    private final TreeSet<Waiting> ready =
-            new TreeSet<>(Comparator.<Waiting>comparingInt(pod -> -pod.priority).thenComparingLong(pod -> pod.order));
+    private final Map<String, Entry> entries = new HashMap<>();
+    private final TreeSet<Entry> ready = new TreeSet<>((one, other) -> one.priority == other.priority
+            ? Long.compare(one.order, other.order)
+            : Integer.compare(other.priority, one.priority));
+    /** The pods that are parked or in their back-off. */
+    private final TreeSet<Entry> delayed = new TreeSet<>((one, other) -> one.dueNanos == other.dueNanos
+            ? Long.compare(one.order, other.order)
+            : Long.signum(one.dueNanos - other.dueNanos));
+
+    private final Map<Object, Set<Entry>> byEvent = new HashMap<>();
+    private final SelectorIndex<Entry> byPodSelector = new SelectorIndex<>();
     private long order;
-    private long changes;
-    private boolean closed;
 
-    /** A pending pod, new or changed: it may be tried at once. */
-    void add(ObjectKey key, int priority) {
-        lock.lock();
-        try {
-            Entry entry = entries.computeIfAbsent(key, fresh -> new Entry(new Waiting(key, priority, order++)));
-            if (entry.waiting.priority != priority) {
-                ready.remove(entry.waiting);
-                entry.waiting = new Waiting(key, priority, entry.waiting.order);
+    boolean isEmpty() {
+        return entries.isEmpty();
+    }
+
+    /** Adds or updates a pending pod. It is ready at once if it is new or has changed in a way that scheduling reads. */
+    void put(PodInfo pod) {
+        Entry entry = entries.get(pod.uid());
+        if (entry == null) {
+            ready.add(newEntry(pod));
+            return;
+        }
+        if (isChanged(entry.pod.pod(), pod.pod())) {
+            detach(entry);
+            ready.add(entry);
+        }
+        entry.pod = pod;
+    }
+
+    /** Adds a pod whose binding was rejected. It is ready after the longest back-off. */
+    void postpone(PodInfo pod, long nowNanos) {
+        remove(pod.uid());
+        Entry entry = newEntry(pod);
+        entry.attempts = LATE_ATTEMPT;
+        entry.dueNanos = nowNanos + BACKOFF.after(entry.attempts).toNanos();
+        entry.notBeforeNanos = entry.dueNanos;
+        delayed.add(entry);
+    }
+
+    void remove(String uid) {
+        Entry entry = entries.remove(uid);
+        if (entry != null) {
+            detach(entry);
+        }
+    }
+
+    /** Returns the most important ready pod, which must then be removed or parked. */
+    Optional<PodInfo> next(long nowNanos) {
+        while (!delayed.isEmpty() && delayed.first().dueNanos - nowNanos <= 0) {
+            Entry due = delayed.first();
+            detach(due);
+            ready.add(due);
+        }
+        return ready.isEmpty() ? Optional.empty() : Optional.of(ready.first().pod);
+    }
+
+    /** Returns the time until the next delayed pod is ready, at most the limit. */
+    long nanosUntilDue(long nowNanos, long limitNanos) {
+        return delayed.isEmpty() ? limitNanos : Math.min(limitNanos, delayed.first().dueNanos - nowNanos);
+    }
+
+    /** @param isBlocked true if a claim keeps the pod from all nodes, so that other pods do not matter */
+    void park(PodInfo pod, boolean isBlocked, long nowNanos) {
+        Entry entry = entries.get(pod.uid());
+        if (entry == null) {
+            return;
+        }
+        detach(entry);
+        entry.attempts++;
+        entry.notBeforeNanos = nowNanos + BACKOFF.after(entry.attempts).toNanos();
+        entry.dueNanos = nowNanos + LONGEST.toNanos();
+        delayed.add(entry);
+        entry.events = helpfulEvents(pod, isBlocked);
+        for (Object event : entry.events) {
+            byEvent.computeIfAbsent(event, _ -> new HashSet<>()).add(entry);
+        }
+        entry.selectors = isBlocked
+                ? List.of()
+                : helpfulPods(pod).stream()
+                        .map(selector -> byPodSelector.add(selector, entry))
+                        .toList();
+    }
+
+    void wake(Event event) {
+        wakeFor(event);
+    }
+
+    void wakeUsersOf(ObjectKey claim) {
+        wakeFor(claim);
+    }
+
+    /** Wakes the pods whose required affinity or spread constraints select a pod that was placed. */
+    void wakeSelecting(PodInfo placed, Map<String, String> namespaceLabels) {
+        for (Entry entry : byPodSelector.matching(placed, namespaceLabels)) {
+            wake(entry);
+        }
+    }
+
+    void wakePod(String uid) {
+        Entry entry = entries.get(uid);
+        if (entry != null) {
+            wake(entry);
+        }
+    }
+
+    private void wakeFor(Object event) {
+        Set<Entry> parked = byEvent.remove(event);
+        if (parked != null) {
+            parked.forEach(this::wake);
+        }
+    }
+
+    private void wake(Entry entry) {
+        if (!entry.events.isEmpty()) {
+            detach(entry);
+            entry.dueNanos = entry.notBeforeNanos;
+            delayed.add(entry);
+        }
+    }
+
+    private Entry newEntry(PodInfo pod) {
+        Entry entry = new Entry(pod, order++);
+        entries.put(pod.uid(), entry);
+        return entry;
+    }
+
+    private void detach(Entry entry) {
+        if (ready.remove(entry)) {
+            return;
+        }
+        delayed.remove(entry);
+        for (Object event : entry.events) {
+            byEvent.computeIfPresent(event, (_, parked) -> parked.remove(entry) && parked.isEmpty() ? null : parked);
+        }
+        entry.selectors.forEach(byPodSelector::remove);
+        entry.events = List.of();
+        entry.selectors = List.of();
+    }
+
+    private static List<Object> helpfulEvents(PodInfo pod, boolean isBlocked) {
+        List<Object> events = new ArrayList<>(List.of(Event.NODE_CHANGED, Event.NAMESPACE_CHANGED));
+        if (!isBlocked) {
+            events.add(Event.POD_REMOVED);
+        }
+        if (!pod.claims().isEmpty()) {
+            events.addAll(pod.claims());
+            events.add(Event.STORAGE_CHANGED);
+        }
+        if (!pod.claims().isEmpty() && !isBlocked) {
+            events.add(Event.VOLUME_FREED);
+        }
+        if (!pod.pod().getSpec().getResourceClaims().isEmpty()) {
+            events.add(Event.DEVICES_CHANGED);
+        }
+        return events;
+    }
+
+    private static List<PodSelector> helpfulPods(PodInfo pod) {
+        List<PodSelector> selectors = new ArrayList<>();
+        PodSelector required = AffinityTerm.requiredPods(AffinityTerm.of(pod));
+        if (required != null) {
+            selectors.add(required);
+        }
+        for (TopologySpreadConstraint constraint : pod.pod().getSpec().getTopologySpreadConstraints()) {
+            if (Spread.isRequired(constraint)) {
+                selectors.add(PodSelector.of(constraint, pod));
             }
-            entry.ready = true;
-            ready.add(entry.waiting);
-            changed.signal();
-        } finally {
-            lock.unlock();
         }
+        return selectors;
     }
 
-    /** A pod that had a node and could not be bound to it: it is tried again after the longest back-off. */
-    void postpone(ObjectKey key, int priority) {
-        lock.lock();
-        try {
-            Entry entry = entries.computeIfAbsent(key, fresh -> new Entry(new Waiting(key, priority, order++)));
-            entry.attempts = LATE_ATTEMPT;
-            entry.notBeforeNanos =
-                    System.nanoTime() + BACKOFF.after(entry.attempts).toNanos();
-            changed.signal();
-        } finally {
-            lock.unlock();
-        }
+    private static boolean isChanged(Pod before, Pod after) {
+        return !Objects.equals(before.getSpec(), after.getSpec())
+                || !Objects.equals(
+                        before.getMetadata().getLabels(), after.getMetadata().getLabels())
+                || !resourceClaimStatuses(before).equals(resourceClaimStatuses(after));
     }
 
-    void remove(ObjectKey key) {
-        lock.lock();
-        try {
-            Entry entry = entries.remove(key);
-            if (entry != null) {
-                ready.remove(entry.waiting);
-            }
-        } finally {
-            lock.unlock();
-        }
-    }
-
-    /** Nothing fitted. If the cluster changed during the attempt it is worth another one after the back-off. */
-    void failed(Attempt attempt) {
-        lock.lock();
-        try {
-            Entry entry = entries.get(attempt.key);
-            if (entry == null || ready.contains(entry.waiting)) {
-                return;
-            }
-            entry.attempts++;
-            long now = System.nanoTime();
-            entry.notBeforeNanos = now + BACKOFF.after(entry.attempts).toNanos();
-            entry.notAfterNanos = now + LONGEST.toNanos();
-            entry.ready = attempt.changes != changes;
-            changed.signal();
-        } finally {
-            lock.unlock();
-        }
-    }
-
-    /** Something changed that may help: all that wait may be tried after their back-off. */
-    void wakeAll() {
-        lock.lock();
-        try {
-            changes++;
-            entries.values().forEach(entry -> entry.ready = true);
-            changed.signal();
-        } finally {
-            lock.unlock();
-        }
-    }
-
-    /** The most important ready pod; it stays known until {@link #remove} or {@link #failed}. */
-    Optional<Attempt> take(Duration wait) throws InterruptedException {
-        long deadline = System.nanoTime() + wait.toNanos();
-        lock.lockInterruptibly();
-        try {
-            while (!closed) {
-                long now = System.nanoTime();
-                long next = promote(now, deadline);
-                Waiting first = ready.pollFirst();
-                if (first != null) {
-                    Entry entry = entries.get(first.key);
-                    if (entry != null) {
-                        entry.ready = false;
-                    }
-                    return Optional.of(new Attempt(first.key, changes));
-                }
-                if (deadline - now <= 0) {
-                    return Optional.empty();
-                }
-                changed.await(Math.max(1, next - now), TimeUnit.NANOSECONDS);
-            }
-            return Optional.empty();
-        } finally {
-            lock.unlock();
-        }
-    }
-
-    /** Moves those whose time has come to the ready ones, and gives the time of the next. */
-    private long promote(long now, long deadline) {
-        long next = deadline;
-        for (Entry entry : entries.values()) {
-            if (entry.attempts > 0 && !ready.contains(entry.waiting)) {
-                long due = entry.ready ? entry.notBeforeNanos : entry.notAfterNanos;
-                if (due - now <= 0) {
-                    entry.ready = true;
-                    ready.add(entry.waiting);
-                } else if (due - next < 0) {
-                    next = due;
-                }
-            }
-        }
-        return next;
-    }
-
-    int size() {
-        lock.lock();
-        try {
-            return entries.size();
-        } finally {
-            lock.unlock();
-        }
-    }
-
-    @Override
-    public void close() {
-        lock.lock();
-        try {
-            closed = true;
-            changed.signalAll();
-        } finally {
-            lock.unlock();
-        }
+    private static List<PodResourceClaimStatus> resourceClaimStatuses(Pod pod) {
+        return pod.getStatus() == null ? List.of() : pod.getStatus().getResourceClaimStatuses();
     }
 }

@@ -1,4 +1,4 @@
-/** Finds a node for each pod: filters and scores are pure functions of a cluster view, a thin loop binds. */
+/** Assigns pods to nodes: one thread applies events and decides, other threads write the decisions to the API. */
 @NullMarked
 package io.kvorum.scheduler;
 

@@ -12,6 +12,10 @@ import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.NodeBuilder;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.ServiceBuilder;
+import io.kvorum.scheduler.placement.Placement;
+import io.kvorum.scheduler.placement.Placer;
+import io.kvorum.scheduler.state.ClusterState;
+import io.kvorum.scheduler.state.PodInfo;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -32,14 +36,14 @@ class DefaultSpreadTest {
                 .endImage()
                 .endStatus()
                 .build();
-        ClusterView cluster =
+        ClusterState cluster =
                 cluster(view(large, pod("web", "100m")), view(node("small", "2", "2Gi"), pod("other", "1700m")));
         assertThat(choose(cluster)).isEqualTo(new Placement.On("small"));
     }
 
     @Test
     void manyReplicasFollowTheRoomThatNodesHave() {
-        ClusterView cluster = cluster(
+        ClusterState cluster = cluster(
                 view(node("large", "64", "256Gi"), pod("web", "1"), pod("web", "1"), pod("web", "1"), pod("web", "1")),
                 view(node("small", "4", "8Gi"), pod("web", "1"), pod("web", "1"), pod("web", "1")));
         assertThat(choose(cluster)).isEqualTo(new Placement.On("large"));
@@ -47,7 +51,7 @@ class DefaultSpreadTest {
 
     @Test
     void replicasPreferAZoneWithoutOne() {
-        ClusterView cluster = cluster(
+        ClusterState cluster = cluster(
                 view(inZone("a", "1"), pod("web", "100m")),
                 view(inZone("b", "1")),
                 view(inZone("c", "2"), pod("other", "3")));
@@ -63,10 +67,10 @@ class DefaultSpreadTest {
                 .containsExactly("kubernetes.io/hostname 3", "topology.kubernetes.io/zone 5");
     }
 
-    private static Placement choose(ClusterView cluster) {
-        PodView replica = PodView.of(pod("web", "100m"));
-        PodView spread = replica.withSpread(DefaultSpread.constraints(replica.pod(), List.of(), WEB));
-        return Placement.choose(spread, cluster, new Random(7));
+    private static Placement choose(ClusterState cluster) {
+        PodInfo replica = PodInfo.of(pod("web", "100m"));
+        return new Placer(cluster, new Random(7))
+                .choose(replica, DefaultSpread.constraints(replica.pod(), List.of(), WEB));
     }
 
     private static Service service(String app) {

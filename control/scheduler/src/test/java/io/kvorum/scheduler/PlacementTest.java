@@ -1,5 +1,6 @@
 package io.kvorum.scheduler;
 
+import static io.kvorum.scheduler.Sample.choose;
 import static io.kvorum.scheduler.Sample.cluster;
 import static io.kvorum.scheduler.Sample.node;
 import static io.kvorum.scheduler.Sample.pod;
@@ -12,15 +13,20 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudgetBuilder;
+import io.kvorum.scheduler.placement.DisruptionBudgets;
+import io.kvorum.scheduler.placement.Placement;
+import io.kvorum.scheduler.placement.Preemption;
+import io.kvorum.scheduler.state.ClusterState;
+import io.kvorum.scheduler.state.PodInfo;
+import io.kvorum.scheduler.state.Resources;
 import java.util.List;
 import java.util.Map;
-import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 class PlacementTest {
     @Test
     void theEmptierNodeWins() {
-        ClusterView cluster = cluster(view(node("a", "4", "8Gi"), pod("x", "3")), view(node("b", "4", "8Gi")));
+        ClusterState cluster = cluster(view(node("a", "4", "8Gi"), pod("x", "3")), view(node("b", "4", "8Gi")));
         assertThat(choose(pod("p", "500m"), cluster)).isEqualTo(new Placement.On("b"));
     }
 
@@ -31,7 +37,7 @@ class PlacementTest {
                 .addNewTaint("NoSchedule", "node.kubernetes.io/not-ready", null, null)
                 .endSpec()
                 .build();
-        ClusterView cluster = cluster(view(node("a", "1", "8Gi")), view(node("b", "1", "8Gi")), view(tainted));
+        ClusterState cluster = cluster(view(node("a", "1", "8Gi")), view(node("b", "1", "8Gi")), view(tainted));
         assertThat(choose(pod("p", "2"), cluster))
                 .isInstanceOfSatisfying(
                         Placement.Nowhere.class,
@@ -77,7 +83,7 @@ class PlacementTest {
                 .addNewTaint("NoSchedule", "dedicated", null, "db")
                 .endSpec()
                 .build();
-        ClusterView cluster = cluster(view(node("a", "4", "8Gi")), view(special));
+        ClusterState cluster = cluster(view(node("a", "4", "8Gi")), view(special));
         Pod wishing = new PodBuilder(pod("p", "1"))
                 .editSpec()
                 .addToNodeSelector("disk", "ssd")
@@ -95,9 +101,9 @@ class PlacementTest {
     @Test
     void podsThatShunEachOtherGetDifferentNodes() {
         Pod first = antiAffine("web");
-        ClusterView cluster = cluster(view(node("a", "4", "8Gi"), first), view(node("b", "4", "8Gi")));
+        ClusterState cluster = cluster(view(node("a", "4", "8Gi"), first), view(node("b", "4", "8Gi")));
         assertThat(choose(antiAffine("web"), cluster)).isEqualTo(new Placement.On("b"));
-        ClusterView full = cluster(view(node("a", "4", "8Gi"), first), view(node("b", "4", "8Gi"), antiAffine("web")));
+        ClusterState full = cluster(view(node("a", "4", "8Gi"), first), view(node("b", "4", "8Gi"), antiAffine("web")));
         assertThat(choose(antiAffine("web"), full))
                 .isInstanceOfSatisfying(
                         Placement.Nowhere.class,
@@ -123,7 +129,7 @@ class PlacementTest {
                 .endAffinity()
                 .endSpec()
                 .build();
-        ClusterView cluster =
+        ClusterState cluster =
                 cluster(view(node("a", "4", "8Gi"), alone), view(node("b", "4", "8Gi"), pod("other", "1500m")));
         assertThat(choose(pod("p", "500m"), cluster)).isEqualTo(new Placement.On("b"));
     }
@@ -142,7 +148,7 @@ class PlacementTest {
                 .endTopologySpreadConstraint()
                 .endSpec()
                 .build();
-        ClusterView cluster = cluster(
+        ClusterState cluster = cluster(
                 view(node("a", "40", "80Gi"), pod("web", "1"), pod("web", "1")),
                 view(node("b", "4", "8Gi"), pod("web", "1")));
         assertThat(choose(spread, cluster)).isEqualTo(new Placement.On("b"));
@@ -151,7 +157,7 @@ class PlacementTest {
     @Test
     void hostPortsAreTakenOnce() {
         Pod holder = withHostPort("one");
-        ClusterView cluster = cluster(view(node("a", "4", "8Gi"), holder));
+        ClusterState cluster = cluster(view(node("a", "4", "8Gi"), holder));
         assertThat(choose(withHostPort("two"), cluster)).isInstanceOf(Placement.Nowhere.class);
     }
 
@@ -159,23 +165,23 @@ class PlacementTest {
     void onlyAsManyLesserPodsAsNeededMakeRoom() {
         Pod small = prioritized("small", "500m", 0);
         Pod large = prioritized("large", "2", 1);
-        ClusterView cluster = cluster(view(node("a", "3", "8Gi"), small, large));
-        PodView important = PodView.of(prioritized("important", "800m", 100));
+        ClusterState cluster = cluster(view(node("a", "3", "8Gi"), small, large));
+        PodInfo important = PodInfo.of(prioritized("important", "800m", 100));
         assertThat(choose(important.pod(), cluster)).isInstanceOf(Placement.Nowhere.class);
-        assertThat(Preemption.choose(important, cluster, DisruptionBudgets.NONE))
+        assertThat(Sample.preempt(important, cluster, DisruptionBudgets.NONE))
                 .hasValueSatisfying(choice -> assertThat(choice.victims())
                         .extracting(victim -> victim.pod().getMetadata().getName())
                         .containsExactly("small"));
-        assertThat(Preemption.choose(PodView.of(prioritized("equal", "800m", 0)), cluster, DisruptionBudgets.NONE))
+        assertThat(Sample.preempt(PodInfo.of(prioritized("equal", "800m", 0)), cluster, DisruptionBudgets.NONE))
                 .isEmpty();
     }
 
     @Test
     void aPodThatItsBudgetKeepsMakesRoomOnlyWhenNoOtherCan() {
-        ClusterView cluster =
+        ClusterState cluster =
                 cluster(view(node("a", "1", "8Gi"), pod("kept", "1")), view(node("b", "1", "8Gi"), pod("free", "1")));
-        PodView important = PodView.of(prioritized("important", "800m", 100));
-        assertThat(Preemption.choose(important, cluster, budget(Map.of("app", "kept"), 0)))
+        PodInfo important = PodInfo.of(prioritized("important", "800m", 100));
+        assertThat(Sample.preempt(important, cluster, budget(Map.of("app", "kept"), 0)))
                 .map(Preemption::node)
                 .hasValue("b");
     }
@@ -183,15 +189,15 @@ class PlacementTest {
     @Test
     void aBudgetIsUsedUpByTheFirstPodThatItLetsGo() {
         Map<String, String> till = Map.of("app", "till");
-        ClusterView cluster = cluster(
+        ClusterState cluster = cluster(
                 view(node("a", "2", "8Gi"), labelled("till-1", till), labelled("till-2", till)),
                 view(node("b", "2", "8Gi"), labelled("till-3", till), pod("free", "1")));
-        PodView important = PodView.of(prioritized("important", "2", 100));
+        PodInfo important = PodInfo.of(prioritized("important", "2", 100));
 
-        assertThat(Preemption.choose(important, cluster, budget(till, 1)))
+        assertThat(Sample.preempt(important, cluster, budget(till, 1)))
                 .map(Preemption::node)
                 .hasValue("b");
-        assertThat(Preemption.choose(important, cluster, budget(till, 1)))
+        assertThat(Sample.preempt(important, cluster, budget(till, 1)))
                 .map(Preemption::broken)
                 .hasValue(0L);
     }
@@ -228,9 +234,8 @@ class PlacementTest {
                 .withNominatedNodeName("a")
                 .endStatus()
                 .build();
-        ClusterView free = cluster(view(node("a", "1", "8Gi")));
-        ClusterView promised = new ClusterView(
-                free.nodes(), free.namespaceLabels(), free.volumes(), DevicesView.NONE, List.of(PodView.of(nominated)));
+        ClusterState promised = cluster(view(node("a", "1", "8Gi")));
+        promised.put(PodInfo.of(nominated));
         assertThat(choose(pod("lesser", "500m"), promised)).isInstanceOf(Placement.Nowhere.class);
         assertThat(choose(nominated, promised)).isEqualTo(new Placement.On("a"));
     }
@@ -271,9 +276,5 @@ class PlacementTest {
                 .endAffinity()
                 .endSpec()
                 .build();
-    }
-
-    private static Placement choose(Pod pod, ClusterView cluster) {
-        return Placement.choose(PodView.of(pod), cluster, new Random(7));
     }
 }

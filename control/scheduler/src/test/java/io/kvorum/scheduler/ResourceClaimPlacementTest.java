@@ -21,10 +21,12 @@ import io.fabric8.kubernetes.api.model.resource.v1.ResourceSliceBuilder;
 import io.kvorum.client.ObjectKey;
 import io.kvorum.scheduler.devices.DeviceOffers;
 import io.kvorum.scheduler.devices.DevicePools;
+import io.kvorum.scheduler.placement.Placement;
+import io.kvorum.scheduler.state.ClusterState;
+import io.kvorum.scheduler.state.DevicesView;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.Random;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -98,10 +100,7 @@ class ResourceClaimPlacementTest {
     }
 
     private static String outcome(Pod pod, ResourceClaim... claims) {
-        ClusterView cluster = new ClusterView(
-                List.of(view(node("a", "4", "8Gi")), view(node("b", "4", "8Gi"))),
-                Map.of(),
-                VolumesView.NONE,
+        ClusterState cluster = Sample.cluster(
                 new DevicesView(
                         Arrays.stream(claims).collect(Collectors.toMap(ObjectKey::of, Function.identity())),
                         Set.of(),
@@ -109,8 +108,9 @@ class ResourceClaimPlacementTest {
                                 DevicePools.of(List.of(slice("b", "gpu-0"))),
                                 Map.of("gpu", deviceClass("gpu")),
                                 (expression, _, device) -> device.getName().startsWith(expression))),
-                List.of());
-        return switch (Placement.choose(PodView.of(pod), cluster, new Random(7))) {
+                view(node("a", "4", "8Gi")),
+                view(node("b", "4", "8Gi")));
+        return switch (Sample.choose(pod, cluster)) {
             case Placement.On on -> "runs on " + on.node();
             case Placement.Blocked blocked -> blocked.message();
             case Placement.Nowhere nowhere -> nowhere.message();

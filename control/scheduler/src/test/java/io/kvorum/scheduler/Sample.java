@@ -5,8 +5,17 @@ import io.fabric8.kubernetes.api.model.NodeBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.Quantity;
+import io.kvorum.scheduler.placement.DisruptionBudgets;
+import io.kvorum.scheduler.placement.Placement;
+import io.kvorum.scheduler.placement.Placer;
+import io.kvorum.scheduler.placement.Preemption;
+import io.kvorum.scheduler.state.ClusterState;
+import io.kvorum.scheduler.state.DevicesView;
+import io.kvorum.scheduler.state.PodInfo;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
 
 /** Nodes and pods for scheduling tests. */
 final class Sample {
@@ -48,11 +57,43 @@ final class Sample {
                 .build();
     }
 
-    static ClusterView cluster(NodeView... nodes) {
-        return new ClusterView(List.of(nodes), Map.of(), VolumesView.NONE, DevicesView.NONE, List.of());
+    /** A node and the pods on it. */
+    record Host(Node node, List<Pod> pods) {}
+
+    static ClusterState cluster(Host... hosts) {
+        return cluster(DevicesView.NONE, hosts);
     }
 
-    static NodeView view(Node node, Pod... pods) {
-        return NodeView.of(node, List.of(pods).stream().map(PodView::of).toList());
+    /** Each placed pod gets a uid of its own, so that a test can place the same sample several times. */
+    static ClusterState cluster(DevicesView devices, Host... hosts) {
+        ClusterState cluster = new ClusterState(
+                () -> devices,
+                new ClusterEvents("", new Inbox(), new SchedulingQueue(), new DevicesState((_, _, _) -> false)));
+        int number = 0;
+        for (Host host : hosts) {
+            cluster.put(host.node);
+            for (Pod pod : host.pods) {
+                Pod unique = pod.edit()
+                        .editMetadata()
+                        .withUid("placed-" + number++)
+                        .endMetadata()
+                        .build();
+                cluster.assume(PodInfo.of(unique), host.node.getMetadata().getName());
+            }
+        }
+        return cluster;
+    }
+
+    static Host view(Node node, Pod... pods) {
+        return new Host(node, List.of(pods));
+    }
+
+    static Placement choose(Pod pod, ClusterState cluster) {
+        return new Placer(cluster, new Random(7))
+                .choose(PodInfo.of(pod), pod.getSpec().getTopologySpreadConstraints());
+    }
+
+    static Optional<Preemption> preempt(PodInfo pod, ClusterState cluster, DisruptionBudgets budgets) {
+        return Preemption.choose(pod, cluster, () -> budgets, new Random(7));
     }
 }

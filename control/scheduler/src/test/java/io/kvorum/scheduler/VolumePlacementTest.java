@@ -1,5 +1,6 @@
 package io.kvorum.scheduler;
 
+import static io.kvorum.scheduler.Sample.choose;
 import static io.kvorum.scheduler.Sample.node;
 import static io.kvorum.scheduler.Sample.pod;
 import static io.kvorum.scheduler.Sample.view;
@@ -25,9 +26,13 @@ import io.fabric8.kubernetes.api.model.storage.StorageClass;
 import io.fabric8.kubernetes.api.model.storage.StorageClassBuilder;
 import io.kvorum.client.ObjectKey;
 import io.kvorum.client.VolumeAnnotations;
+import io.kvorum.scheduler.placement.DisruptionBudgets;
+import io.kvorum.scheduler.placement.Placement;
+import io.kvorum.scheduler.state.ClusterState;
+import io.kvorum.scheduler.state.PodInfo;
 import java.util.List;
 import java.util.Map;
-import java.util.Random;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -39,7 +44,7 @@ class VolumePlacementTest {
 
     @Test
     void aPodGoesWhereItsVolumeIsHoweverFullThatNode() {
-        ClusterView cluster = cluster(
+        ClusterState cluster = cluster(
                 claim("data", "pv", "ReadWriteOnce"),
                 ON_A,
                 view(node("a", "4", "8Gi"), pod("x", "3")),
@@ -54,7 +59,7 @@ class VolumePlacementTest {
                 .withUnschedulable(true)
                 .endSpec()
                 .build();
-        ClusterView cluster =
+        ClusterState cluster =
                 cluster(claim("data", "pv", "ReadWriteOnce"), ON_A, view(cordoned), view(node("b", "4", "8Gi")));
         assertThat(reason(using("data"), cluster))
                 .isEqualTo("0/2 nodes are available: 1 node(s) didn't match PersistentVolume's node affinity,"
@@ -63,7 +68,7 @@ class VolumePlacementTest {
 
     @Test
     void aPodWhoseVolumeIsOnNoKnownNodeNamesTheOneItNeeds() {
-        ClusterView cluster = cluster(claim("data", "pv", "ReadWriteOnce"), ON_A, view(node("b", "4", "8Gi")));
+        ClusterState cluster = cluster(claim("data", "pv", "ReadWriteOnce"), ON_A, view(node("b", "4", "8Gi")));
         assertThat(reason(using("data"), cluster))
                 .endsWith("PersistentVolume \"pv\" is on no node of this cluster, it needs kubernetes.io/hostname In"
                         + " [a].");
@@ -71,14 +76,14 @@ class VolumePlacementTest {
 
     @Test
     void aPodWithoutItsClaimWaits() {
-        ClusterView cluster = cluster(claim("other", "pv", "ReadWriteOnce"), ON_A, view(node("a", "4", "8Gi")));
+        ClusterState cluster = cluster(claim("other", "pv", "ReadWriteOnce"), ON_A, view(node("a", "4", "8Gi")));
         assertThat(reason(using("data"), cluster))
                 .isEqualTo("0/1 nodes are available: persistentvolumeclaim \"data\" not found.");
     }
 
     @Test
     void aPodWithAnUnboundClaimWaits() {
-        ClusterView cluster = cluster(claim("data", null, "ReadWriteOnce"), ON_A, view(node("a", "4", "8Gi")));
+        ClusterState cluster = cluster(claim("data", null, "ReadWriteOnce"), ON_A, view(node("a", "4", "8Gi")));
         assertThat(reason(using("data"), cluster))
                 .isEqualTo("0/1 nodes are available: pod has unbound immediate PersistentVolumeClaims.");
     }
@@ -90,14 +95,14 @@ class VolumePlacementTest {
                 .withClaimRef(new ObjectReference(null, null, null, "other", "default", null, null))
                 .endSpec()
                 .build();
-        ClusterView cluster = cluster(claim("data", "pv", "ReadWriteOnce"), reserved, view(node("a", "4", "8Gi")));
+        ClusterState cluster = cluster(claim("data", "pv", "ReadWriteOnce"), reserved, view(node("a", "4", "8Gi")));
         assertThat(choose(using("data"), cluster)).isInstanceOf(Placement.Blocked.class);
     }
 
     @Test
     void aClaimForOnePodAloneIsFreeAgainWhenThatPodIsGone() {
         PersistentVolumeClaim alone = claim("data", "pv", "ReadWriteOncePod");
-        ClusterView taken = cluster(alone, ON_A, view(node("a", "4", "8Gi"), using("data")));
+        ClusterState taken = cluster(alone, ON_A, view(node("a", "4", "8Gi"), using("data")));
         assertThat(reason(using("data"), taken))
                 .contains("1 node has pod using PersistentVolumeClaim with the same name and ReadWriteOncePod access"
                         + " mode");
@@ -108,8 +113,8 @@ class VolumePlacementTest {
     @Test
     void aFileSystemOnAnIscsiDiskIsNeverMountedByTwoNodes() {
         PersistentVolumeClaim claim = claim("data", "pv", "ReadWriteOnce");
-        NodeView having = view(node("a", "4", "8Gi"), using("data"), pod("x", "2"));
-        NodeView free = view(node("b", "4", "8Gi"));
+        Sample.Host having = view(node("a", "4", "8Gi"), using("data"), pod("x", "2"));
+        Sample.Host free = view(node("b", "4", "8Gi"));
         Pod byItself = new PodBuilder(pod("till", "1"))
                 .editSpec()
                 .addNewVolume()
@@ -135,8 +140,8 @@ class VolumePlacementTest {
     @Test
     void nodesShareADiskForReadingOnlyIfTheyMountItSo() {
         PersistentVolumeClaim claim = claim("data", "pv", "ReadOnlyMany");
-        NodeView having = view(node("a", "4", "8Gi"), using("data"), pod("x", "2"));
-        NodeView free = view(node("b", "4", "8Gi"));
+        Sample.Host having = view(node("a", "4", "8Gi"), using("data"), pod("x", "2"));
+        Sample.Host free = view(node("b", "4", "8Gi"));
         PersistentVolume writable = iscsiDisk("ReadOnlyMany");
         PersistentVolume readOnly = new PersistentVolumeBuilder(writable)
                 .editSpec()
@@ -155,8 +160,8 @@ class VolumePlacementTest {
     @Test
     void aFileSystemOnAFibreChannelDiskIsNeverMountedByTwoNodesWhicheverPortItIsNamedBy() {
         PersistentVolumeClaim claim = claim("data", "pv", "ReadWriteOnce");
-        NodeView having = view(node("a", "4", "8Gi"), using("data"), pod("x", "2"));
-        NodeView free = view(node("b", "4", "8Gi"));
+        Sample.Host having = view(node("a", "4", "8Gi"), using("data"), pod("x", "2"));
+        Sample.Host free = view(node("b", "4", "8Gi"));
         PersistentVolume disk = fibreChannelDisk("50060e801049cfd1", "50060E801049CFD2");
 
         assertThat(choose(till("50060e801049cfd2", 1), cluster(claim, disk, having, free)))
@@ -214,7 +219,7 @@ class VolumePlacementTest {
                 .endCondition()
                 .endStatus()
                 .build();
-        NodeView free = view(node("b", "4", "8Gi"));
+        Sample.Host free = view(node("b", "4", "8Gi"));
 
         assertThat(reason(using("data"), cluster(claim, iscsiDisk("ReadWriteOnce"), view(having), free)))
                 .contains("1 node(s) must not mount a disk that a pod on another node still has");
@@ -224,8 +229,10 @@ class VolumePlacementTest {
         }
     }
 
-    private static NodeView full(NodeView node) {
-        return node.with(PodView.of(pod("y", "1")));
+    private static Sample.Host full(Sample.Host node) {
+        return new Sample.Host(
+                node.node(),
+                Stream.concat(node.pods().stream(), Stream.of(pod("y", "1"))).toList());
     }
 
     private static PersistentVolume iscsiDisk(String mode) {
@@ -245,7 +252,7 @@ class VolumePlacementTest {
 
     @Test
     void noPodMakesRoomOnANodeThatLacksTheVolume() {
-        ClusterView cluster = cluster(
+        ClusterState cluster = cluster(
                 claim("data", "pv", "ReadWriteOnce"),
                 ON_A,
                 view(node("a", "500m", "8Gi")),
@@ -255,16 +262,16 @@ class VolumePlacementTest {
                 .withPriority(9)
                 .endSpec()
                 .build();
-        assertThat(Preemption.choose(PodView.of(important), cluster, DisruptionBudgets.NONE))
+        assertThat(Sample.preempt(PodInfo.of(important), cluster, DisruptionBudgets.NONE))
                 .isEmpty();
     }
 
     @Test
     void aClaimThatWaitsForItsPodLetsItGoWhereAFreeVolumeIs() {
-        ClusterView cluster = cluster(
+        ClusterState cluster = cluster(
                 claim("data", "found"), volumeOf("found"), view(node("a", "4", "8Gi")), view(node("b", "4", "8Gi")));
         assertThat(choose(using("data"), cluster)).isEqualTo(new Placement.On("a"));
-        ClusterView without = cluster(claim("data", "found"), volumeOf("other"), view(node("a", "4", "8Gi")));
+        ClusterState without = cluster(claim("data", "found"), volumeOf("other"), view(node("a", "4", "8Gi")));
         assertThat(reason(using("data"), without))
                 .isEqualTo("0/1 nodes are available: 1 node(s) didn't find available persistent volumes to bind.");
     }
@@ -276,7 +283,7 @@ class VolumePlacementTest {
                 .addToAnnotations(VolumeAnnotations.SELECTED_NODE, "b")
                 .endMetadata()
                 .build();
-        NodeView free = view(node("a", "4", "8Gi"));
+        Sample.Host free = view(node("a", "4", "8Gi"));
         assertThat(choose(using("data"), cluster(claim("data", "made"), ON_A, free)))
                 .isEqualTo(new Placement.On("a"));
         assertThat(choose(using("data"), cluster(selected, ON_A, free, view(node("b", "1", "8Gi")))))
@@ -292,15 +299,15 @@ class VolumePlacementTest {
                 .endResources()
                 .endSpec()
                 .build();
-        NodeView[] nodes = {view(node("a", "4", "8Gi")), view(node("b", "1", "8Gi")), view(node("c", "4", "8Gi"))};
+        Sample.Host[] nodes = {view(node("a", "4", "8Gi")), view(node("b", "1", "8Gi")), view(node("c", "4", "8Gi"))};
         List<CSIStorageCapacity> reports =
                 List.of(report("a", "9Gi", "1Gi"), report("b", "2Gi", null), report("c", "1Gi", null));
 
-        assertThat(choose(using("data"), cluster(new FreeStorage(List.of(maker(true)), reports), claim, ON_A, nodes)))
+        assertThat(choose(using("data"), cluster(maker(true), reports, claim, nodes)))
                 .isEqualTo(new Placement.On("b"));
-        assertThat(reason(using("data"), cluster(new FreeStorage(List.of(maker(true)), List.of()), claim, ON_A, nodes)))
+        assertThat(reason(using("data"), cluster(maker(true), List.of(), claim, nodes)))
                 .isEqualTo("0/3 nodes are available: 3 node(s) did not have enough free storage.");
-        assertThat(choose(using("data"), cluster(new FreeStorage(List.of(maker(false)), reports), claim, ON_A, nodes)))
+        assertThat(choose(using("data"), cluster(maker(false), reports, claim, nodes)))
                 .isNotEqualTo(new Placement.On("b"));
     }
 
@@ -370,17 +377,10 @@ class VolumePlacementTest {
                 .endDriver()
                 .endSpec()
                 .build();
-        ClusterView cluster = new ClusterView(
-                List.of(view(node("a", "4", "8Gi"), using("old"))),
-                Map.of(),
-                new VolumesView(
-                        Map.of(ObjectKey.of(old), old, ObjectKey.of(fresh), fresh),
-                        Map.of("there", there, "more", more),
-                        CLASSES,
-                        Map.of("a", full),
-                        FreeStorage.UNKNOWN),
-                DevicesView.NONE,
-                List.of());
+        ClusterState cluster = cluster(old, there, view(node("a", "4", "8Gi"), using("old")));
+        cluster.volumes().putClaim(ObjectKey.of(fresh), fresh);
+        cluster.volumes().putVolume("more", more);
+        cluster.volumes().putDrivers("a", full);
 
         assertThat(reason(using("fresh"), cluster)).contains("1 node(s) exceed max volume count");
         assertThat(choose(using("old"), cluster)).isEqualTo(new Placement.On("a"));
@@ -400,7 +400,7 @@ class VolumePlacementTest {
                 .build();
     }
 
-    private static String reason(Pod pod, ClusterView cluster) {
+    private static String reason(Pod pod, ClusterState cluster) {
         return switch (choose(pod, cluster)) {
             case Placement.On on -> "runs on " + on.node();
             case Placement.Blocked blocked -> blocked.message();
@@ -408,23 +408,22 @@ class VolumePlacementTest {
         };
     }
 
-    private static Placement choose(Pod pod, ClusterView cluster) {
-        return Placement.choose(PodView.of(pod), cluster, new Random(7));
+    private static ClusterState cluster(PersistentVolumeClaim claim, PersistentVolume volume, Sample.Host... nodes) {
+        ClusterState cluster = Sample.cluster(nodes);
+        cluster.volumes().putClaim(ObjectKey.of(claim), claim);
+        cluster.volumes().putVolume(volume.getMetadata().getName(), volume);
+        CLASSES.forEach(cluster.volumes()::putClass);
+        return cluster;
     }
 
-    private static ClusterView cluster(PersistentVolumeClaim claim, PersistentVolume volume, NodeView... nodes) {
-        return cluster(FreeStorage.UNKNOWN, claim, volume, nodes);
-    }
-
-    private static ClusterView cluster(
-            FreeStorage free, PersistentVolumeClaim claim, PersistentVolume volume, NodeView... nodes) {
-        VolumesView volumes = new VolumesView(
-                Map.of(ObjectKey.of(claim), claim),
-                Map.of(volume.getMetadata().getName(), volume),
-                CLASSES,
-                Map.of(),
-                free);
-        return new ClusterView(List.of(nodes), Map.of(), volumes, DevicesView.NONE, List.of());
+    private static ClusterState cluster(
+            CSIDriver driver, List<CSIStorageCapacity> reports, PersistentVolumeClaim claim, Sample.Host... nodes) {
+        ClusterState cluster = cluster(claim, ON_A, nodes);
+        cluster.volumes().storage().putDriver(driver.getMetadata().getName(), driver);
+        for (int index = 0; index < reports.size(); index++) {
+            cluster.volumes().storage().putCapacity(new ObjectKey("default", "report-" + index), reports.get(index));
+        }
+        return cluster;
     }
 
     static Pod using(String claim) {

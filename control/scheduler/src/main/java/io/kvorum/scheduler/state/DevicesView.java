@@ -1,4 +1,4 @@
-package io.kvorum.scheduler;
+package io.kvorum.scheduler.state;
 
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaim;
 import io.kvorum.client.ObjectKey;
@@ -12,11 +12,11 @@ import java.util.Set;
  *
  * @param promised which of them are shown with devices that are only being written down
  */
-record DevicesView(Map<ObjectKey, ResourceClaim> claims, Set<ObjectKey> promised, DeviceOffers offers) {
-    static final DevicesView NONE =
+public record DevicesView(Map<ObjectKey, ResourceClaim> claims, Set<ObjectKey> promised, DeviceOffers offers) {
+    public static final DevicesView NONE =
             new DevicesView(Map.of(), Set.of(), new DeviceOffers(DevicePools.NONE, Map.of(), (_, _, _) -> false));
 
-    DevicesView {
+    public DevicesView {
         claims = Map.copyOf(claims);
         promised = Set.copyOf(promised);
     }

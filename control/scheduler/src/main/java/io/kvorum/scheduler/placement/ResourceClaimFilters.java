@@ -1,4 +1,4 @@
-package io.kvorum.scheduler;
+package io.kvorum.scheduler.placement;
 
 import io.fabric8.kubernetes.api.model.NodeSelector;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -10,29 +10,29 @@ import io.kvorum.client.ObjectKey;
 import io.kvorum.client.PodResourceClaims;
 import io.kvorum.scheduler.devices.AllocationFailed;
 import io.kvorum.scheduler.devices.Allocator;
+import io.kvorum.scheduler.state.ClusterState;
+import io.kvorum.scheduler.state.NodeInfo;
+import io.kvorum.scheduler.state.PodInfo;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 
-/**
- * Whether a pod's resource claims are there, and on which nodes they have their devices or can get them. Pure functions of the
- * view.
- */
-final class ResourceClaimFilters {
-    static final String ELSEWHERE = "resourceclaim not available on the node";
+/** Checks that a pod's resource claims exist, and on which nodes they have or can get their devices. Pure functions. */
+public final class ResourceClaimFilters {
+    public static final String ELSEWHERE = "resourceclaim not available on the node";
     private static final String ADMIN_LABEL = "resource.kubernetes.io/admin-access";
 
     private ResourceClaimFilters() {}
 
     /** What keeps the pod from every node, in upstream's words, until a claim or the pod changes. */
-    static Optional<String> obstacle(PodView pod, ClusterView cluster) {
+    static Optional<String> obstacle(PodInfo pod, ClusterState cluster) {
         return pod.pod().getSpec().getResourceClaims().stream()
                 .flatMap(reference -> obstacle(pod.pod(), reference, cluster).stream())
                 .findFirst();
     }
 
-    private static Optional<String> obstacle(Pod pod, PodResourceClaim reference, ClusterView cluster) {
+    private static Optional<String> obstacle(Pod pod, PodResourceClaim reference, ClusterState cluster) {
         if (PodResourceClaims.isUnneeded(pod, reference)) {
             return Optional.empty();
         }
@@ -66,15 +66,14 @@ final class ResourceClaimFilters {
                                 && Boolean.TRUE.equals(request.getExactly().getAdminAccess()));
     }
 
-    private static boolean mayAdmin(Pod pod, ClusterView cluster) {
+    private static boolean mayAdmin(Pod pod, ClusterState cluster) {
         return "true"
-                .equals(cluster.namespaceLabels()
-                        .getOrDefault(pod.getMetadata().getNamespace(), Map.of())
+                .equals(cluster.namespaceLabels(pod.getMetadata().getNamespace())
                         .get(ADMIN_LABEL));
     }
 
     /** Asked after {@link #obstacle}: each claim is there. */
-    static List<String> reasonsAgainst(PodView pod, NodeView node, ClusterView cluster) {
+    static List<String> reasonsAgainst(PodInfo pod, NodeInfo node, ClusterState cluster) {
         List<ResourceClaim> claims = claims(pod.pod(), cluster);
         if (claims.isEmpty()) {
             return List.of();
@@ -92,7 +91,7 @@ final class ResourceClaimFilters {
     }
 
     /** What those of the pod's claims would get on this node that have no devices yet; empty when there are too few. */
-    static Optional<Map<ObjectKey, AllocationResult>> allocate(PodView pod, NodeView node, ClusterView cluster) {
+    static Optional<Map<ObjectKey, AllocationResult>> allocate(PodInfo pod, NodeInfo node, ClusterState cluster) {
         List<ResourceClaim> waiting = claims(pod.pod(), cluster).stream()
                 .filter(claim -> !PodResourceClaims.isAllocated(claim))
                 .toList();
@@ -105,15 +104,15 @@ final class ResourceClaimFilters {
                         cluster.devices().claims().values());
     }
 
-    private static List<ResourceClaim> claims(Pod pod, ClusterView cluster) {
+    private static List<ResourceClaim> claims(Pod pod, ClusterState cluster) {
         return PodResourceClaims.of(pod).stream()
                 .distinct()
-                .map(cluster.devices().claims()::get)
+                .map(key -> cluster.devices().claims().get(key))
                 .filter(Objects::nonNull)
                 .toList();
     }
 
-    private static boolean isAvailable(ResourceClaim claim, NodeView node) {
+    private static boolean isAvailable(ResourceClaim claim, NodeInfo node) {
         NodeSelector nodes = claim.getStatus().getAllocation().getNodeSelector();
         return nodes == null || NodeSelectors.matches(nodes, node.node());
     }

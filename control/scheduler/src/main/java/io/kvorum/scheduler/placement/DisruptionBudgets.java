@@ -1,8 +1,9 @@
-package io.kvorum.scheduler;
+package io.kvorum.scheduler.placement;
 
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudgetStatus;
 import io.kvorum.client.LabelSelectors;
+import io.kvorum.scheduler.state.PodInfo;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
@@ -10,19 +11,19 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** How many pods may go at a time, by the PodDisruptionBudgets of all namespaces. Immutable. */
-record DisruptionBudgets(List<PodDisruptionBudget> all) {
-    static final DisruptionBudgets NONE = new DisruptionBudgets(List.of());
+/** The PodDisruptionBudgets that limit preemption. Immutable. */
+public record DisruptionBudgets(List<PodDisruptionBudget> all) {
+    public static final DisruptionBudgets NONE = new DisruptionBudgets(List.of());
 
-    DisruptionBudgets {
+    public DisruptionBudgets {
         all = List.copyOf(all);
     }
 
     /** Those whose loss would break a budget if all of them went, one after the other; by uid. */
-    Set<String> broken(Collection<PodView> pods) {
+    Set<String> broken(Collection<PodInfo> pods) {
         IdentityHashMap<PodDisruptionBudget, Integer> left = new IdentityHashMap<>();
         Set<String> broken = new HashSet<>();
-        for (PodView pod : pods) {
+        for (PodInfo pod : pods) {
             for (PodDisruptionBudget budget : all) {
                 if (isOf(pod, budget)
                         && !isGoingAlready(pod, budget)
@@ -34,13 +35,13 @@ record DisruptionBudgets(List<PodDisruptionBudget> all) {
         return broken;
     }
 
-    private static boolean isOf(PodView pod, PodDisruptionBudget budget) {
+    private static boolean isOf(PodInfo pod, PodDisruptionBudget budget) {
         return pod.namespace().equals(budget.getMetadata().getNamespace())
                 && budget.getSpec().getSelector() != null
                 && LabelSelectors.matches(budget.getSpec().getSelector(), pod.labels());
     }
 
-    private static boolean isGoingAlready(PodView pod, PodDisruptionBudget budget) {
+    private static boolean isGoingAlready(PodInfo pod, PodDisruptionBudget budget) {
         return Optional.ofNullable(budget.getStatus())
                 .map(PodDisruptionBudgetStatus::getDisruptedPods)
                 .filter(pods -> pods.containsKey(pod.pod().getMetadata().getName()))

@@ -1,0 +1,149 @@
+package io.kvorum.scheduler;
+
+import io.fabric8.kubernetes.api.model.Binding;
+import io.fabric8.kubernetes.api.model.ObjectMeta;
+import io.fabric8.kubernetes.api.model.ObjectReference;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.resource.v1.AllocationResult;
+import io.fabric8.kubernetes.client.KubernetesClientException;
+import io.kvorum.client.ApiErrors;
+import io.kvorum.client.EventRecorder;
+import io.kvorum.client.ObjectApi;
+import io.kvorum.client.ObjectKey;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Binds pods concurrently, with a bound on the requests in flight. A pod that waits for its volumes does not count against that
+ * bound; such threads are bounded by the number of pending pods. Thread-safe.
+ */
+final class Binder implements AutoCloseable {
+    /** Enough concurrent writes for the store to commit them in batches. */
+    static final int MAX_IN_FLIGHT = 64;
+
+    private static final Logger LOG = LoggerFactory.getLogger(Binder.class);
+    private static final Duration SLOT_TIMEOUT = Duration.ofMinutes(1);
+    /** Bad request, forbidden, invalid: an immediate retry would get the same response. */
+    private static final List<Integer> REJECTIONS = List.of(400, 403, 422);
+
+    /** A decision to write, with the pod's PersistentVolumeClaims and the devices allocated for it. */
+    record Request(Pod pod, List<ObjectKey> claims, String node, Map<ObjectKey, AllocationResult> devices) {}
+
+    private final ObjectApi api;
+    private final EventRecorder events;
+    private final ClaimBinding claims;
+    private final DeviceBinding devices;
+    private final BiConsumer<Request, Optional<String>> onFailure;
+    private final Semaphore slots = new Semaphore(MAX_IN_FLIGHT, true);
+    private final ExecutorService threads =
+            Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("bind").factory());
+
+    /** @param onFailure called on any thread, with a message for the user if an immediate retry would fail too */
+    Binder(
+            ObjectApi api,
+            EventRecorder events,
+            ClaimBinding claims,
+            DeviceBinding devices,
+            BiConsumer<Request, Optional<String>> onFailure) {
+        this.api = api;
+        this.events = events;
+        this.claims = claims;
+        this.devices = devices;
+        this.onFailure = onFailure;
+    }
+
+    /** Waits for a free slot, which must be passed on with {@link #bind} or given back with {@link #release}. */
+    boolean reserve(Duration timeout) throws InterruptedException {
+        return slots.tryAcquire(timeout.toNanos(), TimeUnit.NANOSECONDS);
+    }
+
+    void release() {
+        slots.release();
+    }
+
+    void bind(Request request) {
+        threads.execute(() -> run(request));
+    }
+
+    @Override
+    public void close() {
+        threads.shutdownNow();
+    }
+
+    private void run(Request request) {
+        boolean hasSlot = true;
+        try {
+            if (!request.pod.getSpec().getResourceClaims().isEmpty()) {
+                devices.reserve(request.pod, request.devices);
+            }
+            Map<ObjectKey, Long> selected =
+                    request.claims.isEmpty() ? Map.of() : claims.select(request.claims, request.node);
+            if (!selected.isEmpty()) {
+                hasSlot = false;
+                release();
+                claims.await(request.pod, selected);
+                hasSlot = reserve(SLOT_TIMEOUT);
+            }
+            if (hasSlot) {
+                write(request);
+            } else {
+                onFailure.accept(request, Optional.empty());
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt(); // another server leads
+        } catch (RuntimeException e) { // the top of this thread: the pod is scheduled again
+            failed(request, e);
+        } finally {
+            if (hasSlot) {
+                release();
+            }
+        }
+    }
+
+    private void write(Request request) {
+        if (!request.claims.isEmpty()) {
+            claims.rejectIfUnreachable(request.claims, request.node);
+        }
+        ObjectKey key = ObjectKey.of(request.pod);
+        ObjectMeta metadata = new ObjectMeta();
+        metadata.setNamespace(key.namespace());
+        metadata.setName(key.name());
+        metadata.setUid(request.pod.getMetadata().getUid());
+        ObjectReference target = new ObjectReference();
+        target.setKind("Node");
+        target.setName(request.node);
+        api.createAt(
+                "/api/v1/namespaces/" + key.namespace() + "/pods/" + key.name() + "/binding",
+                new Binding("v1", "Binding", metadata, target));
+        events.normal(request.pod, "Scheduled", "Successfully assigned " + key + " to " + request.node);
+    }
+
+    private void failed(Request request, RuntimeException failure) {
+        if (threads.isShutdown()) {
+            return;
+        }
+        LOG.atDebug()
+                .addKeyValue("pod", ObjectKey.of(request.pod))
+                .addKeyValue("node", request.node)
+                .setCause(failure)
+                .log("binding failed");
+        onFailure.accept(
+                request,
+                switch (failure) {
+                    case ClaimBinding.Unbound unbound -> Optional.of(String.valueOf(unbound.getMessage()));
+                    case KubernetesClientException response
+                    when REJECTIONS.contains(response.getCode()) ->
+                        Optional.of("binding rejected: " + ApiErrors.message(response));
+                    default -> Optional.empty();
+                });
+    }
+}

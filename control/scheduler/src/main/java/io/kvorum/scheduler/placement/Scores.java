@@ -1,0 +1,168 @@
+package io.kvorum.scheduler.placement;
+
+import io.fabric8.kubernetes.api.model.Container;
+import io.fabric8.kubernetes.api.model.NodeAffinity;
+import io.fabric8.kubernetes.api.model.PreferredSchedulingTerm;
+import io.fabric8.kubernetes.api.model.TopologySpreadConstraint;
+import io.kvorum.scheduler.state.ClusterState;
+import io.kvorum.scheduler.state.NodeInfo;
+import io.kvorum.scheduler.state.NodeTerms;
+import io.kvorum.scheduler.state.PodInfo;
+import io.kvorum.scheduler.state.Resources;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Scores feasible nodes: each criterion gives 0 to 100, weighted as upstream does. A criterion that is equal for all nodes is left
+ * out. Pure functions.
+ */
+final class Scores {
+    private static final long MOST = 100;
+    private static final long MIB = 1024 * 1024;
+
+    private Scores() {}
+
+    /** Returns one score per node, in the order given. */
+    static long[] of(
+            PodInfo pod,
+            List<TopologySpreadConstraint> spread,
+            NodeInfo[] nodes,
+            PodAffinities affinities,
+            ClusterState cluster) {
+        long[] total = resources(pod, nodes);
+        addImageLocality(total, pod, nodes);
+        addRelative(total, -3, untolerated(pod, nodes));
+        addRelative(total, 2, nodePreferences(pod, nodes));
+        addStretched(total, 2, affinities.preferences(nodes));
+        addUncrowded(total, 2, Spread.crowds(pod, spread, nodes, cluster));
+        return total;
+    }
+
+    private static long[] resources(PodInfo pod, NodeInfo[] nodes) {
+        long[] scores = new long[nodes.length];
+        for (int index = 0; index < nodes.length; index++) {
+            scores[index] = leastAllocated(pod.assumed(), nodes[index]) + balanced(pod.requests(), nodes[index]);
+        }
+        return scores;
+    }
+
+    private static long leastAllocated(Resources pod, NodeInfo node) {
+        return (free(node.allocatable().cpu(), node.assumedCpu() + pod.cpu())
+                        + free(node.allocatable().memory(), node.assumedMemory() + pod.memory()))
+                / 2;
+    }
+
+    private static long free(long capacity, long used) {
+        return capacity == 0 || used > capacity ? 0 : (capacity - used) * MOST / capacity;
+    }
+
+    private static long balanced(Resources pod, NodeInfo node) {
+        double cpu = share(node.allocatable().cpu(), node.requestedCpu() + pod.cpu());
+        double memory = share(node.allocatable().memory(), node.requestedMemory() + pod.memory());
+        return (long) ((1 - Math.abs(cpu - memory) / 2) * MOST);
+    }
+
+    private static double share(long capacity, long used) {
+        return capacity == 0 || used > capacity ? 1 : (double) used / capacity;
+    }
+
+    /** An image counts by the share of nodes that have it, so that replicas do not gather on the first node that pulled it. */
+    private static void addImageLocality(long[] total, PodInfo pod, NodeInfo[] nodes) {
+        List<Container> containers = pod.pod().getSpec().getContainers();
+        long[] bytes = null;
+        for (Container container : containers) {
+            int owners = owners(container.getImage(), nodes);
+            for (int index = 0; owners > 0 && index < nodes.length; index++) {
+                bytes = bytes == null ? new long[nodes.length] : bytes;
+                bytes[index] +=
+                        nodes[index].imageBytes().getOrDefault(container.getImage(), 0L) * owners / nodes.length;
+            }
+        }
+        long least = 23 * MIB;
+        long most = 1000 * MIB * Math.max(1, containers.size());
+        for (int index = 0; bytes != null && index < nodes.length; index++) {
+            total[index] += (Math.clamp(bytes[index], least, most) - least) * MOST / (most - least);
+        }
+    }
+
+    private static int owners(String image, NodeInfo[] nodes) {
+        int owners = 0;
+        for (NodeInfo node : nodes) {
+            owners += node.imageBytes().containsKey(image) ? 1 : 0;
+        }
+        return owners;
+    }
+
+    private static long @Nullable [] untolerated(PodInfo pod, NodeInfo[] nodes) {
+        long[] counts = null;
+        for (int index = 0; index < nodes.length; index++) {
+            if (!nodes[index].taints().isEmpty()) {
+                counts = counts == null ? new long[nodes.length] : counts;
+                counts[index] = NodeTerms.untolerated(pod.pod().getSpec().getTolerations(), nodes[index], true);
+            }
+        }
+        return counts;
+    }
+
+    private static long @Nullable [] nodePreferences(PodInfo pod, NodeInfo[] nodes) {
+        NodeAffinity affinity = pod.nodeAffinity();
+        if (affinity == null) {
+            return null;
+        }
+        long[] weights = new long[nodes.length];
+        for (PreferredSchedulingTerm term : affinity.getPreferredDuringSchedulingIgnoredDuringExecution()) {
+            for (int index = 0; index < nodes.length; index++) {
+                weights[index] += NodeTerms.matches(term.getPreference(), nodes[index]) ? term.getWeight() : 0;
+            }
+        }
+        return weights;
+    }
+
+    /** Scales the values so that the highest is 100. */
+    private static void addRelative(long[] total, long weight, long @Nullable [] values) {
+        long most = values == null ? 0 : max(values);
+        for (int index = 0; values != null && most > 0 && index < total.length; index++) {
+            total[index] += weight * (values[index] * MOST / most);
+        }
+    }
+
+    /** Stretches the values over 0 to 100. */
+    private static void addStretched(long[] total, long weight, long @Nullable [] values) {
+        if (values == null) {
+            return;
+        }
+        long least = min(values);
+        long most = max(values);
+        for (int index = 0; most > least && index < total.length; index++) {
+            total[index] += weight * ((values[index] - least) * MOST / (most - least));
+        }
+    }
+
+    /** The first replicas weigh most: one against none outweighs any difference in load, eleven against ten hardly any. */
+    private static void addUncrowded(long[] total, long weight, long @Nullable [] crowds) {
+        if (crowds == null) {
+            return;
+        }
+        long least = min(crowds);
+        long most = max(crowds);
+        for (int index = 0; most > least && index < total.length; index++) {
+            total[index] += weight * (crowds[index] == least ? MOST : (most + least - crowds[index]) * MOST / most);
+        }
+    }
+
+    private static long min(long[] values) {
+        long least = Long.MAX_VALUE;
+        for (long value : values) {
+            least = Math.min(least, value);
+        }
+        return least;
+    }
+
+    private static long max(long[] values) {
+        long most = Long.MIN_VALUE;
+        for (long value : values) {
+            most = Math.max(most, value);
+        }
+        return most;
+    }
+}

@@ -1,0 +1,146 @@
+package io.kvorum.scheduler.state;
+
+import io.fabric8.kubernetes.api.model.NodeSelector;
+import io.fabric8.kubernetes.api.model.NodeSelectorRequirement;
+import io.fabric8.kubernetes.api.model.NodeSelectorTerm;
+import io.fabric8.kubernetes.api.model.PersistentVolume;
+import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
+import io.fabric8.kubernetes.api.model.Quantity;
+import io.kvorum.client.LabelSelectors;
+import io.kvorum.client.VolumeAnnotations;
+import io.kvorum.client.VolumeMatch;
+import java.math.BigDecimal;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The PersistentVolumes that no claim has, in pools of equal class and node affinity. A pool is filed under a node label that its
+ * affinity requires, so that a node finds its local volumes without testing those of other nodes. Not thread-safe.
+ */
+public final class FreeVolumes {
+    /** The order in which {@link VolumeMatch#best} prefers volumes. */
+    public static final Comparator<Free> SMALLEST_FIRST =
+            Comparator.comparing(Free::bytes).thenComparing(Free::name);
+
+    private static final String OLD_CLASS = "volume.beta.kubernetes.io/storage-class";
+
+    /** A free volume with its parsed capacity. */
+    public record Free(BigDecimal bytes, String name, PersistentVolume volume) {}
+
+    private record PoolKey(String storageClass, @Nullable NodeSelector affinity) {}
+
+    /** The free volumes of one class that the same nodes can reach. */
+    public static final class Pool {
+        private final PoolKey key;
+        private final TreeMap<BigDecimal, TreeMap<String, Free>> bySize = new TreeMap<>();
+
+        private Pool(PoolKey key) {
+            this.key = key;
+        }
+
+        /** Returns up to {@code limit} volumes that satisfy the claim, smallest first. */
+        public List<Free> smallestFor(PersistentVolumeClaim claim, BigDecimal bytes, int limit) {
+            List<Free> found = new ArrayList<>(limit);
+            for (TreeMap<String, Free> sameSize : bySize.tailMap(bytes, true).values()) {
+                for (Free free : sameSize.values()) {
+                    if (satisfies(free.volume, claim) && found.add(free) && found.size() == limit) {
+                        return found;
+                    }
+                }
+            }
+            return found;
+        }
+    }
+
+    private final Map<PoolKey, Pool> pools = new HashMap<>();
+    private final LabelIndex<Pool> byNodeLabel = new LabelIndex<>();
+
+    FreeVolumes() {}
+
+    public static boolean isFree(PersistentVolume volume) {
+        return volume.getSpec().getClaimRef() == null && volume.getMetadata().getDeletionTimestamp() == null;
+    }
+
+    public List<Pool> reachableFrom(NodeInfo node, String storageClass) {
+        List<Pool> found = new ArrayList<>();
+        byNodeLabel.collect(storageClass, node.labels(), found);
+        found.removeIf(pool -> !NodeTerms.matches(pool.key.affinity, node));
+        return found;
+    }
+
+    void replace(@Nullable PersistentVolume before, @Nullable PersistentVolume after) {
+        if (before != null && isFree(before)) {
+            remove(parse(before));
+        }
+        if (after != null && isFree(after)) {
+            Free free = parse(after);
+            Pool pool = pools.computeIfAbsent(keyOf(after), Pool::new);
+            if (pool.bySize.isEmpty()) {
+                forEachLabel(pool, (key, value) -> byNodeLabel.add(pool.key.storageClass, key, value, pool));
+            }
+            pool.bySize.computeIfAbsent(free.bytes, _ -> new TreeMap<>()).put(free.name, free);
+        }
+    }
+
+    private void remove(Free free) {
+        Pool pool = Objects.requireNonNull(pools.get(keyOf(free.volume)));
+        TreeMap<String, Free> sameSize = Objects.requireNonNull(pool.bySize.get(free.bytes));
+        sameSize.remove(free.name);
+        if (sameSize.isEmpty()) {
+            pool.bySize.remove(free.bytes);
+        }
+        if (pool.bySize.isEmpty()) {
+            pools.remove(pool.key);
+            forEachLabel(pool, (key, value) -> byNodeLabel.remove(pool.key.storageClass, key, value, pool));
+        }
+    }
+
+    private static void forEachLabel(Pool pool, BiConsumer<String, String> action) {
+        if (pool.key.affinity == null) {
+            action.accept(LabelIndex.NO_LABEL, LabelIndex.NO_LABEL);
+            return;
+        }
+        for (NodeSelectorTerm term : pool.key.affinity.getNodeSelectorTerms()) {
+            NodeSelectorRequirement required = NodeTerms.firstIn(term.getMatchExpressions());
+            if (required == null) {
+                action.accept(LabelIndex.NO_LABEL, LabelIndex.NO_LABEL);
+            } else {
+                required.getValues().forEach(value -> action.accept(required.getKey(), value));
+            }
+        }
+    }
+
+    private static PoolKey keyOf(PersistentVolume volume) {
+        String storageClass = VolumeAnnotations.of(volume, OLD_CLASS)
+                .orElse(Objects.requireNonNullElse(volume.getSpec().getStorageClassName(), ""));
+        return new PoolKey(storageClass, VolumeMatch.requiredNodes(volume).orElse(null));
+    }
+
+    private static Free parse(PersistentVolume volume) {
+        Quantity size = volume.getSpec().getCapacity() == null
+                ? null
+                : volume.getSpec().getCapacity().get("storage");
+        return new Free(
+                size == null ? BigDecimal.ZERO : Quantity.getAmountInBytes(size),
+                volume.getMetadata().getName(),
+                volume);
+    }
+
+    /** Checks the conditions of {@link VolumeMatch#best} other than class and size, which it would parse again for each node. */
+    private static boolean satisfies(PersistentVolume volume, PersistentVolumeClaim claim) {
+        return VolumeMatch.isBlockDevice(volume)
+                        == "Block".equals(claim.getSpec().getVolumeMode())
+                && volume.getSpec().getAccessModes().containsAll(claim.getSpec().getAccessModes())
+                && (claim.getSpec().getSelector() == null
+                        || LabelSelectors.matches(
+                                claim.getSpec().getSelector(),
+                                volume.getMetadata().getLabels()));
+    }
+}
