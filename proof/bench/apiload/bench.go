@@ -105,7 +105,7 @@ func (b *bench) observe(l load, work func()) (time.Duration, usage) {
 	before, begun := b.usage(), time.Now()
 	work()
 	elapsed, after := time.Since(begun), b.usage()
-	return elapsed, usage{cpu: after.cpu - before.cpu, rssMB: after.rssMB}
+	return elapsed, usage{cpu: max(0, after.cpu-before.cpu), rssMB: after.rssMB}
 }
 
 func (b *bench) usage() usage {

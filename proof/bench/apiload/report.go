@@ -87,6 +87,9 @@ func cells(row results) []string {
 		if len(runs) == 0 || row[0].Unit == "" {
 			return absent
 		}
+		if runs.median(value) == 0 {
+			return "0 " + row[0].Unit
+		}
 		return rounded(runs.median(value)) + " " + row[0].Unit
 	}
 	pair := func(figure func(result) float64) string {
