@@ -1,14 +1,22 @@
 package io.kvorum.controllers;
 
+import io.fabric8.kubernetes.api.model.Pod;
 import io.kvorum.client.EventRecorder;
 import io.kvorum.client.Informers;
 import io.kvorum.client.ObjectApi;
+import io.kvorum.controllers.index.PodIndexes;
 import java.time.InstantSource;
 
-/** What a controller is given: the API to write to, the shared copies to read from, the clock that labels things. */
-public record ControllerContext(ObjectApi api, Informers informers, EventRecorder events, InstantSource clock) {
+/** The dependencies of a controller: the API to write to, the shared informers and indexes to read from, events and the clock. */
+public record ControllerContext(
+        ObjectApi api, Informers informers, PodIndexes pods, EventRecorder events, InstantSource clock) {
+
+    public ControllerContext(ObjectApi api, Informers informers, EventRecorder events, InstantSource clock) {
+        this(api, informers, new PodIndexes(informers.of(Pod.class)), events, clock);
+    }
+
     /** The same for a controller whose events name it as their source. */
     public ControllerContext as(String component) {
-        return new ControllerContext(api, informers, events.of(component), clock);
+        return new ControllerContext(api, informers, pods, events.of(component), clock);
     }
 }

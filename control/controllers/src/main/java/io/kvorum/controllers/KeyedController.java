@@ -1,15 +1,17 @@
 package io.kvorum.controllers;
 
 import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.LabelSelector;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.kvorum.client.ControlLoop;
 import io.kvorum.client.Informer;
 import io.kvorum.client.ObjectKey;
 import io.kvorum.client.PodState;
 import io.kvorum.client.Result;
+import io.kvorum.controllers.index.Orphans;
+import io.kvorum.controllers.index.SelectorIndex;
 import java.time.Duration;
-import java.util.Objects;
-import java.util.function.BiPredicate;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** A controller whose work is cut into keys, one worker at a time on each. */
@@ -44,24 +46,21 @@ public abstract class KeyedController implements Controller {
         });
     }
 
-    /** Reconciles the owners that could adopt an object, whenever an object without a controller appears or is relabelled. */
-    protected final <T extends HasMetadata, O extends HasMetadata> void followOrphans(
-            Informer<T> informer, Informer<O> owners, BiPredicate<O, T> selects) {
+    /** Reconciles an object whenever it changes, and indexes its selector first. */
+    protected final <T extends HasMetadata> SelectorIndex followSelectors(
+            Informer<T> informer, Function<T, @Nullable LabelSelector> selectorOf) {
+        SelectorIndex selectors = new SelectorIndex();
         informer.onChange((before, after) -> {
-            if (after == null || Owners.controllerOf(after).isPresent()) {
-                return;
-            }
-            boolean isKnown = before != null
-                    && Owners.controllerOf(before).isEmpty()
-                    && Objects.equals(
-                            before.getMetadata().getLabels(),
-                            after.getMetadata().getLabels());
-            if (!isKnown) {
-                owners.inNamespace(after.getMetadata().getNamespace()).stream()
-                        .filter(owner -> selects.test(owner, after))
-                        .forEach(owner -> enqueue(ObjectKey.of(owner)));
-            }
+            ObjectKey key = ObjectKey.of(newest(before, after));
+            selectors.put(key, after == null ? null : selectorOf.apply(after));
+            enqueue(key);
         });
+        return selectors;
+    }
+
+    /** Reconciles the owners that could adopt an object, whenever an object without a controller appears or is relabelled. */
+    protected final void followOrphans(Orphans<?> orphans, SelectorIndex owners) {
+        orphans.onNew(orphan -> owners.selecting(orphan).forEach(this::enqueue));
     }
 
     private void enqueueOwner(@Nullable HasMetadata object, String ownerKind) {
@@ -76,6 +75,9 @@ public abstract class KeyedController implements Controller {
     /** Looks at the controller of the given kind whenever one of its pods changes, which it may have waited for. */
     protected final void podChanged(
             Expectations expectations, String ownerKind, @Nullable Pod before, @Nullable Pod after) {
+        if (!Owners.isControlledByKind(before, ownerKind) && !Owners.isControlledByKind(after, ownerKind)) {
+            return;
+        }
         Pod pod = newest(before, after);
         if (before != null && !Owners.controllerOf(before).equals(Owners.controllerOf(pod))) {
             enqueueOwner(before, ownerKind);

@@ -2,17 +2,28 @@ package io.kvorum.controllers;
 
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.OwnerReference;
-import io.fabric8.kubernetes.api.model.OwnerReferenceBuilder;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** Who controls an object. Pure functions. */
 public final class Owners {
     private Owners() {}
 
     public static Optional<OwnerReference> controllerOf(HasMetadata object) {
-        return object.getMetadata().getOwnerReferences().stream()
-                .filter(owner -> Boolean.TRUE.equals(owner.getController()))
-                .findFirst();
+        for (OwnerReference owner : object.getMetadata().getOwnerReferences()) {
+            if (Values.isTrue(owner.getController())) {
+                return Optional.of(owner);
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** False for null. */
+    public static boolean isControlledByKind(@Nullable HasMetadata object, String kind) {
+        return object != null
+                && controllerOf(object)
+                        .filter(owner -> owner.getKind().equals(kind))
+                        .isPresent();
     }
 
     public static boolean isControlledBy(HasMetadata object, HasMetadata owner) {
@@ -22,13 +33,13 @@ public final class Owners {
     }
 
     public static OwnerReference controllerReference(HasMetadata owner) {
-        return new OwnerReferenceBuilder()
-                .withApiVersion(owner.getApiVersion())
-                .withKind(owner.getKind())
-                .withName(owner.getMetadata().getName())
-                .withUid(owner.getMetadata().getUid())
-                .withController(true)
-                .withBlockOwnerDeletion(true)
-                .build();
+        OwnerReference reference = new OwnerReference();
+        reference.setApiVersion(owner.getApiVersion());
+        reference.setKind(owner.getKind());
+        reference.setName(owner.getMetadata().getName());
+        reference.setUid(owner.getMetadata().getUid());
+        reference.setController(true);
+        reference.setBlockOwnerDeletion(true);
+        return reference;
     }
 }

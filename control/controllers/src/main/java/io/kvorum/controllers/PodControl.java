@@ -4,11 +4,21 @@ import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.kvorum.client.ApiErrors;
 import io.kvorum.client.ObjectKey;
+import java.util.List;
 
 /** Creates and deletes the pods of a ReplicaSet, Job or DaemonSet, and records expectations and events for that. Thread-safe. */
 public record PodControl(ControllerContext context, Expectations expectations) {
-    /** Throws if the server rejects the pod. */
-    public void create(HasMetadata owner, Pod pod) {
+    /** Creates pods in growing concurrent batches. Throws after the first batch in which the server rejects a pod. */
+    public void createAll(HasMetadata owner, List<Pod> pods) {
+        SlowStart.forEach(pods, pod -> create(owner, pod));
+    }
+
+    /** Deletes pods in growing concurrent batches. Throws after the first batch in which the server rejects a deletion. */
+    public void deleteAll(HasMetadata owner, List<Pod> pods) {
+        SlowStart.forEach(pods, pod -> delete(owner, pod));
+    }
+
+    private void create(HasMetadata owner, Pod pod) {
         ObjectKey key = ObjectKey.of(owner);
         expectations.expectCreation(key);
         try {

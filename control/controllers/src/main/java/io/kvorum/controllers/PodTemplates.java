@@ -3,13 +3,14 @@ package io.kvorum.controllers;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.Pod;
-import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.PodTemplateSpec;
-import io.fabric8.kubernetes.api.model.PodTemplateSpecBuilder;
 import io.kvorum.client.Json;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
@@ -21,20 +22,20 @@ public final class PodTemplates {
 
     private PodTemplates() {}
 
-    /** A pod not yet created, controlled by the owner; its name is made up by the server behind {@code owner-}. */
+    /** A pod to create, controlled by the owner and named by the server. It shares the template's spec: copy that to change it. */
     public static Pod pod(HasMetadata owner, PodTemplateSpec template) {
         ObjectMeta given = template.getMetadata() == null ? new ObjectMeta() : template.getMetadata();
-        return new PodBuilder()
-                .withNewMetadata()
-                .withNamespace(owner.getMetadata().getNamespace())
-                .withGenerateName(prefix(owner.getMetadata().getName()))
-                .withLabels(copy(given.getLabels()))
-                .withAnnotations(copy(given.getAnnotations()))
-                .withFinalizers(given.getFinalizers())
-                .withOwnerReferences(Owners.controllerReference(owner))
-                .endMetadata()
-                .withSpec(new PodTemplateSpecBuilder(template).build().getSpec())
-                .build();
+        ObjectMeta metadata = new ObjectMeta();
+        metadata.setNamespace(owner.getMetadata().getNamespace());
+        metadata.setGenerateName(prefix(owner.getMetadata().getName()));
+        metadata.setLabels(copy(given.getLabels()));
+        metadata.setAnnotations(copy(given.getAnnotations()));
+        metadata.setFinalizers(new ArrayList<>(given.getFinalizers()));
+        metadata.setOwnerReferences(List.of(Owners.controllerReference(owner)));
+        Pod pod = new Pod();
+        pod.setMetadata(metadata);
+        pod.setSpec(template.getSpec());
+        return pod;
     }
 
     /** A generated name's prefix, cut so that a long owner still gives a valid pod name. */
@@ -59,7 +60,15 @@ public final class PodTemplates {
 
     /** Whether two templates ask for the same pods, apart from one label. */
     public static boolean areEqual(PodTemplateSpec one, PodTemplateSpec other, String exceptLabel) {
-        return tree(one, exceptLabel).equals(tree(other, exceptLabel));
+        boolean isPlainlyEqual = Objects.equals(one.getSpec(), other.getSpec())
+                && without(one.getMetadata(), exceptLabel).equals(without(other.getMetadata(), exceptLabel));
+        return isPlainlyEqual || tree(one, exceptLabel).equals(tree(other, exceptLabel));
+    }
+
+    private static ObjectMeta without(@Nullable ObjectMeta metadata, String label) {
+        ObjectMeta rest = Metadata.copy(metadata);
+        rest.getLabels().remove(label);
+        return rest;
     }
 
     private static JsonNode tree(PodTemplateSpec template, String exceptLabel) {

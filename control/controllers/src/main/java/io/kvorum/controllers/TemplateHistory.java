@@ -13,6 +13,7 @@ import io.kvorum.client.Json;
 import io.kvorum.client.LabelSelectors;
 import io.kvorum.client.ObjectApi;
 import io.kvorum.client.ObjectKey;
+import io.kvorum.controllers.index.Orphans;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -27,12 +28,18 @@ public final class TemplateHistory {
 
     private final ObjectApi api;
     private final Claims claims;
+    private final Orphans<ControllerRevision> orphans;
     private final Informer<ControllerRevision> revisions;
 
     public TemplateHistory(ObjectApi api, Informer<ControllerRevision> revisions) {
         this.api = api;
         this.claims = new Claims(api);
         this.revisions = revisions;
+        this.orphans = new Orphans<>(revisions);
+    }
+
+    public Orphans<ControllerRevision> orphans() {
+        return orphans;
     }
 
     /**
@@ -43,8 +50,11 @@ public final class TemplateHistory {
         String hash = PodTemplates.hash(template, null);
         String name = owner.getMetadata().getName() + "-" + hash;
         ObjectKey key = new ObjectKey(owner.getMetadata().getNamespace(), name);
-        List<ControllerRevision> known =
-                claims.settle(owner, revisions.claimableBy(owner), revision -> belongsTo(owner, revision));
+        List<ControllerRevision> known = claims.settle(
+                owner,
+                orphans.claimableBy(owner, selector(owner)),
+                revision -> LabelSelectors.matches(
+                        selector(owner), revision.getMetadata().getLabels()));
         long newest =
                 known.stream().mapToLong(ControllerRevision::getRevision).max().orElse(0);
         Optional<ControllerRevision> found =
@@ -70,11 +80,10 @@ public final class TemplateHistory {
         return api.create(revision);
     }
 
-    private static boolean belongsTo(HasMetadata owner, ControllerRevision revision) {
-        LabelSelector selector = owner instanceof StatefulSet set
+    private static LabelSelector selector(HasMetadata owner) {
+        return owner instanceof StatefulSet set
                 ? set.getSpec().getSelector()
                 : ((DaemonSet) owner).getSpec().getSelector();
-        return LabelSelectors.matches(selector, revision.getMetadata().getLabels());
     }
 
     /** A patch, because the data is immutable and the model classes do not write it back exactly. */

@@ -27,6 +27,7 @@ import java.util.Optional;
 public final class ApiServiceController extends KeyedController {
     private static final String AVAILABLE = "Available";
     private static final String SERVICE = "kubernetes.io/service-name";
+    private static final String BY_SERVICE = "apiservice-service";
     private static final Duration CHECK_EVERY = Duration.ofSeconds(30);
     private static final Duration RETRY = Duration.ofSeconds(3);
     /** One that hangs must not keep the others from being checked. */
@@ -43,6 +44,10 @@ public final class ApiServiceController extends KeyedController {
         this.apiServices = context.informers().of(APIService.class);
         this.services = context.informers().of(Service.class);
         this.slices = context.informers().of(EndpointSlice.class);
+        apiServices.addIndex(
+                BY_SERVICE,
+                each -> server(each).map(ObjectKey::toString).stream().toList());
+        slices.addIndex(BY_SERVICE, slice -> List.of(service(slice).toString()));
         follow(apiServices);
         services.onChange((before, after) -> enqueueServed(ObjectKey.of(newest(before, after))));
         slices.onChange((before, after) -> enqueueServed(service(newest(before, after))));
@@ -54,11 +59,7 @@ public final class ApiServiceController extends KeyedController {
     }
 
     private void enqueueServed(ObjectKey service) {
-        for (APIService each : apiServices.all()) {
-            if (server(each).filter(service::equals).isPresent()) {
-                enqueue(ObjectKey.of(each));
-            }
-        }
+        apiServices.byIndex(BY_SERVICE, service.toString()).forEach(each -> enqueue(ObjectKey.of(each)));
     }
 
     /** The Service that answers; empty for an API that is served here. */
@@ -85,9 +86,7 @@ public final class ApiServiceController extends KeyedController {
 
     private Availability check(APIServiceSpec spec, ServiceReference server) {
         ObjectKey key = new ObjectKey(server.getNamespace(), server.getName());
-        List<EndpointSlice> own = slices.inNamespace(key.namespace()).stream()
-                .filter(slice -> service(slice).equals(key))
-                .toList();
+        List<EndpointSlice> own = slices.byIndex(BY_SERVICE, key.toString());
         return Availability.obstacle(server, services.find(key).orElse(null), own)
                 .orElseGet(() -> askForDiscovery("/apis/" + spec.getGroup() + "/" + spec.getVersion()));
     }

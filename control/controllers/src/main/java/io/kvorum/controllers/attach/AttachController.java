@@ -35,6 +35,8 @@ import java.util.stream.Stream;
  * when the nodes have let go. A key is a volume on a node: NODE/VOLUME. Writes attachments, and on nodes what is attached.
  */
 public final class AttachController extends KeyedController {
+    private static final String BY_NODE = "attach-node";
+    private static final String BY_DRIVER = "attach-driver";
     private static final Duration LOOK = Duration.ofSeconds(15);
     /** A node tells within seconds what it is about to mount, even for a pod that is gone already. */
     private static final Duration SETTLING = Duration.ofSeconds(5);
@@ -42,7 +44,7 @@ public final class AttachController extends KeyedController {
     private static final Duration FORCE = Duration.ofMinutes(6);
 
     private final ControllerContext context;
-    private final Informer<Pod> pods;
+
     private final Informer<PersistentVolumeClaim> claims;
     private final Informer<PersistentVolume> volumes;
     private final Informer<Node> nodes;
@@ -53,22 +55,28 @@ public final class AttachController extends KeyedController {
     public AttachController(ControllerContext context) {
         super("attachdetach", 1); // a second worker would give a volume to a second node at the same moment
         this.context = context;
-        this.pods = context.informers().of(Pod.class);
+        Informer<Pod> pods = context.informers().of(Pod.class);
         this.claims = context.informers().of(PersistentVolumeClaim.class);
         this.volumes = context.informers().of(PersistentVolume.class);
         this.nodes = context.informers().of(Node.class);
         this.drivers = context.informers().of(CSIDriver.class);
         this.attachments = context.informers().of(VolumeAttachment.class);
+        attachments.addIndex(BY_NODE, each -> List.of(each.getSpec().getNodeName()));
+        volumes.addIndex(
+                BY_DRIVER,
+                each -> each.getSpec().getCsi() == null
+                        ? List.of()
+                        : List.of(each.getSpec().getCsi().getDriver()));
         pods.onChange((before, after) -> enqueueVolumes(newest(before, after)));
         claims.onChange((before, after) -> enqueueUsers(newest(before, after)));
         volumes.onChange((before, after) -> enqueueUsers(newest(before, after)));
-        drivers.onChange((before, after) -> pods.all().forEach(this::enqueueVolumes));
+        drivers.onChange((before, after) -> volumes.byIndex(
+                        BY_DRIVER, newest(before, after).getMetadata().getName())
+                .forEach(this::enqueueUsers));
         attachments.onChange((before, after) -> attachmentChanged(newest(before, after)));
         nodes.onChange((before, after) -> {
             String name = newest(before, after).getMetadata().getName();
-            attachments.all().stream()
-                    .filter(each -> each.getSpec().getNodeName().equals(name))
-                    .forEach(this::enqueue);
+            attachments.byIndex(BY_NODE, name).forEach(this::enqueue);
         });
     }
 
@@ -92,13 +100,13 @@ public final class AttachController extends KeyedController {
     }
 
     private void enqueueUsers(PersistentVolumeClaim claim) {
-        pods.inNamespace(claim.getMetadata().getNamespace()).stream()
+        context.pods().naming(ObjectKey.of(claim)).stream()
                 .filter(pod -> PodClaims.isUsedBy(pod, claim))
                 .forEach(this::enqueueVolumes);
     }
 
     private void enqueueVolumes(Pod pod) {
-        if (PodState.isScheduled(pod)) {
+        if (PodState.isScheduled(pod) && !pod.getSpec().getVolumes().isEmpty()) {
             volumesOf(pod).forEach(name -> enqueue(new ObjectKey(pod.getSpec().getNodeName(), name)));
         }
     }
@@ -115,12 +123,11 @@ public final class AttachController extends KeyedController {
         String node = key.namespace();
         List<String> news = tellNode(node);
         Optional<PersistentVolume> volume = volumes.find(ObjectKey.ofCluster(key.name()));
-        Optional<VolumeAttachment> attachment = attachments.all().stream()
+        Optional<VolumeAttachment> attachment = attachments.byIndex(BY_NODE, node).stream()
                 .filter(isOf(key.name()))
-                .filter(each -> each.getSpec().getNodeName().equals(node))
                 .findFirst();
-        List<Pod> users = pods.all().stream()
-                .filter(pod -> node.equals(pod.getSpec().getNodeName()) && !PodState.isFinished(pod))
+        List<Pod> users = context.pods().onNode(node).stream()
+                .filter(pod -> !PodState.isFinished(pod))
                 .filter(pod -> volumesOf(pod).anyMatch(key.name()::equals))
                 .toList();
         boolean isWanted =
@@ -247,8 +254,8 @@ public final class AttachController extends KeyedController {
         if (node.isEmpty()) {
             return List.of();
         }
-        List<String> attached = attachments.all().stream()
-                .filter(each -> each.getSpec().getNodeName().equals(name) && isAttached(each))
+        List<String> attached = attachments.byIndex(BY_NODE, name).stream()
+                .filter(AttachController::isAttached)
                 .flatMap(each -> Optional.ofNullable(each.getSpec().getSource().getPersistentVolumeName())
                         .flatMap(volume -> volumes.find(ObjectKey.ofCluster(volume)))
                         .flatMap(AttachController::nameOnNode)

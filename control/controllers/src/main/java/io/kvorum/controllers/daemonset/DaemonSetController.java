@@ -4,12 +4,12 @@ import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.NodeSelector;
 import io.fabric8.kubernetes.api.model.NodeSelectorBuilder;
+import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
-import io.fabric8.kubernetes.api.model.PodSpec;
+import io.fabric8.kubernetes.api.model.Taint;
 import io.fabric8.kubernetes.api.model.apps.ControllerRevision;
 import io.fabric8.kubernetes.api.model.apps.DaemonSet;
-import io.fabric8.kubernetes.api.model.apps.DaemonSetBuilder;
 import io.fabric8.kubernetes.api.model.apps.DaemonSetStatus;
 import io.fabric8.kubernetes.api.model.apps.DaemonSetStatusBuilder;
 import io.kvorum.client.Informer;
@@ -22,21 +22,26 @@ import io.kvorum.controllers.ControllerContext;
 import io.kvorum.controllers.Expectations;
 import io.kvorum.controllers.IntOrPercent;
 import io.kvorum.controllers.KeyedController;
+import io.kvorum.controllers.Metadata;
 import io.kvorum.controllers.MinReady;
+import io.kvorum.controllers.OwnWrites;
+import io.kvorum.controllers.Owners;
 import io.kvorum.controllers.PodControl;
 import io.kvorum.controllers.PodTemplates;
 import io.kvorum.controllers.TemplateHistory;
 import io.kvorum.controllers.Values;
+import io.kvorum.controllers.index.SelectorIndex;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps one pod per fitting node; the scheduler puts it there by its node affinity. Reads DaemonSets, pods, nodes,
@@ -44,9 +49,10 @@ import java.util.stream.Collectors;
  */
 public final class DaemonSetController extends KeyedController {
     private static final String TEMPLATE_GENERATION = "deprecated.daemonset.template.generation";
+    private static final String BY_SET_AND_NODE = "daemonset-node";
 
     private final ControllerContext context;
-    private final Informer<DaemonSet> daemonSets;
+    private final OwnWrites<DaemonSet> latest;
     private final Informer<Pod> pods;
     private final Informer<Node> nodes;
     private final TemplateHistory history;
@@ -54,33 +60,63 @@ public final class DaemonSetController extends KeyedController {
     private final Expectations expectations = new Expectations(this::enqueueAfter);
     private final PodControl podControl;
     private final FailedPodBackoff backoff = new FailedPodBackoff(System::nanoTime);
+    private final Map<ObjectKey, Coverage> coverages = new ConcurrentHashMap<>();
 
     public DaemonSetController(ControllerContext context) {
         super("daemonset", 2);
         this.context = context;
-        this.daemonSets = context.informers().of(DaemonSet.class);
+        Informer<DaemonSet> daemonSets = context.informers().of(DaemonSet.class);
+        this.latest = new OwnWrites<>(daemonSets);
         this.pods = context.informers().of(Pod.class);
         this.nodes = context.informers().of(Node.class);
         this.history = new TemplateHistory(context.api(), context.informers().of(ControllerRevision.class));
         this.claims = new Claims(context.api());
         this.podControl = new PodControl(context, expectations);
-        follow(daemonSets);
-        Informer<ControllerRevision> revisions = context.informers().of(ControllerRevision.class);
-        followOwners(revisions, "DaemonSet");
-        followOrphans(revisions, daemonSets, DaemonSetController::selects);
-        followOrphans(pods, daemonSets, DaemonSetController::selects);
-        pods.onChange((before, after) -> podChanged(expectations, "DaemonSet", before, after));
+        SelectorIndex selectors =
+                followSelectors(daemonSets, set -> set.getSpec().getSelector());
+        followOwners(context.informers().of(ControllerRevision.class), "DaemonSet");
+        followOrphans(history.orphans(), selectors);
+        followOrphans(context.pods().orphans(), selectors);
+        pods.addIndex(
+                BY_SET_AND_NODE,
+                pod -> setOf(pod)
+                        .map(owner -> List.of(owner.getUid() + "/" + target(pod)))
+                        .orElse(List.of()));
+        pods.onChange((before, after) -> {
+            markChanged(before); // before the expectation is met
+            markChanged(after);
+            podChanged(expectations, "DaemonSet", before, after);
+        });
         nodes.onChange((before, after) -> {
-            boolean matters = before == null
-                    || after == null
-                    || !Objects.equals(before.getSpec(), after.getSpec())
-                    || !Objects.equals(
-                            before.getMetadata().getLabels(),
-                            after.getMetadata().getLabels());
-            if (matters) {
-                daemonSets.all().forEach(set -> enqueue(ObjectKey.of(set)));
+            if (before == null || after == null || affectsFit(before, after)) {
+                coverages.forEach((key, coverage) -> {
+                    coverage.markChanged(newest(before, after).getMetadata().getName());
+                    enqueue(key);
+                });
             }
         });
+    }
+
+    private static Optional<OwnerReference> setOf(Pod pod) {
+        return Owners.controllerOf(pod).filter(owner -> owner.getKind().equals("DaemonSet"));
+    }
+
+    private void markChanged(@Nullable Pod pod) {
+        if (pod != null) {
+            setOf(pod)
+                    .map(owner -> coverages.get(new ObjectKey(pod.getMetadata().getNamespace(), owner.getName())))
+                    .ifPresent(coverage -> coverage.markChanged(target(pod)));
+        }
+    }
+
+    private static boolean affectsFit(Node before, Node after) {
+        return !taints(before).equals(taints(after))
+                || !Objects.equals(
+                        before.getMetadata().getLabels(), after.getMetadata().getLabels());
+    }
+
+    private static List<Taint> taints(Node node) {
+        return node.getSpec() == null ? List.of() : node.getSpec().getTaints();
     }
 
     private static boolean selects(DaemonSet set, HasMetadata object) {
@@ -90,10 +126,11 @@ public final class DaemonSetController extends KeyedController {
 
     @Override
     protected Result reconcile(ObjectKey key) {
-        Optional<DaemonSet> found = daemonSets.find(key);
+        Optional<DaemonSet> found = latest.find(key);
         if (found.isEmpty()) {
             expectations.forget(key);
             backoff.forget(key);
+            coverages.remove(key);
             return Result.done();
         }
         DaemonSet set = found.get();
@@ -101,31 +138,73 @@ public final class DaemonSetController extends KeyedController {
             return Result.done();
         }
         boolean isUpToDate = expectations.areMet(key);
-        List<Pod> mine = claims.settle(set, pods.claimableBy(set), pod -> selects(set, pod));
-        ControllerRevision current = history.current(set, set.getSpec().getTemplate());
-        Map<String, List<Pod>> byNode = mine.stream()
-                .filter(pod -> !(PodState.isDeleting(pod) && PodState.isFinished(pod)))
-                .sorted(Comparator.comparing((Pod pod) -> !PodState.isScheduled(pod))
-                        .thenComparing(pod -> Values.time(pod.getMetadata().getCreationTimestamp())))
-                .collect(Collectors.groupingBy(DaemonSetController::target, TreeMap::new, Collectors.toList()));
+        String hash = TemplateHistory.hash(history.current(set, set.getSpec().getTemplate()));
+        Coverage coverage = coverage(set, hash);
         MinReady minReady = MinReady.of(set.getSpec().getMinReadySeconds(), context.clock());
+        SortedSet<String> unsettled = coverage.takeChanged();
         try {
-            if (isUpToDate && !manage(set, byNode, TemplateHistory.hash(current))) {
-                update(set, byNode, TemplateHistory.hash(current));
+            List<NodePods> changed = read(set, unsettled, hash, minReady);
+            changed.forEach(coverage::put);
+            try {
+                if (isUpToDate && !manage(set, changed, coverage, hash)) {
+                    changed.stream().filter(node -> !node.isWaiting()).forEach(node -> unsettled.remove(node.name()));
+                    update(set, coverage, hash);
+                }
+            } finally {
+                report(set, coverage.total());
             }
+            history.prune(
+                    set,
+                    revision -> hash.equals(TemplateHistory.hash(revision))
+                            || coverage.hasPodsOf(TemplateHistory.hash(revision)),
+                    Values.or(set.getSpec().getRevisionHistoryLimit(), 10));
+            return minReady.nextChange(
+                    changed.stream().flatMap(node -> node.all().stream()).toList());
         } finally {
-            report(set, byNode, TemplateHistory.hash(current));
+            unsettled.forEach(coverage::markChanged);
         }
+    }
 
-        Set<String> used = mine.stream()
-                .map(pod -> Values.or(pod.getMetadata().getLabels()).getOrDefault(TemplateHistory.HASH_LABEL, ""))
-                .collect(Collectors.toSet());
-        used.add(TemplateHistory.hash(current));
-        history.prune(
-                set,
-                revision -> used.contains(TemplateHistory.hash(revision)),
-                Values.or(set.getSpec().getRevisionHistoryLimit(), 10));
-        return minReady.nextChange(mine);
+    /** A change to the DaemonSet's spec starts a new coverage, in which every node has changed. */
+    private Coverage coverage(DaemonSet set, String hash) {
+        String version = set.getMetadata().getUid() + "/" + set.getMetadata().getGeneration() + "/" + hash;
+        Coverage known = coverages.get(ObjectKey.of(set));
+        if (known != null && known.isOf(version)) {
+            return known;
+        }
+        Coverage coverage = new Coverage(version);
+        coverages.put(ObjectKey.of(set), coverage); // before the informers are read, so that no change is missed
+        nodes.all().forEach(node -> coverage.markChanged(node.getMetadata().getName()));
+        pods.controlledBy(set.getMetadata().getUid()).forEach(pod -> coverage.markChanged(target(pod)));
+        return coverage;
+    }
+
+    /** Adopts and releases pods, and adds the nodes of matching orphans to the names. */
+    private List<NodePods> read(DaemonSet set, SortedSet<String> names, String hash, MinReady minReady) {
+        Map<String, Pod> candidates = new TreeMap<>();
+        for (Pod orphan :
+                context.pods().orphans().adoptableBy(set, set.getSpec().getSelector())) {
+            candidates.put(orphan.getMetadata().getName(), orphan);
+            names.add(target(orphan));
+        }
+        names.stream()
+                .flatMap(name -> pods.byIndex(BY_SET_AND_NODE, set.getMetadata().getUid() + "/" + name).stream())
+                .filter(pod -> set.getMetadata()
+                        .getNamespace()
+                        .equals(pod.getMetadata().getNamespace()))
+                .forEach(pod -> candidates.put(pod.getMetadata().getName(), pod));
+        Map<String, List<Pod>> byNode =
+                claims.settle(set, List.copyOf(candidates.values()), pod -> selects(set, pod)).stream()
+                        .collect(Collectors.groupingBy(DaemonSetController::target));
+        return names.stream()
+                .map(name -> new NodePods(name, fit(set, name), byNode.getOrDefault(name, List.of()), hash, minReady))
+                .toList();
+    }
+
+    private NodePods.Fit fit(DaemonSet set, String name) {
+        return nodes.find(ObjectKey.ofCluster(name))
+                .map(node -> NodePods.Fit.of(set.getSpec().getTemplate().getSpec(), node))
+                .orElse(NodePods.Fit.NO_NODE);
     }
 
     /** The node a pod runs on or is bound for. */
@@ -140,42 +219,46 @@ public final class DaemonSetController extends KeyedController {
                 .flatMap(required -> required.getNodeSelectorTerms().stream())
                 .flatMap(term -> term.getMatchFields().stream())
                 .filter(field -> "metadata.name".equals(field.getKey()))
-                .map(field -> field.getValues().getFirst())
+                .flatMap(field -> field.getValues().stream())
                 .findFirst()
                 .orElse("");
     }
 
     /** Returns whether it changed anything, of which the pods at hand know nothing yet. */
-    private boolean manage(DaemonSet set, Map<String, List<Pod>> byNode, String hash) {
-        PodSpec spec = set.getSpec().getTemplate().getSpec();
+    private boolean manage(DaemonSet set, List<NodePods> changed, Coverage coverage, String hash) {
         List<Pod> unwanted = new ArrayList<>();
         List<String> missing = new ArrayList<>();
-        boolean isSurging = surge(set) > 0;
-        for (Node node : sortedNodes()) {
-            List<Pod> here = byNode.getOrDefault(node.getMetadata().getName(), List.of());
-            if (!NodeFit.mayStay(spec, node)) {
-                unwanted.addAll(here);
-                continue;
+        boolean isSurging = surge(set, coverage) > 0;
+        for (NodePods node : changed) {
+            List<Pod> here = node.present();
+            switch (node.fit()) {
+                case NO_NODE ->
+                    here.stream()
+                            .filter(pod -> !node.name().isEmpty() && !PodState.isScheduled(pod))
+                            .forEach(unwanted::add);
+                case MUST_LEAVE -> unwanted.addAll(here);
+                case SHOULD_RUN, MAY_STAY -> {
+                    here.stream()
+                            .filter(pod -> PodState.isFinished(pod) && mayReplace(set, pod))
+                            .forEach(unwanted::add);
+                    List<Pod> living = here.stream().filter(PodState::isActive).toList();
+                    unwanted.addAll(RollingUpdate.superfluous(living, isSurging, node::isCurrent));
+                }
             }
-            List<Pod> living = here.stream().filter(PodState::isActive).toList();
-            here.stream()
-                    .filter(pod -> PodState.isFinished(pod) && mayReplace(set, pod))
-                    .forEach(unwanted::add);
-            unwanted.addAll(RollingUpdate.superfluous(living, isSurging, pod -> hasHash(pod, hash)));
-            boolean isVacant = here.stream().allMatch(pod -> isSurging && PodState.isDeleting(pod));
-            if (isVacant && NodeFit.shouldRun(spec, node)) {
-                missing.add(node.getMetadata().getName());
+            if (node.fit() == NodePods.Fit.SHOULD_RUN
+                    && here.stream().allMatch(pod -> isSurging && PodState.isDeleting(pod))) {
+                missing.add(node.name());
             }
         }
-        byNode.forEach((node, here) -> {
-            if (!node.isEmpty() && nodes.find(ObjectKey.ofCluster(node)).isEmpty()) {
-                here.stream().filter(pod -> !PodState.isScheduled(pod)).forEach(unwanted::add);
-            }
-        });
         unwanted.removeIf(PodState::isDeleting);
-        unwanted.forEach(pod -> podControl.delete(set, pod));
-        missing.forEach(node -> create(set, node, hash));
+        apply(set, unwanted, missing, hash);
         return !unwanted.isEmpty() || !missing.isEmpty();
+    }
+
+    private void apply(DaemonSet set, List<Pod> unwanted, List<String> missing, String hash) {
+        podControl.deleteAll(set, unwanted);
+        podControl.createAll(
+                set, missing.stream().map(node -> pod(set, node, hash)).toList());
     }
 
     /** Failed pods are replaced with a back-off, because a kubelet may reject each new pod at once. */
@@ -194,15 +277,9 @@ public final class DaemonSetController extends KeyedController {
         return true;
     }
 
-    private List<Node> sortedNodes() {
-        return nodes.all().stream()
-                .sorted(Comparator.comparing(node -> node.getMetadata().getName()))
-                .toList();
-    }
-
-    private void create(DaemonSet set, String node, String hash) {
+    private static Pod pod(DaemonSet set, String node, String hash) {
         Pod template = PodTemplates.pod(set, set.getSpec().getTemplate());
-        Pod pod = new PodBuilder(template)
+        return new PodBuilder(template)
                 .editMetadata()
                 .addToLabels(TemplateHistory.HASH_LABEL, hash)
                 .addToLabels(
@@ -222,7 +299,6 @@ public final class DaemonSetController extends KeyedController {
                 .endAffinity()
                 .endSpec()
                 .build();
-        podControl.create(set, pod);
     }
 
     /** Replaces the template's required terms, which this controller has already checked against the node. */
@@ -238,98 +314,54 @@ public final class DaemonSetController extends KeyedController {
                 .build();
     }
 
-    private void update(DaemonSet set, Map<String, List<Pod>> byNode, String hash) {
+    private void update(DaemonSet set, Coverage coverage, String hash) {
         var strategy = set.getSpec().getUpdateStrategy();
-        if (strategy != null && "OnDelete".equals(strategy.getType())) {
+        if (coverage.total().outdated() == 0 || (strategy != null && "OnDelete".equals(strategy.getType()))) {
             return;
         }
-        List<RollingUpdate.Place> places = desired(set).stream()
-                .map(node -> place(set, node, byNode.getOrDefault(node, List.of()), hash))
-                .toList();
-        int surge = surge(set);
+        List<RollingUpdate.Place> places = coverage.unfinished();
+        int surge = surge(set, coverage);
         int unavailable = IntOrPercent.roundedUp(
                 strategy == null || strategy.getRollingUpdate() == null
                         ? null
                         : strategy.getRollingUpdate().getMaxUnavailable(),
-                places.size(),
+                coverage.total().desired(),
                 "1");
         RollingUpdate update =
                 surge > 0 ? RollingUpdate.surging(places, surge) : RollingUpdate.replacing(places, unavailable);
-        update.outdated().forEach(pod -> podControl.delete(set, pod));
-        update.surging().forEach(node -> create(set, node, hash));
+        apply(set, update.outdated(), update.surging(), hash);
     }
 
-    private RollingUpdate.Place place(DaemonSet set, String node, List<Pod> pods, String hash) {
-        Optional<Pod> old = pods.stream()
-                .filter(pod -> PodState.isActive(pod) && !hasHash(pod, hash))
-                .findFirst();
-        Optional<Pod> current = pods.stream()
-                .filter(pod -> PodState.isActive(pod) && hasHash(pod, hash))
-                .findFirst();
-        return new RollingUpdate.Place(
-                node,
-                old,
-                old.filter(pod -> isAvailable(set, pod)).isPresent(),
-                current.isPresent(),
-                current.filter(pod -> isAvailable(set, pod)).isPresent());
-    }
-
-    private int surge(DaemonSet set) {
+    private static int surge(DaemonSet set, Coverage coverage) {
         var strategy = set.getSpec().getUpdateStrategy();
         return strategy == null || strategy.getRollingUpdate() == null
                 ? 0
                 : IntOrPercent.roundedUp(
-                        strategy.getRollingUpdate().getMaxSurge(), desired(set).size(), "0");
+                        strategy.getRollingUpdate().getMaxSurge(),
+                        coverage.total().desired(),
+                        "0");
     }
 
-    private static boolean hasHash(Pod pod, String hash) {
-        return hash.equals(Values.or(pod.getMetadata().getLabels()).get(TemplateHistory.HASH_LABEL));
-    }
-
-    private boolean isAvailable(DaemonSet set, Pod pod) {
-        return MinReady.of(set.getSpec().getMinReadySeconds(), context.clock()).isAvailable(pod);
-    }
-
-    private List<String> desired(DaemonSet set) {
-        return sortedNodes().stream()
-                .filter(node -> NodeFit.shouldRun(set.getSpec().getTemplate().getSpec(), node))
-                .map(node -> node.getMetadata().getName())
-                .toList();
-    }
-
-    private void report(DaemonSet set, Map<String, List<Pod>> byNode, String hash) {
-        Set<String> desired = Set.copyOf(desired(set));
-        int scheduled = 0;
-        int misscheduled = 0;
-        int ready = 0;
-        int available = 0;
-        int updated = 0;
-        for (Map.Entry<String, List<Pod>> entry : byNode.entrySet()) {
-            if (!desired.contains(entry.getKey())) {
-                misscheduled += nodes.find(ObjectKey.ofCluster(entry.getKey())).isPresent() ? 1 : 0;
-                continue;
-            }
-            Pod oldest = entry.getValue().getFirst();
-            scheduled++;
-            ready += PodState.isReady(oldest) ? 1 : 0;
-            available += isAvailable(set, oldest) ? 1 : 0;
-            updated += hasHash(oldest, hash) ? 1 : 0;
-        }
-
+    private void report(DaemonSet set, Coverage.Counts counts) {
         DaemonSetStatus before = set.getStatus() == null ? new DaemonSetStatus() : set.getStatus();
         DaemonSetStatus status = new DaemonSetStatusBuilder(before)
-                .withDesiredNumberScheduled(desired.size())
-                .withCurrentNumberScheduled(scheduled)
-                .withNumberMisscheduled(misscheduled)
-                .withNumberReady(ready)
-                .withNumberAvailable(Values.omitZero(available))
-                .withNumberUnavailable(Values.omitZero(desired.size() - available))
-                .withUpdatedNumberScheduled(Values.omitZero(updated))
+                .withDesiredNumberScheduled(counts.desired())
+                .withCurrentNumberScheduled(counts.scheduled())
+                .withNumberMisscheduled(counts.misscheduled())
+                .withNumberReady(counts.ready())
+                .withNumberAvailable(Values.omitZero(counts.available()))
+                .withNumberUnavailable(Values.omitZero(counts.desired() - counts.available()))
+                .withUpdatedNumberScheduled(Values.omitZero(counts.updated()))
                 .withObservedGeneration(set.getMetadata().getGeneration())
                 .build();
         if (!status.equals(before)) {
-            context.api()
-                    .updateStatus(new DaemonSetBuilder(set).withStatus(status).build());
+            latest.add(context.api()
+                    .updateStatus(new DaemonSet(
+                            set.getApiVersion(),
+                            set.getKind(),
+                            Metadata.copy(set.getMetadata()),
+                            set.getSpec(),
+                            status)));
         }
     }
 }

@@ -3,7 +3,6 @@ package io.kvorum.controllers.daemonset;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.Toleration;
-import io.fabric8.kubernetes.api.model.TolerationBuilder;
 import io.kvorum.client.LabelSelectors;
 import io.kvorum.client.NodeSelectors;
 import io.kvorum.client.Tolerations;
@@ -35,11 +34,10 @@ final class NodeFit {
     }
 
     private static void addIfAbsent(List<Toleration> all, String key, String effect) {
-        Toleration added = new TolerationBuilder()
-                .withKey(key)
-                .withOperator("Exists")
-                .withEffect(effect)
-                .build();
+        Toleration added = new Toleration();
+        added.setKey(key);
+        added.setOperator("Exists");
+        added.setEffect(effect);
         all.replaceAll(given ->
                 key.equals(given.getKey()) && effect.equals(given.getEffect()) && "Exists".equals(given.getOperator())
                         ? added

@@ -18,9 +18,11 @@ import io.kvorum.client.Result;
 import io.kvorum.controllers.Claims;
 import io.kvorum.controllers.ControllerContext;
 import io.kvorum.controllers.KeyedController;
+import io.kvorum.controllers.OwnWrites;
 import io.kvorum.controllers.Owners;
 import io.kvorum.controllers.PodTemplates;
 import io.kvorum.controllers.Values;
+import io.kvorum.controllers.index.Orphans;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -42,6 +44,9 @@ public final class DeploymentController extends KeyedController {
     private final Informer<ReplicaSet> replicaSets;
     private final Informer<Pod> pods;
     private final Claims claims;
+    private final Orphans<ReplicaSet> orphans;
+    private final OwnWrites<Deployment> latest;
+    private final StatusWriter statuses;
 
     public DeploymentController(ControllerContext context) {
         super("deployment", 5);
@@ -50,9 +55,13 @@ public final class DeploymentController extends KeyedController {
         this.replicaSets = context.informers().of(ReplicaSet.class);
         this.pods = context.informers().of(Pod.class);
         this.claims = new Claims(context.api());
-        follow(deployments);
+        this.orphans = new Orphans<>(replicaSets);
+        this.latest = new OwnWrites<>(deployments);
+        this.statuses = new StatusWriter(context.api(), latest);
         followOwners(replicaSets, "Deployment");
-        followOrphans(replicaSets, deployments, DeploymentController::selects);
+        followOrphans(
+                orphans,
+                followSelectors(deployments, deployment -> deployment.getSpec().getSelector()));
 
         pods.onChange((before, after) -> {
             if (before != null && (after == null || PodState.isFinished(after))) {
@@ -80,13 +89,15 @@ public final class DeploymentController extends KeyedController {
 
     @Override
     protected Result reconcile(ObjectKey key) {
-        Optional<Deployment> found = deployments.find(key);
+        Optional<Deployment> found = latest.find(key);
         if (found.isEmpty() || LabelSelectors.matches(found.get().getSpec().getSelector(), Map.of())) {
             return Result.done(); // gone, or a selector that takes everything, which the API refuses
         }
         Deployment deployment = found.get();
-        List<ReplicaSet> sets =
-                claims.settle(deployment, replicaSets.claimableBy(deployment), set -> selects(deployment, set));
+        List<ReplicaSet> sets = claims.settle(
+                deployment,
+                orphans.claimableBy(deployment, deployment.getSpec().getSelector()),
+                set -> selects(deployment, set));
 
         Optional<ReplicaSet> current = Revisions.current(deployment, sets);
         if (deployment.getMetadata().getDeletionTimestamp() != null) {
@@ -184,16 +195,12 @@ public final class DeploymentController extends KeyedController {
         if (found.isPresent()) {
             long own = Math.max(revision, Revisions.of(found.get()));
             ReplicaSet current = annotate(deployment, found.get(), own);
-            noteRevision(deployment, own);
-            // The informer may not show the condition NewReplicaSetCreated yet.
-            if (lacksProgress(deployment)
-                    && context.api()
-                            .find(Deployment.class, ObjectKey.of(deployment))
-                            .filter(DeploymentController::lacksProgress)
-                            .isPresent()) {
-                noteProgress(deployment, "FoundNewReplicaSet", "Found new replica set", current);
-            }
-
+            statuses.change(deployment, live -> {
+                setRevision(live, own);
+                if (lacksProgress(live)) {
+                    setProgress(live, "True", "FoundNewReplicaSet", "Found new replica set " + quotedName(current));
+                }
+            });
             return current;
         }
         ReplicaSet created = create(deployment, revision, Rollout.count(sets));
@@ -205,8 +212,10 @@ public final class DeploymentController extends KeyedController {
                             "Scaled up replica set %s from 0 to %d"
                                     .formatted(created.getMetadata().getName(), Rollout.count(created)));
         }
-        noteRevision(deployment, revision);
-        noteProgress(deployment, "NewReplicaSetCreated", "Created new replica set", created);
+        statuses.change(deployment, live -> {
+            setRevision(live, revision);
+            setProgress(live, "True", "NewReplicaSetCreated", "Created new replica set " + quotedName(created));
+        });
         return created;
     }
 
@@ -219,7 +228,8 @@ public final class DeploymentController extends KeyedController {
     private ReplicaSet create(Deployment deployment, long revision, int total) {
         String hash = PodTemplates.hash(
                 deployment.getSpec().getTemplate(), Progress.before(deployment).getCollisionCount());
-        ReplicaSet wanted = wanted(deployment, hash, revision, Rollout.nextOfCurrent(deployment, 0, total));
+        ReplicaSet wanted =
+                Revisions.newReplicaSet(deployment, hash, revision, Rollout.nextOfCurrent(deployment, 0, total));
         try {
             return context.api().create(wanted);
         } catch (KubernetesClientException e) {
@@ -230,7 +240,7 @@ public final class DeploymentController extends KeyedController {
                 String message = "Failed to create new replica set \"%s\": %s"
                         .formatted(wanted.getMetadata().getName(), ApiErrors.message(e));
                 context.events().warning(deployment, "ReplicaSetCreateError", message);
-                setProgress(deployment, "False", "ReplicaSetCreateError", message);
+                statuses.change(deployment, live -> setProgress(live, "False", "ReplicaSetCreateError", message));
             }
             throw e;
         }
@@ -246,49 +256,12 @@ public final class DeploymentController extends KeyedController {
         if (existing.isPresent()) {
             return existing.get();
         }
-        context.api()
-                .changeStatus(
-                        Deployment.class,
-                        ObjectKey.of(deployment),
-                        live -> new DeploymentBuilder(live)
-                                .editOrNewStatus()
-                                .withCollisionCount(
-                                        Values.or(Progress.before(live).getCollisionCount(), 0) + 1)
-                                .endStatus()
-                                .build());
+        statuses.change(
+                deployment,
+                live -> live.getStatus()
+                        .setCollisionCount(Values.or(live.getStatus().getCollisionCount(), 0) + 1));
         throw new IllegalStateException(
                 "the name " + wanted.getMetadata().getName() + " is taken by another template; trying the next hash");
-    }
-
-    private ReplicaSet wanted(Deployment deployment, String hash, long revision, int count) {
-        Map<String, String> labels = new LinkedHashMap<>();
-        if (deployment.getSpec().getTemplate().getMetadata() != null) {
-            labels.putAll(PodTemplates.copy(
-                    deployment.getSpec().getTemplate().getMetadata().getLabels()));
-        }
-        labels.put(Revisions.HASH_LABEL, hash);
-        return new ReplicaSetBuilder()
-                .withNewMetadata()
-                .withNamespace(deployment.getMetadata().getNamespace())
-                .withName(Revisions.name(deployment, hash))
-                .withLabels(labels)
-                .withAnnotations(Revisions.annotations(deployment, Map.of(), revision))
-                .addToAnnotations(Revisions.sizeAnnotations(deployment))
-                .withOwnerReferences(Owners.controllerReference(deployment))
-                .endMetadata()
-                .withNewSpec()
-                .withReplicas(count)
-                .withMinReadySeconds(deployment.getSpec().getMinReadySeconds())
-                .withNewSelectorLike(deployment.getSpec().getSelector())
-                .addToMatchLabels(Revisions.HASH_LABEL, hash)
-                .endSelector()
-                .withNewTemplateLike(deployment.getSpec().getTemplate())
-                .editOrNewMetadata()
-                .addToLabels(Revisions.HASH_LABEL, hash)
-                .endMetadata()
-                .endTemplate()
-                .endSpec()
-                .build();
     }
 
     private ReplicaSet annotate(Deployment deployment, ReplicaSet set, long revision) {
@@ -310,31 +283,17 @@ public final class DeploymentController extends KeyedController {
                         .build());
     }
 
-    private void noteRevision(Deployment deployment, long revision) {
-        if (Revisions.of(deployment) != revision) {
-            // Through the status subresource, which does not raise the generation.
-            context.api()
-                    .mergePatchStatus(
-                            Deployment.class,
-                            ObjectKey.of(deployment),
-                            "{\"metadata\":{\"annotations\":{\"%s\":\"%d\"}}}".formatted(Revisions.REVISION, revision));
-        }
+    private static void setRevision(Deployment copy, long revision) {
+        copy.getMetadata().getAnnotations().put(Revisions.REVISION, Long.toString(revision));
     }
 
-    private void noteProgress(Deployment deployment, String reason, String words, ReplicaSet set) {
-        setProgress(
-                deployment, "True", reason, words + " \"" + set.getMetadata().getName() + "\"");
+    private static String quotedName(ReplicaSet set) {
+        return "\"" + set.getMetadata().getName() + "\"";
     }
 
-    private void setProgress(Deployment deployment, String value, String reason, String message) {
-        if (Progress.hasDeadline(deployment)) {
-            context.api()
-                    .changeStatus(
-                            deployment,
-                            live -> new DeploymentBuilder(live)
-                                    .withStatus(Progress.with(
-                                            Progress.before(live), Progress.PROGRESSING, value, reason, message, now()))
-                                    .build());
+    private void setProgress(Deployment copy, String value, String reason, String message) {
+        if (Progress.hasDeadline(copy)) {
+            copy.setStatus(Progress.with(copy.getStatus(), Progress.PROGRESSING, value, reason, message, now()));
         }
     }
 
@@ -387,13 +346,7 @@ public final class DeploymentController extends KeyedController {
             Deployment deployment, Optional<ReplicaSet> current, List<ReplicaSet> all, DeploymentStatus judged) {
         DeploymentStatus status = withReplicaFailure(judged, current, all);
         if (!status.equals(deployment.getStatus())) {
-            context.api()
-                    .changeStatus(
-                            Deployment.class,
-                            ObjectKey.of(deployment),
-                            live -> new DeploymentBuilder(live)
-                                    .withStatus(keepingNewer(live, deployment, status))
-                                    .build());
+            statuses.change(deployment, live -> live.setStatus(keepingNewer(live, deployment, status)));
         }
         return Progress.untilDeadline(deployment, status, now())
                 .map(Result::again)

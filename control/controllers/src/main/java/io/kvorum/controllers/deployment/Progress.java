@@ -2,9 +2,7 @@ package io.kvorum.controllers.deployment;
 
 import io.fabric8.kubernetes.api.model.apps.Deployment;
 import io.fabric8.kubernetes.api.model.apps.DeploymentCondition;
-import io.fabric8.kubernetes.api.model.apps.DeploymentConditionBuilder;
 import io.fabric8.kubernetes.api.model.apps.DeploymentStatus;
-import io.fabric8.kubernetes.api.model.apps.DeploymentStatusBuilder;
 import io.fabric8.kubernetes.api.model.apps.ReplicaSet;
 import io.kvorum.controllers.Values;
 import java.time.Duration;
@@ -24,8 +22,19 @@ final class Progress {
 
     private Progress() {}
 
+    /** A copy that shares the list of conditions. */
     static DeploymentStatus status(DeploymentStatus before) {
-        return new DeploymentStatusBuilder(before).build();
+        DeploymentStatus copy = new DeploymentStatus();
+        copy.setObservedGeneration(before.getObservedGeneration());
+        copy.setReplicas(before.getReplicas());
+        copy.setUpdatedReplicas(before.getUpdatedReplicas());
+        copy.setReadyReplicas(before.getReadyReplicas());
+        copy.setAvailableReplicas(before.getAvailableReplicas());
+        copy.setUnavailableReplicas(before.getUnavailableReplicas());
+        copy.setTerminatingReplicas(before.getTerminatingReplicas());
+        copy.setCollisionCount(before.getCollisionCount());
+        copy.setConditions(before.getConditions());
+        return copy;
     }
 
     static DeploymentStatus before(Deployment deployment) {
@@ -38,25 +47,21 @@ final class Progress {
         int total = Rollout.running(all);
         int available = Rollout.available(all);
         boolean enough = available >= Rollout.replicas(deployment) - Rollout.maxUnavailable(deployment);
-        DeploymentStatus before = before(deployment);
-        DeploymentStatus counted = new DeploymentStatusBuilder(before)
-                .withObservedGeneration(deployment.getMetadata().getGeneration())
-                .withReplicas(Values.omitZero(total))
-                .withUpdatedReplicas(
-                        Values.omitZero(Rollout.running(current.stream().toList())))
-                .withReadyReplicas(Values.omitZero(all.stream()
-                        .mapToInt(set -> set.getStatus() == null
-                                ? 0
-                                : Values.or(set.getStatus().getReadyReplicas(), 0))
-                        .sum()))
-                .withTerminatingReplicas(all.stream()
-                        .mapToInt(set -> set.getStatus() == null
-                                ? 0
-                                : Values.or(set.getStatus().getTerminatingReplicas(), 0))
-                        .sum())
-                .withAvailableReplicas(Values.omitZero(available))
-                .withUnavailableReplicas(Values.omitZero(Math.max(0, Rollout.count(all) - available)))
-                .build();
+        DeploymentStatus counted = status(before(deployment));
+        counted.setObservedGeneration(deployment.getMetadata().getGeneration());
+        counted.setReplicas(Values.omitZero(total));
+        counted.setUpdatedReplicas(
+                Values.omitZero(Rollout.running(current.stream().toList())));
+        counted.setReadyReplicas(Values.omitZero(all.stream()
+                .mapToInt(set ->
+                        set.getStatus() == null ? 0 : Values.or(set.getStatus().getReadyReplicas(), 0))
+                .sum()));
+        counted.setTerminatingReplicas(all.stream()
+                .mapToInt(set ->
+                        set.getStatus() == null ? 0 : Values.or(set.getStatus().getTerminatingReplicas(), 0))
+                .sum());
+        counted.setAvailableReplicas(Values.omitZero(available));
+        counted.setUnavailableReplicas(Values.omitZero(Math.max(0, Rollout.count(all) - available)));
         return enough
                 ? with(
                         counted,
@@ -196,25 +201,27 @@ final class Progress {
     static DeploymentStatus without(DeploymentStatus status, String type) {
         List<DeploymentCondition> rest = new ArrayList<>(status.getConditions());
         rest.removeIf(condition -> type.equals(condition.getType()));
-        return new DeploymentStatusBuilder(status).withConditions(rest).build();
+        DeploymentStatus copy = status(status);
+        copy.setConditions(rest);
+        return copy;
     }
 
     private static DeploymentStatus replaced(DeploymentStatus status, String type, DeploymentCondition condition) {
-        List<DeploymentCondition> all = new ArrayList<>(without(status, type).getConditions());
-        all.add(condition);
-        return new DeploymentStatusBuilder(status).withConditions(all).build();
+        DeploymentStatus copy = without(status, type);
+        copy.getConditions().add(condition);
+        return copy;
     }
 
     private static DeploymentCondition condition(
             String type, String value, String reason, String message, String since, Instant now) {
-        return new DeploymentConditionBuilder()
-                .withType(type)
-                .withStatus(value)
-                .withReason(reason)
-                .withMessage(message)
-                .withLastUpdateTime(Values.text(now))
-                .withLastTransitionTime(since)
-                .build();
+        DeploymentCondition condition = new DeploymentCondition();
+        condition.setType(type);
+        condition.setStatus(value);
+        condition.setReason(reason);
+        condition.setMessage(message);
+        condition.setLastUpdateTime(Values.text(now));
+        condition.setLastTransitionTime(since);
+        return condition;
     }
 
     private static boolean isEqual(Integer one, Integer other) {

@@ -1,8 +1,14 @@
 package io.kvorum.controllers.deployment;
 
 import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.LabelSelector;
+import io.fabric8.kubernetes.api.model.ObjectMeta;
+import io.fabric8.kubernetes.api.model.PodTemplateSpec;
 import io.fabric8.kubernetes.api.model.apps.Deployment;
 import io.fabric8.kubernetes.api.model.apps.ReplicaSet;
+import io.fabric8.kubernetes.api.model.apps.ReplicaSetSpec;
+import io.kvorum.controllers.Metadata;
+import io.kvorum.controllers.Owners;
 import io.kvorum.controllers.PodTemplates;
 import io.kvorum.controllers.Values;
 import java.time.Instant;
@@ -92,6 +98,35 @@ final class Revisions {
         int desired = Rollout.replicas(deployment);
         return Map.of(
                 DESIRED, Integer.toString(desired), MAX, Integer.toString(desired + Rollout.maxSurge(deployment)));
+    }
+
+    /** The ReplicaSet to create for the Deployment's template. It shares parts with the Deployment. */
+    static ReplicaSet newReplicaSet(Deployment deployment, String hash, long revision, int count) {
+        PodTemplateSpec given = deployment.getSpec().getTemplate();
+        PodTemplateSpec template = new PodTemplateSpec(Metadata.copy(given.getMetadata()), given.getSpec());
+        template.getMetadata().getLabels().put(HASH_LABEL, hash);
+        LabelSelector selector = deployment.getSpec().getSelector();
+        Map<String, String> selected = PodTemplates.copy(selector.getMatchLabels());
+        selected.put(HASH_LABEL, hash);
+
+        ObjectMeta metadata = new ObjectMeta();
+        metadata.setNamespace(deployment.getMetadata().getNamespace());
+        metadata.setName(name(deployment, hash));
+        metadata.setLabels(template.getMetadata().getLabels());
+        metadata.setAnnotations(annotations(deployment, Map.of(), revision));
+        metadata.getAnnotations().putAll(sizeAnnotations(deployment));
+        metadata.setOwnerReferences(List.of(Owners.controllerReference(deployment)));
+
+        ReplicaSetSpec spec = new ReplicaSetSpec();
+        spec.setReplicas(count);
+        spec.setMinReadySeconds(deployment.getSpec().getMinReadySeconds());
+        spec.setSelector(new LabelSelector(selector.getMatchExpressions(), selected));
+        spec.setTemplate(template);
+
+        ReplicaSet set = new ReplicaSet();
+        set.setMetadata(metadata);
+        set.setSpec(spec);
+        return set;
     }
 
     /** The name of a ReplicaSet, shortened to a valid length. */

@@ -10,7 +10,6 @@ import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudgetBuilder;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudgetStatus;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudgetStatusBuilder;
 import io.kvorum.client.Informer;
-import io.kvorum.client.LabelSelectors;
 import io.kvorum.client.ObjectKey;
 import io.kvorum.client.PodState;
 import io.kvorum.client.Result;
@@ -19,6 +18,7 @@ import io.kvorum.controllers.IntOrPercent;
 import io.kvorum.controllers.KeyedController;
 import io.kvorum.controllers.Owners;
 import io.kvorum.controllers.Values;
+import io.kvorum.controllers.index.SelectorIndex;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -27,7 +27,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /** Maintains the status of PodDisruptionBudgets. Reads budgets, pods and their controllers; writes the budgets' status. */
 public final class DisruptionController extends KeyedController {
@@ -39,26 +38,25 @@ public final class DisruptionController extends KeyedController {
 
     private final ControllerContext context;
     private final Informer<PodDisruptionBudget> budgets;
-    private final Informer<Pod> pods;
+
     private final ControllerScales scales;
 
     public DisruptionController(ControllerContext context) {
         super("disruption", 1);
         this.context = context;
         this.budgets = context.informers().of(PodDisruptionBudget.class);
-        this.pods = context.informers().of(Pod.class);
-        this.scales = new ControllerScales(context);
-        follow(budgets);
-        pods.onChange((before, after) ->
-                budgets.inNamespace(newest(before, after).getMetadata().getNamespace()).stream()
-                        .filter(budget -> selects(budget, before) || selects(budget, after))
-                        .forEach(budget -> enqueue(ObjectKey.of(budget))));
-    }
 
-    private static boolean selects(PodDisruptionBudget budget, @Nullable Pod pod) {
-        return pod != null
-                && LabelSelectors.matches(
-                        budget.getSpec().getSelector(), pod.getMetadata().getLabels());
+        this.scales = new ControllerScales(context);
+        SelectorIndex selectors =
+                followSelectors(budgets, budget -> budget.getSpec().getSelector());
+        context.informers().of(Pod.class).onChange((before, after) -> {
+            if (before != null) {
+                selectors.selecting(before).forEach(this::enqueue);
+            }
+            if (after != null) {
+                selectors.selecting(after).forEach(this::enqueue);
+            }
+        });
     }
 
     @Override
@@ -68,9 +66,8 @@ public final class DisruptionController extends KeyedController {
             return Result.done();
         }
         PodDisruptionBudget budget = found.get();
-        List<Pod> mine = pods.inNamespace(key.namespace()).stream()
-                .filter(pod -> selects(budget, pod))
-                .toList();
+        List<Pod> mine =
+                context.pods().selectedBy(key.namespace(), budget.getSpec().getSelector());
         if (mine.isEmpty()) {
             context.events().normal(budget, "NoPods", "No matching pods found");
         }

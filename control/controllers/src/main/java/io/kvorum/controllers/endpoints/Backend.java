@@ -1,6 +1,7 @@
 package io.kvorum.controllers.endpoints;
 
 import io.fabric8.kubernetes.api.model.ContainerPort;
+import io.fabric8.kubernetes.api.model.ObjectReference;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodIP;
 import io.fabric8.kubernetes.api.model.Service;
@@ -77,6 +78,15 @@ record Backend(Pod pod, List<Port> ports) {
         return all.filter(address -> address != null && !address.isEmpty())
                 .filter(address -> address.contains(":") == family.equals("IPv6"))
                 .findFirst();
+    }
+
+    static ObjectReference reference(Pod pod) {
+        ObjectReference reference = new ObjectReference();
+        reference.setKind("Pod");
+        reference.setNamespace(pod.getMetadata().getNamespace());
+        reference.setName(pod.getMetadata().getName());
+        reference.setUid(pod.getMetadata().getUid());
+        return reference;
     }
 
     static boolean isServing(Pod pod) {

@@ -24,7 +24,7 @@ public final class EndpointSliceController extends KeyedController {
 
     private final ControllerContext context;
     private final Informer<Service> services;
-    private final Informer<Pod> pods;
+
     private final Informer<Node> nodes;
     private final Informer<EndpointSlice> slices;
 
@@ -35,12 +35,13 @@ public final class EndpointSliceController extends KeyedController {
         super("endpointslice", 4);
         this.context = context;
         this.services = context.informers().of(Service.class);
-        this.pods = context.informers().of(Pod.class);
+
         this.nodes = context.informers().of(Node.class);
         this.slices = context.informers().of(EndpointSlice.class);
         slices.addIndex(BY_SERVICE, EndpointSliceController::serviceOf);
-        follow(services);
-        ServicePods.follow(pods, services, this::enqueue);
+
+        ServicePods.follow(
+                context.informers().of(Pod.class), followSelectors(services, ServicePods::selector), this::enqueue);
         slices.onChange((before, after) -> {
             EndpointSlice slice = newest(before, after);
             serviceOf(slice).forEach(key -> {
@@ -76,7 +77,7 @@ public final class EndpointSliceController extends KeyedController {
         if (isLate) {
             return Result.again(Duration.ofMillis(50));
         }
-        Slices.Changes changes = Slices.fit(service, ServicePods.of(service, pods), present, this::zoneOf);
+        Slices.Changes changes = Slices.fit(service, ServicePods.of(service, context.pods()), present, this::zoneOf);
         try {
             write(key, changes);
         } catch (KubernetesClientException e) {

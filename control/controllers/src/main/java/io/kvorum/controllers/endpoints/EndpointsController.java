@@ -1,13 +1,11 @@
 package io.kvorum.controllers.endpoints;
 
 import io.fabric8.kubernetes.api.model.EndpointAddress;
-import io.fabric8.kubernetes.api.model.EndpointAddressBuilder;
 import io.fabric8.kubernetes.api.model.EndpointPort;
 import io.fabric8.kubernetes.api.model.EndpointPortBuilder;
 import io.fabric8.kubernetes.api.model.EndpointSubset;
-import io.fabric8.kubernetes.api.model.EndpointSubsetBuilder;
 import io.fabric8.kubernetes.api.model.Endpoints;
-import io.fabric8.kubernetes.api.model.EndpointsBuilder;
+import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.client.KubernetesClientException;
@@ -18,7 +16,10 @@ import io.kvorum.client.PodState;
 import io.kvorum.client.Result;
 import io.kvorum.controllers.ControllerContext;
 import io.kvorum.controllers.KeyedController;
+import io.kvorum.controllers.Metadata;
+import io.kvorum.controllers.OwnWrites;
 import io.kvorum.controllers.Values;
+import io.kvorum.controllers.index.SelectorIndex;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -35,8 +36,8 @@ public final class EndpointsController extends KeyedController {
 
     private final ControllerContext context;
     private final Informer<Service> services;
-    private final Informer<Pod> pods;
-    private final Informer<Endpoints> endpoints;
+
+    private final OwnWrites<Endpoints> latest;
     /** UIDs of the Endpoints that existed when their Service was deleted, until they are deleted too. */
     private final Map<ObjectKey, String> ofDeletedServices = new ConcurrentHashMap<>();
 
@@ -44,10 +45,13 @@ public final class EndpointsController extends KeyedController {
         super("endpoints", 4);
         this.context = context;
         this.services = context.informers().of(Service.class);
-        this.pods = context.informers().of(Pod.class);
-        this.endpoints = context.informers().of(Endpoints.class);
+
+        Informer<Endpoints> endpoints = context.informers().of(Endpoints.class);
+        this.latest = new OwnWrites<>(endpoints);
+        SelectorIndex selectors = new SelectorIndex();
         services.onChange((before, after) -> {
             ObjectKey key = ObjectKey.of(newest(before, after));
+            selectors.put(key, after == null ? null : ServicePods.selector(after));
             if (after == null) {
                 endpoints
                         .find(key)
@@ -56,7 +60,7 @@ public final class EndpointsController extends KeyedController {
             }
             enqueue(key);
         });
-        ServicePods.follow(pods, services, this::enqueue);
+        ServicePods.follow(context.informers().of(Pod.class), selectors, this::enqueue);
         endpoints.onChange((before, after) -> {
             Endpoints changed = newest(before, after);
             if (after == null || services.find(ObjectKey.of(changed)).isPresent()) {
@@ -68,7 +72,7 @@ public final class EndpointsController extends KeyedController {
     @Override
     protected Result reconcile(ObjectKey key) {
         Optional<Service> found = services.find(key);
-        Optional<Endpoints> present = endpoints.find(key);
+        Optional<Endpoints> present = latest.find(key);
         String deleted = ofDeletedServices.getOrDefault(key, "");
         if (found.isEmpty()) {
             present.filter(orphan -> isOurs(orphan)
@@ -83,7 +87,7 @@ public final class EndpointsController extends KeyedController {
         if (!ServicePods.hasSelector(service) || service.getMetadata().getDeletionTimestamp() != null) {
             return Result.done();
         }
-        List<EndpointSubset> subsets = subsets(service, ServicePods.of(service, pods));
+        List<EndpointSubset> subsets = subsets(service, ServicePods.of(service, context.pods()));
         Map<String, String> labels = labels(service);
         boolean isSame = present.isPresent()
                 && present.get().getSubsets().equals(subsets)
@@ -101,18 +105,17 @@ public final class EndpointsController extends KeyedController {
 
     private void write(
             Service service, Optional<Endpoints> present, List<EndpointSubset> subsets, Map<String, String> labels) {
-        Endpoints wanted = new EndpointsBuilder(present.orElseGet(Endpoints::new))
-                .editOrNewMetadata()
-                .withNamespace(service.getMetadata().getNamespace())
-                .withName(service.getMetadata().getName())
-                .withLabels(labels)
-                .addToAnnotations("endpoints.kubernetes.io/last-change-trigger-time", Values.now(context.clock()))
-                .endMetadata()
-                .withSubsets(subsets)
-                .build();
+        ObjectMeta metadata = Metadata.copy(present.map(Endpoints::getMetadata).orElse(null));
+        metadata.setNamespace(service.getMetadata().getNamespace());
+        metadata.setName(service.getMetadata().getName());
+        metadata.setLabels(labels);
+        metadata.getAnnotations().put("endpoints.kubernetes.io/last-change-trigger-time", Values.now(context.clock()));
+        Endpoints wanted = new Endpoints();
+        wanted.setMetadata(metadata);
+        wanted.setSubsets(subsets);
         try {
             if (present.isPresent()) {
-                context.api().update(wanted);
+                latest.add(context.api().update(wanted));
             } else {
                 context.api().create(wanted);
             }
@@ -156,11 +159,10 @@ public final class EndpointsController extends KeyedController {
             }
         });
         List<EndpointSubset> subsets = new ArrayList<>();
-        groups.forEach((ports, addresses) -> subsets.add(new EndpointSubsetBuilder()
-                .withAddresses(addresses.ready)
-                .withNotReadyAddresses(addresses.notReady)
-                .withPorts(ports.stream().map(EndpointsController::port).toList())
-                .build()));
+        groups.forEach((ports, addresses) -> subsets.add(new EndpointSubset(
+                addresses.ready,
+                addresses.notReady,
+                ports.stream().map(EndpointsController::port).toList())));
         return subsets;
     }
 
@@ -170,17 +172,12 @@ public final class EndpointsController extends KeyedController {
 
     private static EndpointAddress address(Service service, Pod pod, String address) {
         boolean isNamed = service.getMetadata().getName().equals(pod.getSpec().getSubdomain());
-        return new EndpointAddressBuilder()
-                .withIp(address)
-                .withNodeName(pod.getSpec().getNodeName())
-                .withHostname(isNamed ? pod.getSpec().getHostname() : null)
-                .withNewTargetRef()
-                .withKind("Pod")
-                .withNamespace(pod.getMetadata().getNamespace())
-                .withName(pod.getMetadata().getName())
-                .withUid(pod.getMetadata().getUid())
-                .endTargetRef()
-                .build();
+        EndpointAddress result = new EndpointAddress();
+        result.setIp(address);
+        result.setNodeName(pod.getSpec().getNodeName());
+        result.setHostname(isNamed ? pod.getSpec().getHostname() : null);
+        result.setTargetRef(Backend.reference(pod));
+        return result;
     }
 
     private static EndpointPort port(Backend.Port port) {

@@ -1,13 +1,14 @@
 package io.kvorum.controllers.endpoints;
 
+import io.fabric8.kubernetes.api.model.LabelSelector;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Service;
 import io.kvorum.client.Informer;
-import io.kvorum.client.LabelSelectors;
 import io.kvorum.client.ObjectKey;
 import io.kvorum.client.PodState;
 import io.kvorum.controllers.Values;
-import java.util.Comparator;
+import io.kvorum.controllers.index.PodIndexes;
+import io.kvorum.controllers.index.SelectorIndex;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -23,20 +24,25 @@ final class ServicePods {
                 && !Values.or(service.getSpec().getSelector()).isEmpty();
     }
 
+    /** Null for a Service whose endpoints are not derived from pods. */
+    static @Nullable LabelSelector selector(Service service) {
+        return hasSelector(service)
+                ? new LabelSelector(List.of(), service.getSpec().getSelector())
+                : null;
+    }
+
     /** In the order of their names. */
-    static List<Pod> of(Service service, Informer<Pod> pods) {
-        return pods.inNamespace(service.getMetadata().getNamespace()).stream()
-                .filter(pod -> LabelSelectors.matches(
-                        service.getSpec().getSelector(), pod.getMetadata().getLabels()))
+    static List<Pod> of(Service service, PodIndexes pods) {
+        return pods.selectedBy(service.getMetadata().getNamespace(), selector(service)).stream()
                 .filter(Backend::counts)
-                .sorted(Comparator.comparing(pod -> pod.getMetadata().getName()))
                 .toList();
     }
 
     /** Tells which Services to look at when a pod changes in a way that endpoints show. */
-    static void follow(Informer<Pod> pods, Informer<Service> services, Consumer<ObjectKey> look) {
+    static void follow(Informer<Pod> pods, SelectorIndex services, Consumer<ObjectKey> look) {
         pods.onChange((before, after) -> {
-            if (before == null || after == null || isVisible(before, after)) {
+            boolean isBackend = (before != null && Backend.counts(before)) || (after != null && Backend.counts(after));
+            if (isBackend && (before == null || after == null || isVisible(before, after))) {
                 tell(before, services, look);
                 tell(after, services, look);
             }
@@ -59,13 +65,9 @@ final class ServicePods {
                         after.getStatus() == null ? null : after.getStatus().getPodIP());
     }
 
-    private static void tell(@Nullable Pod pod, Informer<Service> services, Consumer<ObjectKey> look) {
+    private static void tell(@Nullable Pod pod, SelectorIndex services, Consumer<ObjectKey> look) {
         if (pod != null) {
-            services.inNamespace(pod.getMetadata().getNamespace()).stream()
-                    .filter(ServicePods::hasSelector)
-                    .filter(service -> LabelSelectors.matches(
-                            service.getSpec().getSelector(), pod.getMetadata().getLabels()))
-                    .forEach(service -> look.accept(ObjectKey.of(service)));
+            services.selecting(pod).forEach(look);
         }
     }
 }

@@ -1,17 +1,18 @@
 package io.kvorum.controllers.endpoints;
 
+import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.discovery.v1.Endpoint;
-import io.fabric8.kubernetes.api.model.discovery.v1.EndpointBuilder;
+import io.fabric8.kubernetes.api.model.discovery.v1.EndpointConditions;
 import io.fabric8.kubernetes.api.model.discovery.v1.EndpointHints;
 import io.fabric8.kubernetes.api.model.discovery.v1.EndpointPort;
 import io.fabric8.kubernetes.api.model.discovery.v1.EndpointPortBuilder;
 import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSlice;
-import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSliceBuilder;
 import io.fabric8.kubernetes.api.model.discovery.v1.ForNode;
 import io.fabric8.kubernetes.api.model.discovery.v1.ForZone;
 import io.kvorum.client.PodState;
+import io.kvorum.controllers.Metadata;
 import io.kvorum.controllers.Owners;
 import io.kvorum.controllers.Values;
 import java.util.ArrayList;
@@ -95,24 +96,15 @@ final class Slices {
         String hostname = service.getMetadata().getName().equals(pod.getSpec().getSubdomain())
                 ? pod.getSpec().getHostname()
                 : null;
-        return new EndpointBuilder()
-                .withAddresses(address)
-                .withNewConditions()
-                .withReady(isReady)
-                .withServing(serving)
-                .withTerminating(terminating)
-                .endConditions()
-                .withHostname(hostname)
-                .withNodeName(node)
-                .withZone(zone.orElse(null))
-                .withHints(isReady ? hints(service, node, zone) : null)
-                .withNewTargetRef()
-                .withKind("Pod")
-                .withNamespace(pod.getMetadata().getNamespace())
-                .withName(pod.getMetadata().getName())
-                .withUid(pod.getMetadata().getUid())
-                .endTargetRef()
-                .build();
+        Endpoint endpoint = new Endpoint();
+        endpoint.setAddresses(List.of(address));
+        endpoint.setConditions(new EndpointConditions(isReady, serving, terminating));
+        endpoint.setHostname(hostname);
+        endpoint.setNodeName(node);
+        endpoint.setZone(zone.orElse(null));
+        endpoint.setHints(isReady ? hints(service, node, zone) : null);
+        endpoint.setTargetRef(Backend.reference(pod));
+        return endpoint;
     }
 
     /** Callers near an endpoint are to use it, where the Service prefers that. */
@@ -187,17 +179,18 @@ final class Slices {
 
     private static EndpointSlice slice(
             Service service, Group group, List<Endpoint> endpoints, Optional<EndpointSlice> present) {
-        return new EndpointSliceBuilder(present.orElseGet(EndpointSlice::new))
-                .editOrNewMetadata()
-                .withNamespace(service.getMetadata().getNamespace())
-                .withGenerateName(service.getMetadata().getName() + "-")
-                .withLabels(labels(service))
-                .withOwnerReferences(Owners.controllerReference(service))
-                .endMetadata()
-                .withAddressType(group.family)
-                .withPorts(ports(group))
-                .withEndpoints(endpoints)
-                .build();
+        ObjectMeta metadata =
+                Metadata.copy(present.map(EndpointSlice::getMetadata).orElse(null));
+        metadata.setNamespace(service.getMetadata().getNamespace());
+        metadata.setGenerateName(service.getMetadata().getName() + "-");
+        metadata.setLabels(labels(service));
+        metadata.setOwnerReferences(List.of(Owners.controllerReference(service)));
+        EndpointSlice slice = new EndpointSlice();
+        slice.setMetadata(metadata);
+        slice.setAddressType(group.family);
+        slice.setPorts(ports(group));
+        slice.setEndpoints(List.copyOf(endpoints));
+        return slice;
     }
 
     private static Map<String, String> labels(Service service) {

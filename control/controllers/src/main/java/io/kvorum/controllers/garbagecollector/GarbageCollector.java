@@ -48,7 +48,7 @@ public final class GarbageCollector implements Controller {
 
     private static final Duration FIRST_LISTS = Duration.ofSeconds(30);
     private static final Duration SETTLE = Duration.ofMillis(300);
-    private static final int WORKERS = 4;
+    private static final int WORKERS = 16;
 
     private final ControllerContext context;
     private final Discovery discovery;

@@ -42,6 +42,9 @@ final class OwnerGraph {
         roots.remove(object.uid());
         Node before = nodes.put(object.uid(), new Node(resource, object));
         if (before != null) {
+            if (before.object.owners().equals(object.owners())) {
+                return Optional.of(before);
+            }
             unlink(before.object);
         }
         for (ObjectMetadata.Owner owner : object.owners()) {

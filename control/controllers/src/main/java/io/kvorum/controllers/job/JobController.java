@@ -20,7 +20,7 @@ import java.util.concurrent.ConcurrentHashMap;
 public final class JobController extends KeyedController {
     private final ControllerContext context;
     private final Informer<Job> jobs;
-    private final Informer<Pod> pods;
+
     private final Claims claims;
     private final Expectations expectations = new Expectations(this::enqueueAfter);
     private final Map<ObjectKey, JobMemory> memories = new ConcurrentHashMap<>();
@@ -29,11 +29,13 @@ public final class JobController extends KeyedController {
         super("job", 5);
         this.context = context;
         this.jobs = context.informers().of(Job.class);
-        this.pods = context.informers().of(Pod.class);
+        Informer<Pod> pods = context.informers().of(Pod.class);
         this.claims = new Claims(context.api(), Jobs.FINALIZER);
-        follow(jobs);
+
         pods.onChange((before, after) -> podChanged(expectations, "Job", before, after));
-        followOrphans(pods, jobs, JobController::selects);
+        followOrphans(
+                context.pods().orphans(),
+                followSelectors(jobs, job -> job.getSpec().getSelector()));
     }
 
     private static boolean selects(Job job, Pod pod) {
@@ -53,7 +55,8 @@ public final class JobController extends KeyedController {
         if (!expectations.areMet(key)) {
             return Result.done(); // the expected pod event triggers the next reconciliation
         }
-        List<Pod> mine = claims.settle(job, pods.claimableBy(job), pod -> selects(job, pod));
+        List<Pod> mine = claims.settle(
+                job, context.pods().orphans().claimableBy(job, job.getSpec().getSelector()), pod -> selects(job, pod));
         JobMemory memory = memories.compute(
                 key, (_, known) -> known != null && known.isOf(job) ? known : new JobMemory(job, mine));
         if (memory.isStale(job)) {

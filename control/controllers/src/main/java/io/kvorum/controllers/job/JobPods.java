@@ -18,11 +18,9 @@ final class JobPods {
     private JobPods() {}
 
     static Pod any(Job job) {
-        return new PodBuilder(PodTemplates.pod(job, job.getSpec().getTemplate()))
-                .editMetadata()
-                .addToFinalizers(Jobs.FINALIZER)
-                .endMetadata()
-                .build();
+        Pod pod = PodTemplates.pod(job, job.getSpec().getTemplate());
+        pod.getMetadata().getFinalizers().add(Jobs.FINALIZER);
+        return pod;
     }
 
     static Pod indexed(Job job, int index, Map<String, String> annotations) {

@@ -106,7 +106,7 @@ final class JobSync {
     private Result end(Outcome outcome, PodCounts noted, List<Pod> tracked) {
         setCondition(outcome.isSuccess() ? "SuccessCriteriaMet" : "FailureTarget", outcome);
         PodCounts counts = count(outcome.isSuccess() ? noted : noted.failingAll(job, tracked), tracked, _ -> true);
-        active.forEach(pod -> podControl.delete(job, pod));
+        podControl.deleteAll(job, active);
         if (!active.isEmpty() || !terminating.isEmpty()) {
             report(counts);
             return Result.done();
@@ -209,14 +209,19 @@ final class JobSync {
             return Optional.of(memory.backoffEnd());
         }
         if (!Jobs.isIndexed(job)) {
-            IntStream.range(0, count).forEach(_ -> podControl.create(job, JobPods.any(job)));
+            podControl.createAll(
+                    job,
+                    IntStream.range(0, count).mapToObj(_ -> JobPods.any(job)).toList());
             return Optional.empty();
         }
         List<Integer> free = freeIndexes(counts);
-        free.stream()
-                .filter(index -> !failures.backoffEnd(index).isAfter(now))
-                .limit(count)
-                .forEach(index -> podControl.create(job, JobPods.indexed(job, index, failures.annotations(index))));
+        podControl.createAll(
+                job,
+                free.stream()
+                        .filter(index -> !failures.backoffEnd(index).isAfter(now))
+                        .limit(count)
+                        .map(index -> JobPods.indexed(job, index, failures.annotations(index)))
+                        .toList());
         return free.stream().map(failures::backoffEnd).filter(now::isBefore).min(Instant::compareTo);
     }
 

@@ -26,7 +26,8 @@ import io.kvorum.controllers.job.JobController;
 import io.kvorum.controllers.job.TrackingFinalizerController;
 import io.kvorum.controllers.loadbalancer.LoadBalancerCleanupController;
 import io.kvorum.controllers.namespace.NamespaceController;
-import io.kvorum.controllers.nodeipam.NodeIpamController;
+import io.kvorum.controllers.nodeipam.NodeIpam;
+import io.kvorum.controllers.nodeipam.PodCidrs;
 import io.kvorum.controllers.nodelifecycle.NodeLifecycleController;
 import io.kvorum.controllers.nodelifecycle.TaintEvictionController;
 import io.kvorum.controllers.podgc.PodGcController;
@@ -94,9 +95,9 @@ public final class ControllerManager implements AutoCloseable {
         controllers.add(new EndpointsController(context));
         controllers.add(new EndpointSliceController(context));
         controllers.add(new EndpointMirrorController(context));
-        controllers.add(
-                new NodeIpamController(context, config.clusterCidrs(), config.nodeMaskIpv4(), config.nodeMaskIpv6()));
-        controllers.add(new NodeLifecycleController(context.as("node-controller"), config.nodeMonitorGrace()));
+        NodeIpam ipam = new NodeIpam(
+                context, new PodCidrs(config.clusterCidrs(), config.nodeMaskIpv4(), config.nodeMaskIpv6()));
+        controllers.add(new NodeLifecycleController(context.as("node-controller"), ipam, config.nodeMonitorGrace()));
         controllers.add(new TaintEvictionController(context.as("taint-eviction-controller")));
         controllers.add(new PodGcController(context, config.endedPodsKept()));
         controllers.add(new ClaimBinder(context.as("persistentvolume-controller")));

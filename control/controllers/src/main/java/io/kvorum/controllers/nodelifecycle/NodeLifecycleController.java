@@ -9,7 +9,10 @@ import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.PodConditionBuilder;
 import io.fabric8.kubernetes.api.model.Taint;
 import io.fabric8.kubernetes.api.model.coordination.v1.Lease;
+import io.kvorum.client.ApiResource;
 import io.kvorum.client.Informer;
+import io.kvorum.client.Json;
+import io.kvorum.client.NodeState;
 import io.kvorum.client.ObjectKey;
 import io.kvorum.client.PodState;
 import io.kvorum.client.Result;
@@ -17,20 +20,22 @@ import io.kvorum.client.Scope;
 import io.kvorum.controllers.ControllerContext;
 import io.kvorum.controllers.KeyedController;
 import io.kvorum.controllers.Values;
+import io.kvorum.controllers.nodeipam.NodeIpam;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collection;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Watches the nodes' signs of life by its own monotonic clock, so that neither a jumping wall clock nor its own restart
  * condemns a node: silence counts only from when it began to listen. Reads nodes, their leases and pods; writes node
- * conditions of silent nodes, taints, and the readiness of their pods.
+ * conditions of silent nodes, taints, pod CIDRs, and the readiness of their pods.
  */
 public final class NodeLifecycleController extends KeyedController {
     private static final Duration LONGEST_PERIOD = Duration.ofSeconds(5);
@@ -48,22 +53,39 @@ public final class NodeLifecycleController extends KeyedController {
 
     private final Informer<Node> nodes;
     private final Informer<Lease> leases;
-    private final Informer<Pod> pods;
-    private final Map<String, Sign> signs = new HashMap<>();
+    private final NodeIpam ipam;
+    private final Map<String, Sign> signs = new ConcurrentHashMap<>();
+    private final Set<String> registered = ConcurrentHashMap.newKeySet();
+    private final Set<String> notReady = ConcurrentHashMap.newKeySet();
 
-    public NodeLifecycleController(ControllerContext context, Duration grace) {
-        super("nodelifecycle", 1);
+    public NodeLifecycleController(ControllerContext context, NodeIpam ipam, Duration grace) {
+        super("nodelifecycle", 4);
+        this.ipam = ipam;
         this.context = context;
         this.grace = grace;
         this.period = grace.dividedBy(4).compareTo(LONGEST_PERIOD) < 0 ? grace.dividedBy(4) : LONGEST_PERIOD;
         this.nodes = context.informers().of(Node.class);
         this.leases = context.informers().of(Lease.class, Scope.namespace(LEASES));
-        this.pods = context.informers().of(Pod.class);
+
         nodes.onChange((before, after) -> {
+            count(newest(before, after).getMetadata().getName(), after);
             if (before == null || after == null || isNews(before, after)) {
                 enqueue(ObjectKey.of(newest(before, after)));
             }
         });
+    }
+
+    private void count(String name, @Nullable Node node) {
+        if (node == null) {
+            registered.remove(name);
+        } else {
+            registered.add(name);
+        }
+        if (node == null || NodeState.isReady(node)) {
+            notReady.remove(name);
+        } else {
+            notReady.add(name);
+        }
     }
 
     private static boolean isNews(Node before, Node after) {
@@ -80,12 +102,12 @@ public final class NodeLifecycleController extends KeyedController {
                         .toList();
     }
 
-    /** The map of signs belongs to the single worker. */
     @Override
     protected Result reconcile(ObjectKey key) {
         Optional<Node> found = nodes.find(key);
         if (found.isEmpty()) {
             signs.remove(key.name());
+            ipam.forget(key.name());
             return Result.done();
         }
         Node node = found.get();
@@ -97,7 +119,8 @@ public final class NodeLifecycleController extends KeyedController {
             node = markUnknown(node).orElse(node);
         }
         boolean isUp = "True".equals(NodeTaints.ready(node));
-        taint(node, isUp || !isDisrupted(othersThan(node)));
+        int down = notReady.size() + (notReady.contains(key.name()) ? 0 : 1);
+        writeSpec(node, isUp || !isDisrupted(down, registered.size()));
         if (!isUp) {
             markPodsNotReady(node);
         }
@@ -174,35 +197,34 @@ public final class NodeLifecycleController extends KeyedController {
      * When so many nodes look dead, the fault is more likely ours or the network's, and those left could not carry the load:
      * nobody is moved. Upstream only slows down beyond 50 nodes, where a hundred seconds pass from node to node.
      */
-    static boolean isDisrupted(Collection<Node> othersThanTheLost) {
-        long down = 1
-                + othersThanTheLost.stream()
-                        .filter(node -> !"True".equals(NodeTaints.ready(node)))
-                        .count();
-        int nodes = 1 + othersThanTheLost.size();
-        return down == nodes || (down > 2 && down >= MOST_DOWN * nodes);
+    static boolean isDisrupted(int down, int nodes) {
+        return down >= nodes || (down > 2 && down >= MOST_DOWN * nodes);
     }
 
-    private List<Node> othersThan(Node node) {
-        return nodes.all().stream()
-                .filter(other ->
-                        !other.getMetadata().getName().equals(node.getMetadata().getName()))
-                .toList();
-    }
-
-    private void taint(Node node, boolean mayEvict) {
-        List<Taint> wanted = NodeTaints.wanted(node, mayEvict, Values.now(context.clock()));
-        if (same(wanted, NodeTaints.present(node))) {
+    /** Writes taints and pod CIDRs together, because a new node needs both. A conflict is thrown, and the node is reconciled again. */
+    private void writeSpec(Node node, boolean mayEvict) {
+        List<String> cidrs = ipam.missingOn(node);
+        List<Taint> taints = NodeTaints.wanted(node, mayEvict, Values.now(context.clock()));
+        boolean hasTaints = same(taints, NodeTaints.present(node));
+        if (cidrs.isEmpty() && hasTaints) {
             return;
         }
-        context.api().change(Node.class, ObjectKey.of(node), live -> {
-            List<Taint> taints = NodeTaints.wanted(live, mayEvict, Values.now(context.clock()));
-            return new NodeBuilder(live)
-                    .editOrNewSpec()
-                    .withTaints(taints)
-                    .endSpec()
-                    .build();
-        });
+        ObjectNode patch = Json.object();
+        ObjectNode spec = patch.putObject("spec");
+        if (!cidrs.isEmpty()) {
+            spec.put("podCIDR", cidrs.getFirst());
+            cidrs.forEach(spec.putArray("podCIDRs")::add);
+        }
+        if (!hasTaints) {
+            patch.putObject("metadata")
+                    .put("resourceVersion", node.getMetadata().getResourceVersion());
+            spec.set(
+                    "taints",
+                    taints.isEmpty()
+                            ? null
+                            : Json.array().addAll(taints.stream().map(Json::of).toList()));
+        }
+        context.api().mergePatchAt(ApiResource.of(Node.class).path(ObjectKey.of(node)), patch.toString());
     }
 
     private static boolean same(List<Taint> one, List<Taint> other) {
@@ -210,10 +232,7 @@ public final class NodeLifecycleController extends KeyedController {
     }
 
     private void markPodsNotReady(Node node) {
-        String name = node.getMetadata().getName();
-        pods.all().stream()
-                .filter(pod ->
-                        PodState.isScheduled(pod) && pod.getSpec().getNodeName().equals(name))
+        context.pods().onNode(node.getMetadata().getName()).stream()
                 .filter(PodState::isReady)
                 .forEach(this::markNotReady);
     }

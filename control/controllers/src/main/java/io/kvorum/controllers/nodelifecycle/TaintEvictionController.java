@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 
 /** Deletes pods from nodes whose NoExecute taints they tolerate no longer. Reads pods and nodes; deletes pods. */
 public final class TaintEvictionController extends KeyedController {
-    private static final String BY_NODE = "node";
+
     private static final DisruptionTarget EVICTED =
             new DisruptionTarget("DeletionByTaintManager", "Taint manager: deleting due to NoExecute taint");
 
@@ -40,24 +40,30 @@ public final class TaintEvictionController extends KeyedController {
         this.context = context;
         this.pods = context.informers().of(Pod.class);
         this.nodes = context.informers().of(Node.class);
-        pods.addIndex(
-                BY_NODE,
-                pod -> PodState.isScheduled(pod) ? List.of(pod.getSpec().getNodeName()) : List.of());
+
         pods.onChange((before, after) -> {
             boolean matters = before == null
                     || after == null
                     || !PodState.isScheduled(before)
                     || !before.getSpec().getTolerations().equals(after.getSpec().getTolerations());
             Pod pod = newest(before, after);
-            if (matters && PodState.isScheduled(pod)) {
+            if (matters
+                    && PodState.isScheduled(pod)
+                    && (countdowns.containsKey(ObjectKey.of(pod)) || isOnTaintedNode(pod))) {
                 enqueue(ObjectKey.of(pod));
             }
         });
         nodes.onChange((before, after) -> {
             if (after != null && !noExecute(after).equals(before == null ? List.of() : noExecute(before))) {
-                pods.byIndex(BY_NODE, after.getMetadata().getName()).forEach(pod -> enqueue(ObjectKey.of(pod)));
+                context.pods().onNode(after.getMetadata().getName()).forEach(pod -> enqueue(ObjectKey.of(pod)));
             }
         });
+    }
+
+    private boolean isOnTaintedNode(Pod pod) {
+        return nodes.find(ObjectKey.ofCluster(pod.getSpec().getNodeName()))
+                .filter(node -> !noExecute(node).isEmpty())
+                .isPresent();
     }
 
     private static List<Taint> noExecute(Node node) {

@@ -18,7 +18,10 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
@@ -28,6 +31,9 @@ import java.util.stream.Collectors;
  */
 public final class PodGcController extends KeyedController {
     private static final ObjectKey ROUND = ObjectKey.ofCluster("round");
+    private static final String BY_STATE = "podgc-state";
+    private static final String DELETING = "deleting";
+    private static final String ENDED = "ended";
     private static final Duration PERIOD = Duration.ofSeconds(20);
     private static final Duration QUARANTINE = Duration.ofSeconds(40);
 
@@ -40,12 +46,37 @@ public final class PodGcController extends KeyedController {
     private final Informer<Node> nodes;
     private final Map<String, Long> missingSinceNanos = new HashMap<>();
 
+    /** Names of nodes that may be missing and have pods. */
+    private final Set<String> suspects = ConcurrentHashMap.newKeySet();
+
     public PodGcController(ControllerContext context, int endedKept) {
         super("podgc", 1);
         this.context = context;
         this.endedKept = endedKept;
         this.pods = context.informers().of(Pod.class);
         this.nodes = context.informers().of(Node.class);
+        pods.addIndex(BY_STATE, PodGcController::state);
+        pods.onChange((_, after) -> {
+            if (after != null && PodState.isScheduled(after) && nodeOf(after).isEmpty()) {
+                suspects.add(after.getSpec().getNodeName());
+            }
+        });
+        nodes.onChange((before, after) -> {
+            if (before != null && after == null) {
+                suspects.add(before.getMetadata().getName());
+            }
+        });
+    }
+
+    private static List<String> state(Pod pod) {
+        if (PodState.isDeleting(pod)) {
+            return List.of(DELETING);
+        }
+        return PodState.isFinished(pod) ? List.of(ENDED) : List.of();
+    }
+
+    private Optional<Node> nodeOf(Pod pod) {
+        return nodes.find(ObjectKey.ofCluster(pod.getSpec().getNodeName()));
     }
 
     @Override
@@ -56,36 +87,42 @@ public final class PodGcController extends KeyedController {
 
     @Override
     protected Result reconcile(ObjectKey key) {
-        List<Pod> all = pods.all();
-        removeEnded(all);
-        removeOrphaned(all);
-        leftOnSwitchedOff(all, nodes.all()).forEach(pod -> failAndDelete(pod, UnaryOperator.identity()));
-        all.stream()
-                .filter(pod -> PodState.isDeleting(pod) && !PodState.isScheduled(pod))
+        removeEnded();
+        removeOrphaned();
+        List<Pod> deleting = pods.byIndex(BY_STATE, DELETING);
+        List<Node> theirNodes = deleting.stream()
+                .filter(PodState::isScheduled)
+                .flatMap(pod -> nodeOf(pod).stream())
+                .toList();
+        leftOnSwitchedOff(deleting, theirNodes).forEach(pod -> failAndDelete(pod, UnaryOperator.identity()));
+        deleting.stream()
+                .filter(pod -> !PodState.isScheduled(pod))
                 .forEach(pod -> failAndDelete(pod, UnaryOperator.identity()));
         return Result.again(PERIOD);
     }
 
-    private void removeEnded(List<Pod> all) {
-        List<Pod> ended = all.stream()
-                .filter(pod -> PodState.isFinished(pod) && !PodState.isDeleting(pod))
-                .sorted(Comparator.comparing(
-                        pod -> Values.time(pod.getMetadata().getCreationTimestamp())))
-                .toList();
+    private void removeEnded() {
+        List<Pod> ended = pods.byIndex(BY_STATE, ENDED);
         if (endedKept > 0 && ended.size() > endedKept) {
-            ended.subList(0, ended.size() - endedKept).forEach(context.api()::deleteNow);
+            ended.stream()
+                    .sorted(Comparator.comparing(
+                            pod -> Values.time(pod.getMetadata().getCreationTimestamp())))
+                    .limit(ended.size() - endedKept)
+                    .forEach(context.api()::deleteNow);
         }
     }
 
     /** A node that just vanished from the list may come back; only after a while, and asked once more, it counts as gone. */
-    private void removeOrphaned(List<Pod> all) {
-        Set<String> present =
-                nodes.all().stream().map(node -> node.getMetadata().getName()).collect(Collectors.toSet());
-        Set<String> missing = all.stream()
-                .filter(PodState::isScheduled)
-                .map(pod -> pod.getSpec().getNodeName())
-                .filter(name -> !present.contains(name))
-                .collect(Collectors.toSet());
+    private void removeOrphaned() {
+        Set<String> missing = new TreeSet<>();
+        for (String name : List.copyOf(suspects)) {
+            suspects.remove(name); // before the informers are read, so that a listener's entry is not lost
+            if (nodes.find(ObjectKey.ofCluster(name)).isEmpty()
+                    && !context.pods().onNode(name).isEmpty()) {
+                missing.add(name);
+            }
+        }
+        suspects.addAll(missing);
         missingSinceNanos.keySet().retainAll(missing);
         long now = System.nanoTime();
         Set<String> gone = missing.stream()
@@ -94,9 +131,8 @@ public final class PodGcController extends KeyedController {
                         .find(Node.class, ObjectKey.ofCluster(name))
                         .isEmpty())
                 .collect(Collectors.toSet());
-        all.stream()
-                .filter(pod ->
-                        PodState.isScheduled(pod) && gone.contains(pod.getSpec().getNodeName()))
+        gone.stream()
+                .flatMap(name -> context.pods().onNode(name).stream())
                 .forEach(pod -> failAndDelete(
                         pod, live -> NODE_GONE.marked(live, context.clock().instant())));
     }

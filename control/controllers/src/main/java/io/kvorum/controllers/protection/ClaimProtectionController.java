@@ -22,13 +22,12 @@ public final class ClaimProtectionController extends KeyedController {
 
     private final ControllerContext context;
     private final Informer<PersistentVolumeClaim> claims;
-    private final Informer<Pod> pods;
 
     public ClaimProtectionController(ControllerContext context) {
         super("pvc-protection", 1);
         this.context = context;
         this.claims = context.informers().of(PersistentVolumeClaim.class);
-        this.pods = context.informers().of(Pod.class);
+        Informer<Pod> pods = context.informers().of(Pod.class);
         follow(claims);
         pods.onChange((before, after) -> {
             if (after == null && before != null) {
@@ -40,9 +39,7 @@ public final class ClaimProtectionController extends KeyedController {
     @Override
     protected Result reconcile(ObjectKey key) {
         Optional<PersistentVolumeClaim> claim = claims.find(key).filter(found -> Finalizers.isHeldBy(found, FINALIZER));
-        if (claim.isPresent()
-                && !isUsed(claim.get(), pods.inNamespace(key.namespace()))
-                && !isUsed(claim.get(), live(key))) {
+        if (claim.isPresent() && !isUsed(claim.get(), context.pods().naming(key)) && !isUsed(claim.get(), live(key))) {
             Finalizers.remove(context.api(), claim.get(), FINALIZER);
         }
         return Result.done();

@@ -9,8 +9,8 @@ import io.kvorum.client.Result;
 import io.kvorum.controllers.ControllerContext;
 import io.kvorum.controllers.Finalizers;
 import io.kvorum.controllers.KeyedController;
-import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Takes the finalizer {@code kubernetes.io/pv-protection} off a deleted volume once no claim is bound to it; what the
@@ -18,6 +18,7 @@ import java.util.Optional;
  */
 public final class VolumeProtectionController extends KeyedController {
     private static final String FINALIZER = "kubernetes.io/pv-protection";
+    private static final String BY_VOLUME = "protection-volume";
 
     private final ControllerContext context;
     private final Informer<PersistentVolume> volumes;
@@ -28,6 +29,9 @@ public final class VolumeProtectionController extends KeyedController {
         this.context = context;
         this.volumes = context.informers().of(PersistentVolume.class);
         this.claims = context.informers().of(PersistentVolumeClaim.class);
+        claims.addIndex(
+                BY_VOLUME,
+                claim -> Stream.ofNullable(claim.getSpec().getVolumeName()).toList());
         follow(volumes);
         claims.onChange((before, after) -> {
             if (after == null && before != null && before.getSpec().getVolumeName() != null) {
@@ -55,8 +59,6 @@ public final class VolumeProtectionController extends KeyedController {
                         || holder.get().getUid().equals(claim.getMetadata().getUid()))
                 .isPresent();
         String name = volume.getMetadata().getName();
-        return isHeld
-                || claims.all().stream()
-                        .anyMatch(claim -> Objects.equals(name, claim.getSpec().getVolumeName()));
+        return isHeld || !claims.byIndex(BY_VOLUME, name).isEmpty();
     }
 }

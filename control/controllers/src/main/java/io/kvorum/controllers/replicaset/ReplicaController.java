@@ -1,6 +1,7 @@
 package io.kvorum.controllers.replicaset;
 
 import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.LabelSelector;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.kvorum.client.ApiErrors;
@@ -15,14 +16,19 @@ import io.kvorum.controllers.ControllerContext;
 import io.kvorum.controllers.Expectations;
 import io.kvorum.controllers.KeyedController;
 import io.kvorum.controllers.MinReady;
+import io.kvorum.controllers.OwnWrites;
 import io.kvorum.controllers.Owners;
 import io.kvorum.controllers.PodControl;
 import io.kvorum.controllers.PodRank;
 import io.kvorum.controllers.PodTemplates;
 import io.kvorum.controllers.Values;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 
 /**
  * Keeps as many active pods as an object of one replicated kind asks for. Reads that kind and pods; writes pods and the
@@ -31,6 +37,9 @@ import java.util.Optional;
 public final class ReplicaController<T extends HasMetadata> extends KeyedController {
     private static final int BURST = 500;
 
+    /** The longest time for which a status write waits for the informer to show the pods just created or deleted. */
+    private static final Duration STATUS_DELAY = Duration.ofSeconds(1);
+
     private final Replicated<T> replicated;
     private final ControllerContext context;
     private final Informer<T> owners;
@@ -38,6 +47,8 @@ public final class ReplicaController<T extends HasMetadata> extends KeyedControl
     private final Claims claims;
     private final Expectations expectations = new Expectations(this::enqueueAfter);
     private final PodControl podControl;
+    private final OwnWrites<T> latest;
+    private final Map<ObjectKey, Long> statusDueNanos = new ConcurrentHashMap<>();
 
     private ReplicaController(String name, Replicated<T> replicated, ControllerContext context) {
         super(name, 5);
@@ -47,9 +58,25 @@ public final class ReplicaController<T extends HasMetadata> extends KeyedControl
         this.pods = context.informers().of(Pod.class);
         this.claims = new Claims(context.api());
         this.podControl = new PodControl(context, expectations);
-        follow(owners);
-        pods.onChange((before, after) -> podChanged(expectations, replicated.kindName(), before, after));
-        followOrphans(pods, owners, this::selects);
+        this.latest = new OwnWrites<>(owners);
+        followOrphans(context.pods().orphans(), followSelectors(owners, replicated::selector));
+        pods.onChange((before, after) -> {
+            String kind = replicated.kindName();
+            boolean isOurs = Owners.isControlledByKind(before, kind) || Owners.isControlledByKind(after, kind);
+            if (isOurs && (before == null || after == null || affectsOwner(before, after))) {
+                podChanged(expectations, kind, before, after);
+            }
+        });
+    }
+
+    /** False for a binding, for example. */
+    private static boolean affectsOwner(Pod before, Pod after) {
+        return PodState.isDeleting(before) != PodState.isDeleting(after)
+                || PodState.isFinished(before) != PodState.isFinished(after)
+                || !PodState.condition(before, "Ready").equals(PodState.condition(after, "Ready"))
+                || !Objects.equals(
+                        before.getMetadata().getLabels(), after.getMetadata().getLabels())
+                || !Owners.controllerOf(before).equals(Owners.controllerOf(after));
     }
 
     public static Controller ofReplicaSets(ControllerContext context) {
@@ -60,27 +87,36 @@ public final class ReplicaController<T extends HasMetadata> extends KeyedControl
         return new ReplicaController<>("replicationcontroller", new ReplicationControllers(), context);
     }
 
-    private boolean selects(T owner, Pod pod) {
-        return replicated.selects(owner, Values.or(pod.getMetadata().getLabels()));
-    }
-
     @Override
     protected Result reconcile(ObjectKey key) {
-        Optional<T> found = owners.find(key);
+        Optional<T> found = latest.find(key);
         if (found.isEmpty()) {
+            statusDueNanos.remove(key);
             expectations.forget(key);
             return Result.done();
         }
         T owner = found.get();
         boolean isUpToDate = expectations.areMet(key);
-        List<Pod> candidates =
-                pods.claimableBy(owner).stream().filter(PodState::isActive).toList();
-        List<Pod> active = claims.settle(owner, candidates, pod -> selects(owner, pod));
+        if (!isUpToDate && statusDelay(key).isPositive()) {
+            return Result.again(statusDelay(key));
+        }
+        LabelSelector selector = replicated.selector(owner);
+        List<Pod> candidates = context.pods().orphans().claimableBy(owner, selector).stream()
+                .filter(PodState::isActive)
+                .toList();
+        List<Pod> active = claims.settle(
+                owner,
+                candidates,
+                pod -> LabelSelectors.matches(selector, pod.getMetadata().getLabels()));
         MinReady minReady = MinReady.of(replicated.minReadySeconds(owner), context.clock());
         int missing = replicated.replicas(owner) - active.size();
         try {
-            if (isUpToDate && owner.getMetadata().getDeletionTimestamp() == null) {
+            if (isUpToDate && missing != 0 && owner.getMetadata().getDeletionTimestamp() == null) {
                 scale(owner, active, missing);
+                statusDueNanos.putIfAbsent(key, System.nanoTime() + STATUS_DELAY.toNanos());
+                if (statusDelay(key).isPositive()) {
+                    return Result.again(statusDelay(key));
+                }
             }
         } catch (KubernetesClientException e) {
             if (!ApiErrors.isNamespaceTerminating(e)) {
@@ -98,15 +134,22 @@ public final class ReplicaController<T extends HasMetadata> extends KeyedControl
         return minReady.nextChange(active);
     }
 
-    /** Stops at the first rejection, because a quota would reject the other pods as well. */
+    /** The time left until the status must be written. Zero or negative if no write is delayed. */
+    private Duration statusDelay(ObjectKey key) {
+        Long due = statusDueNanos.get(key);
+        return due == null ? Duration.ZERO : Duration.ofNanos(due - System.nanoTime());
+    }
+
     private void scale(T owner, List<Pod> active, int missing) {
-        for (int created = 0; created < Math.min(missing, BURST); created++) {
-            podControl.create(owner, PodTemplates.pod(owner, replicated.template(owner)));
-        }
-        if (missing < 0) {
-            PodRank.leastWantedFirst(active, related(owner))
-                    .subList(0, Math.min(-missing, BURST))
-                    .forEach(pod -> podControl.delete(owner, pod));
+        if (missing > 0) {
+            podControl.createAll(
+                    owner,
+                    Stream.generate(() -> PodTemplates.pod(owner, replicated.template(owner)))
+                            .limit(Math.min(missing, BURST))
+                            .toList());
+        } else {
+            podControl.deleteAll(
+                    owner, PodRank.leastWantedFirst(active, related(owner)).subList(0, Math.min(-missing, BURST)));
         }
     }
 
@@ -147,11 +190,12 @@ public final class ReplicaController<T extends HasMetadata> extends KeyedControl
     }
 
     private void report(T owner, ReplicaStatus status) {
+        statusDueNanos.remove(ObjectKey.of(owner));
         if (status.equals(replicated.status(owner))) {
             return;
         }
         try {
-            context.api().updateStatus(replicated.withStatus(owner, status, Values.now(context.clock())));
+            latest.add(context.api().updateStatus(replicated.withStatus(owner, status, Values.now(context.clock()))));
         } catch (KubernetesClientException e) {
             if (e.getCode() != 404) {
                 throw e;

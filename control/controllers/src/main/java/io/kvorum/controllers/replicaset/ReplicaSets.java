@@ -1,17 +1,17 @@
 package io.kvorum.controllers.replicaset;
 
+import io.fabric8.kubernetes.api.model.LabelSelector;
 import io.fabric8.kubernetes.api.model.PodTemplateSpec;
 import io.fabric8.kubernetes.api.model.apps.ReplicaSet;
-import io.fabric8.kubernetes.api.model.apps.ReplicaSetBuilder;
 import io.fabric8.kubernetes.api.model.apps.ReplicaSetCondition;
 import io.fabric8.kubernetes.api.model.apps.ReplicaSetConditionBuilder;
 import io.fabric8.kubernetes.api.model.apps.ReplicaSetStatus;
-import io.kvorum.client.LabelSelectors;
+import io.kvorum.controllers.Metadata;
 import io.kvorum.controllers.Values;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** Reads and writes apps/v1 ReplicaSets. */
 final class ReplicaSets implements Replicated<ReplicaSet> {
@@ -31,8 +31,8 @@ final class ReplicaSets implements Replicated<ReplicaSet> {
     }
 
     @Override
-    public boolean selects(ReplicaSet object, Map<String, String> labels) {
-        return LabelSelectors.matches(object.getSpec().getSelector(), labels);
+    public @Nullable LabelSelector selector(ReplicaSet object) {
+        return object.getSpec().getSelector();
     }
 
     @Override
@@ -68,17 +68,20 @@ final class ReplicaSets implements Replicated<ReplicaSet> {
 
     @Override
     public ReplicaSet withStatus(ReplicaSet object, ReplicaStatus status, String now) {
-        return new ReplicaSetBuilder(object)
-                .editOrNewStatus()
-                .withReplicas(status.replicas())
-                .withFullyLabeledReplicas(status.fullyLabeled())
-                .withReadyReplicas(status.ready())
-                .withAvailableReplicas(status.available())
-                .withTerminatingReplicas(status.terminating())
-                .withObservedGeneration(status.observedGeneration())
-                .withConditions(conditions(object, status.failure(), now))
-                .endStatus()
-                .build();
+        ReplicaSetStatus written = new ReplicaSetStatus();
+        written.setReplicas(status.replicas());
+        written.setFullyLabeledReplicas(status.fullyLabeled());
+        written.setReadyReplicas(status.ready());
+        written.setAvailableReplicas(status.available());
+        written.setTerminatingReplicas(status.terminating());
+        written.setObservedGeneration(status.observedGeneration());
+        written.setConditions(conditions(object, status.failure(), now));
+        return new ReplicaSet(
+                object.getApiVersion(),
+                object.getKind(),
+                Metadata.copy(object.getMetadata()),
+                object.getSpec(),
+                written);
     }
 
     private static List<ReplicaSetCondition> conditions(

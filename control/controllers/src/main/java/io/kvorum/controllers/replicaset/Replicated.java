@@ -1,8 +1,9 @@
 package io.kvorum.controllers.replicaset;
 
 import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.LabelSelector;
 import io.fabric8.kubernetes.api.model.PodTemplateSpec;
-import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** What ReplicaSets and ReplicationControllers have in common: a count, a selector, a template, a status. */
 interface Replicated<T extends HasMetadata> {
@@ -13,7 +14,9 @@ interface Replicated<T extends HasMetadata> {
 
     int replicas(T object);
 
-    boolean selects(T object, Map<String, String> labels);
+    /** Null if it selects nothing. */
+    @Nullable
+    LabelSelector selector(T object);
 
     PodTemplateSpec template(T object);
 

@@ -1,17 +1,18 @@
 package io.kvorum.controllers.replicaset;
 
+import io.fabric8.kubernetes.api.model.LabelSelector;
 import io.fabric8.kubernetes.api.model.PodTemplateSpec;
 import io.fabric8.kubernetes.api.model.ReplicationController;
 import io.fabric8.kubernetes.api.model.ReplicationControllerBuilder;
 import io.fabric8.kubernetes.api.model.ReplicationControllerCondition;
 import io.fabric8.kubernetes.api.model.ReplicationControllerConditionBuilder;
 import io.fabric8.kubernetes.api.model.ReplicationControllerStatus;
-import io.kvorum.client.LabelSelectors;
 import io.kvorum.controllers.Values;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** Reads and writes core/v1 ReplicationControllers. */
 final class ReplicationControllers implements Replicated<ReplicationController> {
@@ -31,9 +32,9 @@ final class ReplicationControllers implements Replicated<ReplicationController> 
     }
 
     @Override
-    public boolean selects(ReplicationController object, Map<String, String> labels) {
-        Map<String, String> selector = Values.or(object.getSpec().getSelector());
-        return !selector.isEmpty() && LabelSelectors.matches(selector, labels);
+    public @Nullable LabelSelector selector(ReplicationController object) {
+        Map<String, String> labels = Values.or(object.getSpec().getSelector());
+        return labels.isEmpty() ? null : new LabelSelector(List.of(), labels);
     }
 
     @Override

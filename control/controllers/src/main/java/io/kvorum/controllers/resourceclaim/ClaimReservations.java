@@ -25,6 +25,8 @@ import org.jspecify.annotations.Nullable;
  * goes with it. Reads and writes claims; reads pods.
  */
 public final class ClaimReservations extends KeyedController {
+    private static final String BY_CLAIM = "resource-claim";
+
     private final ControllerContext context;
     private final Informer<ResourceClaim> claims;
     private final Informer<Pod> pods;
@@ -34,6 +36,13 @@ public final class ClaimReservations extends KeyedController {
         this.context = context;
         this.claims = context.informers().of(ResourceClaim.class);
         this.pods = context.informers().of(Pod.class);
+        pods.addIndex(
+                BY_CLAIM,
+                pod -> pod.getSpec().getResourceClaims().isEmpty()
+                        ? List.of()
+                        : PodResourceClaims.of(pod).stream()
+                                .map(ObjectKey::toString)
+                                .toList());
         follow(claims);
         pods.onChange((before, after) -> {
             enqueueClaims(before);
@@ -42,7 +51,7 @@ public final class ClaimReservations extends KeyedController {
     }
 
     private void enqueueClaims(@Nullable Pod pod) {
-        if (pod != null) {
+        if (pod != null && !pod.getSpec().getResourceClaims().isEmpty()) {
             PodResourceClaims.of(pod).forEach(this::enqueue);
         }
     }
@@ -75,9 +84,8 @@ public final class ClaimReservations extends KeyedController {
                 .toList());
         if (PodResourceClaims.isAllocated(claim) && !isDeleting(claim)) {
             ObjectKey key = ObjectKey.of(claim);
-            pods.inNamespace(key.namespace()).stream()
+            pods.byIndex(BY_CLAIM, key.toString()).stream()
                     .filter(pod -> PodState.isScheduled(pod) && !isDone(pod))
-                    .filter(pod -> PodResourceClaims.of(pod).contains(key))
                     .filter(pod -> !PodResourceClaims.isReservedFor(pod, claim))
                     .limit(Math.max(0, PodResourceClaims.MOST_CONSUMERS - consumers.size()))
                     .map(PodResourceClaims::consumer)

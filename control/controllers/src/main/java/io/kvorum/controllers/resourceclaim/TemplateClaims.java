@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 
 /**
  * Makes the ResourceClaims that pods want from templates, and writes their names into the pods' status. Reads pods, templates and
@@ -28,6 +29,7 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 public final class TemplateClaims extends KeyedController {
     private static final String ANNOTATION = "resource.kubernetes.io/pod-claim-name";
+    private static final String BY_TEMPLATE = "resource-claim-template";
     /** The server appends five characters, and cuts longer names at their end, where the claim's own name is. */
     private static final int LONGEST_PREFIX = 56;
 
@@ -48,26 +50,33 @@ public final class TemplateClaims extends KeyedController {
         this.templates = context.informers().of(ResourceClaimTemplate.class);
         this.claims = context.informers().of(ResourceClaim.class);
         followOwners(claims, "Pod");
+        pods.addIndex(BY_TEMPLATE, TemplateClaims::templateKeys);
         pods.onChange((before, after) -> {
-            if (after != null && wantsTemplates(after)) {
+            if (after != null && !templateKeys(after).isEmpty()) {
                 enqueue(ObjectKey.of(after));
             } else if (after == null && before != null) {
-                made.keySet()
-                        .removeIf(each ->
-                                each.podUid().equals(before.getMetadata().getUid()));
+                before.getSpec()
+                        .getResourceClaims()
+                        .forEach(each ->
+                                made.remove(new Wanted(before.getMetadata().getUid(), each.getName())));
             }
         });
         templates.onChange((_, after) -> {
             if (after != null) {
-                pods.inNamespace(after.getMetadata().getNamespace()).stream()
-                        .filter(TemplateClaims::wantsTemplates)
-                        .forEach(pod -> enqueue(ObjectKey.of(pod)));
+                pods.byIndex(BY_TEMPLATE, ObjectKey.of(after).toString()).forEach(pod -> enqueue(ObjectKey.of(pod)));
             }
         });
     }
 
-    private static boolean wantsTemplates(Pod pod) {
-        return pod.getSpec().getResourceClaims().stream().anyMatch(each -> each.getResourceClaimTemplateName() != null);
+    private static List<String> templateKeys(Pod pod) {
+        if (pod.getSpec().getResourceClaims().isEmpty()) {
+            return List.of();
+        }
+        return pod.getSpec().getResourceClaims().stream()
+                .flatMap(each -> Stream.ofNullable(each.getResourceClaimTemplateName()))
+                .distinct()
+                .map(name -> pod.getMetadata().getNamespace() + "/" + name)
+                .toList();
     }
 
     @Override

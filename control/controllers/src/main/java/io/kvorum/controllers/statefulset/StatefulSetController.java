@@ -24,6 +24,7 @@ import io.kvorum.controllers.MetadataPatch;
 import io.kvorum.controllers.MinReady;
 import io.kvorum.controllers.TemplateHistory;
 import io.kvorum.controllers.Values;
+import io.kvorum.controllers.index.SelectorIndex;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -36,9 +37,11 @@ import java.util.stream.IntStream;
  * pods, claims, revisions and the sets' status.
  */
 public final class StatefulSetController extends KeyedController {
+    private static final String BY_CLAIM_PREFIX = "statefulset-claim-prefix";
+
     private final ControllerContext context;
     private final Informer<StatefulSet> sets;
-    private final Informer<Pod> pods;
+
     private final Informer<PersistentVolumeClaim> volumeClaims;
     private final TemplateHistory history;
     private final Claims claims;
@@ -49,26 +52,43 @@ public final class StatefulSetController extends KeyedController {
         super("statefulset", 3);
         this.context = context;
         this.sets = context.informers().of(StatefulSet.class);
-        this.pods = context.informers().of(Pod.class);
+        Informer<Pod> pods = context.informers().of(Pod.class);
         this.history = new TemplateHistory(context.api(), context.informers().of(ControllerRevision.class));
         this.claims = new Claims(context.api());
         this.volumeClaims = context.informers().of(PersistentVolumeClaim.class);
         this.statefulPods = new StatefulPods(context, expectations, volumeClaims);
-        follow(sets);
+        sets.addIndex(BY_CLAIM_PREFIX, StatefulSetController::claimPrefixes);
+        volumeClaims.addIndex(BY_CLAIM_PREFIX, claim -> List.of(prefix(claim)));
+        SelectorIndex selectors = followSelectors(sets, set -> set.getSpec().getSelector());
         pods.onChange((before, after) -> podChanged(expectations, "StatefulSet", before, after));
-        followOrphans(pods, sets, StatefulSetController::selects);
+        followOrphans(context.pods().orphans(), selectors);
         Informer<ControllerRevision> revisions = context.informers().of(ControllerRevision.class);
         followOwners(revisions, "StatefulSet");
-        followOrphans(revisions, sets, StatefulSetController::selects);
+        followOrphans(history.orphans(), selectors);
         volumeClaims.onChange((before, after) -> {
             if (after == null || before == null) {
                 PersistentVolumeClaim claim = newest(before, after);
                 String name = claim.getMetadata().getName();
-                sets.inNamespace(claim.getMetadata().getNamespace()).stream()
+                sets.byIndex(BY_CLAIM_PREFIX, prefix(claim)).stream()
                         .filter(set -> Identity.ordinalOfClaim(set, name) >= 0)
                         .forEach(set -> enqueue(ObjectKey.of(set)));
             }
         });
+    }
+
+    /** The keys of the set's claims without their ordinals. */
+    private static List<String> claimPrefixes(StatefulSet set) {
+        return set.getSpec().getVolumeClaimTemplates().stream()
+                .map(template -> set.getMetadata().getNamespace() + "/"
+                        + template.getMetadata().getName() + "-"
+                        + set.getMetadata().getName() + "-")
+                .distinct()
+                .toList();
+    }
+
+    private static String prefix(PersistentVolumeClaim claim) {
+        String key = ObjectKey.of(claim).toString();
+        return key.substring(0, key.lastIndexOf('-') + 1);
     }
 
     private static boolean selects(StatefulSet set, HasMetadata object) {
@@ -89,7 +109,10 @@ public final class StatefulSetController extends KeyedController {
         }
         boolean isUpToDate = expectations.areMet(key);
         NavigableMap<Integer, Pod> mine = new TreeMap<>();
-        claims.settle(set, pods.claimableBy(set), pod -> Identity.ordinal(set, pod) >= 0 && selects(set, pod))
+        claims.settle(
+                        set,
+                        context.pods().orphans().claimableBy(set, set.getSpec().getSelector()),
+                        pod -> Identity.ordinal(set, pod) >= 0 && selects(set, pod))
                 .forEach(pod -> mine.put(Identity.ordinal(set, pod), pod));
         ControllerRevision update = history.current(set, set.getSpec().getTemplate());
         Round round = new Round(key, set, mine, update.getMetadata().getName());
@@ -134,7 +157,10 @@ public final class StatefulSetController extends KeyedController {
 
         /** Before any pod goes, its claims know whether they go with it. */
         void settleClaims() {
-            for (PersistentVolumeClaim claim : volumeClaims.inNamespace(key.namespace())) {
+            List<PersistentVolumeClaim> named = claimPrefixes(set).stream()
+                    .flatMap(prefix -> volumeClaims.byIndex(BY_CLAIM_PREFIX, prefix).stream())
+                    .toList();
+            for (PersistentVolumeClaim claim : named) {
                 int ordinal = Identity.ordinalOfClaim(set, claim.getMetadata().getName());
                 if (ordinal < 0 || claim.getMetadata().getDeletionTimestamp() != null) {
                     continue;

@@ -16,13 +16,11 @@ import io.kvorum.client.VolumeAnnotations;
 import io.kvorum.client.VolumeMatch;
 import io.kvorum.controllers.ControllerContext;
 import io.kvorum.controllers.KeyedController;
+import io.kvorum.controllers.Values;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -32,6 +30,8 @@ import java.util.stream.Stream;
  */
 public final class ClaimBinder extends KeyedController {
     private static final String WAITS_FOR_POD = "WaitForFirstConsumer";
+    private static final String BY_PARTNER = "binder-partner";
+    private static final String UNBOUND = "";
     private static final Duration SOON = Duration.ofSeconds(1);
 
     private final ControllerContext context;
@@ -51,9 +51,16 @@ public final class ClaimBinder extends KeyedController {
         this.nodes = context.informers().of(Node.class);
         this.api = context.api();
         this.provisioning = new Provisioning(classes, api, context.events());
+        claims.addIndex(BY_PARTNER, claim -> List.of(Values.or(claim.getSpec().getVolumeName(), UNBOUND)));
+        volumes.addIndex(BY_PARTNER, volume -> List.of(claimOf(volume)));
         follow(claims);
         volumes.onChange((before, after) -> volumeChanged(newest(before, after)));
         classes.onChange((before, after) -> enqueueWaiting());
+    }
+
+    private static String claimOf(PersistentVolume volume) {
+        ObjectReference holder = volume.getSpec().getClaimRef();
+        return holder == null ? UNBOUND : holder.getNamespace() + "/" + holder.getName();
     }
 
     private void volumeChanged(PersistentVolume volume) {
@@ -63,16 +70,15 @@ public final class ClaimBinder extends KeyedController {
         } else {
             enqueue(new ObjectKey(holder.getNamespace(), holder.getName()));
         }
-        enqueueAll(
-                claim -> volume.getMetadata().getName().equals(claim.getSpec().getVolumeName()));
+        enqueueClaimsOf(volume.getMetadata().getName());
     }
 
     private void enqueueWaiting() {
-        enqueueAll(claim -> !VolumeMatch.hasVolume(claim));
+        enqueueClaimsOf(UNBOUND);
     }
 
-    private void enqueueAll(Predicate<PersistentVolumeClaim> which) {
-        claims.all().stream().filter(which).map(ObjectKey::of).forEach(this::enqueue);
+    private void enqueueClaimsOf(String volume) {
+        claims.byIndex(BY_PARTNER, volume).forEach(claim -> enqueue(ObjectKey.of(claim)));
     }
 
     @Override
@@ -127,8 +133,10 @@ public final class ClaimBinder extends KeyedController {
     }
 
     private Result search(PersistentVolumeClaim claim) {
-        Optional<PersistentVolume> reserved = volumes.all().stream()
-                .filter(volume -> volume.getSpec().getClaimRef() != null && VolumeMatch.isFor(volume, claim))
+        Optional<PersistentVolume> reserved = volumes
+                .byIndex(BY_PARTNER, ObjectKey.of(claim).toString())
+                .stream()
+                .filter(volume -> VolumeMatch.isFor(volume, claim))
                 .findFirst();
         if (reserved.isPresent()) {
             return bind(reserved.get(), claim);
@@ -160,12 +168,10 @@ public final class ClaimBinder extends KeyedController {
     /** None that a claim names, whatever the volume says: somebody's data is in it. */
     private Stream<PersistentVolume> reachable(Optional<String> from) {
         Optional<Node> node = from.flatMap(name -> nodes.find(ObjectKey.ofCluster(name)));
-        Set<String> named = claims.all().stream()
-                .filter(VolumeMatch::hasVolume)
-                .map(claim -> claim.getSpec().getVolumeName())
-                .collect(Collectors.toSet());
-        return volumes.all().stream()
-                .filter(volume -> !named.contains(volume.getMetadata().getName()))
+        return volumes.byIndex(BY_PARTNER, UNBOUND).stream()
+                .filter(volume -> claims.byIndex(
+                                BY_PARTNER, volume.getMetadata().getName())
+                        .isEmpty())
                 .filter(volume -> node.isEmpty() || VolumeMatch.isReachable(volume, node.get()));
     }
 

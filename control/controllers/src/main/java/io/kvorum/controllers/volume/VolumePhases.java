@@ -20,6 +20,7 @@ import java.util.Optional;
  */
 public final class VolumePhases extends KeyedController {
     private static final String RETAIN = "Retain";
+    private static final String BY_CLAIM_UID = "phases-claim-uid";
 
     private final ControllerContext context;
     private final Informer<PersistentVolume> volumes;
@@ -31,6 +32,10 @@ public final class VolumePhases extends KeyedController {
         this.context = context;
         this.volumes = context.informers().of(PersistentVolume.class);
         this.claims = context.informers().of(PersistentVolumeClaim.class);
+        volumes.addIndex(
+                BY_CLAIM_UID,
+                volume -> Optional.ofNullable(volume.getSpec().getClaimRef()).map(ObjectReference::getUid).stream()
+                        .toList());
         follow(volumes);
         claims.onChange((before, after) -> {
             PersistentVolumeClaim claim = newest(before, after);
@@ -40,9 +45,7 @@ public final class VolumePhases extends KeyedController {
             if (VolumeMatch.hasVolume(claim)) {
                 enqueue(ObjectKey.ofCluster(claim.getSpec().getVolumeName()));
             } else if (after == null) {
-                volumes.all().stream()
-                        .filter(volume -> volume.getSpec().getClaimRef() != null
-                                && isNamed(volume.getSpec().getClaimRef(), claim))
+                volumes.byIndex(BY_CLAIM_UID, claim.getMetadata().getUid())
                         .forEach(volume -> enqueue(ObjectKey.of(volume)));
             }
         });

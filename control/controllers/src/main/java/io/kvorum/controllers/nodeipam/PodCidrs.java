@@ -1,0 +1,58 @@
+package io.kvorum.controllers.nodeipam;
+
+import io.kvorum.model.IpNetwork;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiConsumer;
+
+/** Allocates to each node the lowest free pod CIDR of each cluster CIDR. Thread-safe. */
+public final class PodCidrs {
+    private final List<SubnetPool> pools;
+
+    /** Seen on a node, or allocated to it and perhaps not written yet. */
+    private final Map<String, List<String>> byNode = new HashMap<>();
+
+    public PodCidrs(List<String> clusterCidrs, int maskIpv4, int maskIpv6) {
+        this.pools = clusterCidrs.stream()
+                .map(IpNetwork::parse)
+                .map(range -> new SubnetPool(range, range.isIpv4() ? maskIpv4 : maskIpv6))
+                .toList();
+    }
+
+    /** Records the CIDRs that a node has. An empty list keeps an allocation. */
+    public synchronized void occupy(String node, List<String> cidrs) {
+        if (!cidrs.isEmpty() && !cidrs.equals(byNode.get(node))) {
+            release(node);
+            byNode.put(node, List.copyOf(cidrs));
+            forEach(cidrs, SubnetPool::occupy);
+        }
+    }
+
+    /** Returns the same CIDRs until the node is released. Empty if a cluster CIDR is exhausted. */
+    public synchronized List<String> allocate(String node) {
+        if (!byNode.containsKey(node)) {
+            List<String> free = pools.stream()
+                    .flatMap(pool -> pool.firstFree().stream())
+                    .map(IpNetwork::toString)
+                    .toList();
+            if (free.size() == pools.size()) {
+                occupy(node, free);
+            }
+        }
+        return byNode.getOrDefault(node, List.of());
+    }
+
+    public synchronized void release(String node) {
+        List<String> cidrs = byNode.remove(node);
+        if (cidrs != null) {
+            forEach(cidrs, SubnetPool::release);
+        }
+    }
+
+    private void forEach(List<String> cidrs, BiConsumer<SubnetPool, IpNetwork> action) {
+        for (String cidr : cidrs) {
+            IpNetwork.cidr(cidr).ifPresent(network -> pools.forEach(pool -> action.accept(pool, network)));
+        }
+    }
+}
