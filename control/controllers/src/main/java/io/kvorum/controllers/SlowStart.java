@@ -13,7 +13,7 @@ import java.util.function.Consumer;
  * all requests, such as an exceeded quota, costs few of them.
  */
 final class SlowStart {
-    static final int LARGEST_BATCH = 32;
+    private static final int LARGEST_BATCH = 32;
 
     private SlowStart() {}
 

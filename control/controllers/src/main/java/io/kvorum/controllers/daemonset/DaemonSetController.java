@@ -37,10 +37,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -146,8 +148,7 @@ public final class DaemonSetController extends KeyedController {
             List<NodePods> changed = read(set, unsettled, hash, minReady);
             changed.forEach(coverage::put);
             try {
-                if (isUpToDate && !manage(set, changed, coverage, hash)) {
-                    changed.stream().filter(node -> !node.isWaiting()).forEach(node -> unsettled.remove(node.name()));
+                if (isUpToDate && !manage(set, changed, unsettled, coverage, hash)) {
                     update(set, coverage, hash);
                 }
             } finally {
@@ -224,35 +225,44 @@ public final class DaemonSetController extends KeyedController {
                 .orElse("");
     }
 
-    /** Returns whether it changed anything, of which the pods at hand know nothing yet. */
-    private boolean manage(DaemonSet set, List<NodePods> changed, Coverage coverage, String hash) {
+    /**
+     * Creates and deletes pods, and removes the nodes that need nothing more from {@code unsettled}.
+     *
+     * @return whether it changed anything, which the coverage does not show yet
+     */
+    private boolean manage(
+            DaemonSet set, List<NodePods> changed, Set<String> unsettled, Coverage coverage, String hash) {
         List<Pod> unwanted = new ArrayList<>();
         List<String> missing = new ArrayList<>();
         boolean isSurging = surge(set, coverage) > 0;
         for (NodePods node : changed) {
-            List<Pod> here = node.present();
-            switch (node.fit()) {
-                case NO_NODE ->
-                    here.stream()
-                            .filter(pod -> !node.name().isEmpty() && !PodState.isScheduled(pod))
-                            .forEach(unwanted::add);
-                case MUST_LEAVE -> unwanted.addAll(here);
-                case SHOULD_RUN, MAY_STAY -> {
-                    here.stream()
-                            .filter(pod -> PodState.isFinished(pod) && mayReplace(set, pod))
-                            .forEach(unwanted::add);
-                    List<Pod> living = here.stream().filter(PodState::isActive).toList();
-                    unwanted.addAll(RollingUpdate.superfluous(living, isSurging, node::isCurrent));
-                }
-            }
-            if (node.fit() == NodePods.Fit.SHOULD_RUN
-                    && here.stream().allMatch(pod -> isSurging && PodState.isDeleting(pod))) {
+            List<Pod> surplus = unwanted(set, node, isSurging)
+                    .filter(pod -> !PodState.isDeleting(pod))
+                    .toList();
+            unwanted.addAll(surplus);
+            boolean isVacant = node.present().stream().allMatch(pod -> isSurging && PodState.isDeleting(pod));
+            if (isVacant && node.fit() == NodePods.Fit.SHOULD_RUN) {
                 missing.add(node.name());
+            } else if (surplus.isEmpty() && !node.isWaiting()) {
+                unsettled.remove(node.name());
             }
         }
-        unwanted.removeIf(PodState::isDeleting);
         apply(set, unwanted, missing, hash);
         return !unwanted.isEmpty() || !missing.isEmpty();
+    }
+
+    private Stream<Pod> unwanted(DaemonSet set, NodePods node, boolean isSurging) {
+        List<Pod> here = node.present();
+        return switch (node.fit()) {
+            case NO_NODE -> here.stream().filter(pod -> !node.name().isEmpty() && !PodState.isScheduled(pod));
+            case MUST_LEAVE -> here.stream();
+            case SHOULD_RUN, MAY_STAY ->
+                Stream.concat(
+                        here.stream().filter(pod -> PodState.isFinished(pod) && mayReplace(set, pod)),
+                        RollingUpdate.superfluous(
+                                here.stream().filter(PodState::isActive).toList(), isSurging, node::isCurrent)
+                                .stream());
+        };
     }
 
     private void apply(DaemonSet set, List<Pod> unwanted, List<String> missing, String hash) {

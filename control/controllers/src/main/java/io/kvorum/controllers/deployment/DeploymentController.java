@@ -204,14 +204,7 @@ public final class DeploymentController extends KeyedController {
             return current;
         }
         ReplicaSet created = create(deployment, revision, Rollout.count(sets));
-        if (Rollout.count(created) > 0) {
-            context.events()
-                    .normal(
-                            deployment,
-                            "ScalingReplicaSet",
-                            "Scaled up replica set %s from 0 to %d"
-                                    .formatted(created.getMetadata().getName(), Rollout.count(created)));
-        }
+
         statuses.change(deployment, live -> {
             setRevision(live, revision);
             setProgress(live, "True", "NewReplicaSetCreated", "Created new replica set " + quotedName(created));
@@ -231,7 +224,16 @@ public final class DeploymentController extends KeyedController {
         ReplicaSet wanted =
                 Revisions.newReplicaSet(deployment, hash, revision, Rollout.nextOfCurrent(deployment, 0, total));
         try {
-            return context.api().create(wanted);
+            ReplicaSet created = context.api().create(wanted);
+            if (Rollout.count(created) > 0) {
+                context.events()
+                        .normal(
+                                deployment,
+                                "ScalingReplicaSet",
+                                "Scaled up replica set %s from 0 to %d"
+                                        .formatted(created.getMetadata().getName(), Rollout.count(created)));
+            }
+            return created;
         } catch (KubernetesClientException e) {
             if (e.getCode() == 409) {
                 return existingOrCollision(deployment, wanted);

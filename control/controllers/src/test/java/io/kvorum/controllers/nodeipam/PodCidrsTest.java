@@ -1,0 +1,54 @@
+package io.kvorum.controllers.nodeipam;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kvorum.model.IpNetwork;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+class PodCidrsTest {
+
+    @Test
+    void allocatesTheLowestSubnetThatOverlapsNoOther() {
+        IpNetwork range = IpNetwork.parse("10.42.0.0/20");
+        PodCidrs cidrs = new PodCidrs(List.of(range.toString()), 24, 64);
+        Map<String, IpNetwork> taken = new HashMap<>();
+        Random random = new Random(33);
+        for (int step = 0; step < 2000; step++) {
+            String node = "n" + random.nextInt(24);
+            if (taken.remove(node) != null) {
+                cidrs.release(node);
+            } else if (random.nextInt(4) == 0) {
+                String given = "10.42.%d.0/%d".formatted(random.nextInt(20), 19 + random.nextInt(9));
+                taken.put(node, IpNetwork.parse(given));
+                cidrs.occupy(node, List.of(given));
+            } else {
+                Optional<IpNetwork> lowest = IntStream.range(0, 16)
+                        .mapToObj(number -> range.subnet(number, 24))
+                        .filter(part -> taken.values().stream()
+                                .noneMatch(other -> other.contains(part) || part.contains(other)))
+                        .findFirst();
+                assertThat(cidrs.allocate(node))
+                        .as("seed 33, step %d", step)
+                        .isEqualTo(lowest.map(IpNetwork::toString).stream().toList());
+                lowest.ifPresent(part -> taken.put(node, part));
+            }
+        }
+    }
+
+    @Test
+    void dualStackNodeGetsBothCidrsOrNone() {
+        PodCidrs cidrs = new PodCidrs(List.of("10.42.0.0/24", "fd00::/56"), 24, 64);
+
+        assertThat(cidrs.allocate("first")).containsExactly("10.42.0.0/24", "fd00::/64");
+        assertThat(cidrs.allocate("second")).isEmpty();
+        assertThat(cidrs.allocate("first")).containsExactly("10.42.0.0/24", "fd00::/64");
+        cidrs.release("first");
+        assertThat(cidrs.allocate("second")).containsExactly("10.42.0.0/24", "fd00::/64");
+    }
+}
