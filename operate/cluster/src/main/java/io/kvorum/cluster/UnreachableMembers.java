@@ -3,6 +3,7 @@ package io.kvorum.cluster;
 import io.fabric8.kubernetes.api.model.Node;
 import io.kvorum.client.Informer;
 import io.kvorum.client.Informers;
+import io.kvorum.client.ObjectKey;
 import io.kvorum.engine.ClusterMember;
 import io.kvorum.engine.EmbeddedStore;
 import io.kvorum.raft.MemberId;
@@ -40,7 +41,7 @@ public final class UnreachableMembers implements AutoCloseable {
     /**
      * What it looks at.
      *
-     * @param nodes the names of all Nodes
+     * @param nodes the names of the members' Nodes that exist
      * @param answers whether the member can be connected to
      * @param warning tells people
      */
@@ -68,8 +69,9 @@ public final class UnreachableMembers implements AutoCloseable {
         Informer<Node> nodes = informers.of(Node.class);
         var sight = new Sight(
                 () -> store.members().all(),
-                () -> nodes.all().stream()
-                        .map(node -> node.getMetadata().getName())
+                () -> store.members().all().stream()
+                        .map(member -> EngineMembers.nodeOf(member.name()))
+                        .filter(name -> nodes.find(ObjectKey.ofCluster(name)).isPresent())
                         .collect(Collectors.toSet()),
                 EngineMembers::answers,
                 warning);

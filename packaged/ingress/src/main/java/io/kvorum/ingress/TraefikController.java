@@ -12,6 +12,7 @@ import io.kvorum.client.Informer;
 import io.kvorum.client.Informers;
 import io.kvorum.client.LabelSelectors;
 import io.kvorum.client.ObjectApi;
+import io.kvorum.client.ObjectKey;
 import io.kvorum.client.PodState;
 import io.kvorum.client.Result;
 import io.kvorum.client.Scope;
@@ -44,6 +45,12 @@ public final class TraefikController implements AutoCloseable {
     /** Recreates deleted objects. */
     private static final Duration RESYNC = Duration.ofMinutes(1);
 
+    /** The number of replicas depends on all nodes, so changes of nodes are handled together, less often in a larger cluster. */
+    private static final ObjectKey NODES = ObjectKey.ofCluster("nodes");
+
+    private static final Duration PAUSE_PER_NODE = Duration.ofMillis(20);
+    private static final int MOST_PAUSE_NODES = 500;
+
     private final ObjectApi api;
     private final boolean hasServiceLb;
     private final Installation installation;
@@ -58,6 +65,7 @@ public final class TraefikController implements AutoCloseable {
     private final EventRecorder events;
     private final ValuesReview review;
     private final ControlLoop loop;
+    private long pauseEndNanos = System.nanoTime();
 
     /** @param host the leading server, for events */
     public TraefikController(
@@ -70,9 +78,12 @@ public final class TraefikController implements AutoCloseable {
         this.gatewayKinds = Definitions.ofGatewayApi(api);
         this.events = new EventRecorder(api, "traefik-controller", host, clock);
         this.review = new ValuesReview(api, installation, gatewayKinds, events);
-        this.loop = new ControlLoop(NAME, 1, _ -> reconcile());
-        this.nodes =
-                informers.of(Node.class).onChange((before, after) -> enqueueIf(!isSameForPlacement(before, after)));
+        this.loop = new ControlLoop(NAME, 1, key -> key.equals(NODES) ? nodesChanged() : reconcile());
+        this.nodes = informers.of(Node.class).onChange((before, after) -> {
+            if (!isSameForPlacement(before, after)) {
+                loop.enqueue(NODES);
+            }
+        });
         this.pods = informers
                 .of(Pod.class)
                 .onChange((before, after) ->
@@ -132,6 +143,15 @@ public final class TraefikController implements AutoCloseable {
         }
     }
 
+    private Result nodesChanged() {
+        Duration pause = Duration.ofNanos(pauseEndNanos - System.nanoTime());
+        if (pause.isPositive()) {
+            return Result.again(pause);
+        }
+        loop.enqueue(Names.KEY);
+        return Result.done();
+    }
+
     private Result reconcile() {
         if (!nodes.isListed() || !pods.isListed()) {
             return Result.again(UNTIL_SERVED);
@@ -147,6 +167,8 @@ public final class TraefikController implements AutoCloseable {
         }
         Optional<HelmChartConfig> config = api.find(HelmChartConfig.class, Names.KEY);
         Site site = site();
+        pauseEndNanos = System.nanoTime()
+                + PAUSE_PER_NODE.toNanos() * Math.min(site.nodes().size(), MOST_PAUSE_NODES);
         try {
             review.choose(config, site, isUpgrading).ifPresent(choice -> install(choice, isUpgrading));
         } catch (Installation.NotServedYet e) {

@@ -28,8 +28,22 @@ final class HostPorts {
     /** @param holder for people */
     record Taken(String node, NodePort port, String holder) {}
 
-    static boolean areIn(@Nullable Pod pod) {
-        return pod != null && ports(pod).findAny().isPresent();
+    static boolean areIn(Pod pod) {
+        for (Container container : pod.getSpec().getContainers()) {
+            if (container.getPorts() != null && !container.getPorts().isEmpty()) {
+                return ports(pod).findAny().isPresent();
+            }
+        }
+        return false;
+    }
+
+    /** Whether the Service has node ports or external addresses. */
+    static boolean areUsedBy(Service service) {
+        return !Optional.ofNullable(service.getSpec().getExternalIPs())
+                        .orElse(List.of())
+                        .isEmpty()
+                || Optional.ofNullable(service.getSpec().getPorts()).orElse(List.of()).stream()
+                        .anyMatch(port -> port.getNodePort() != null && port.getNodePort() > 0);
     }
 
     /** Whether these are K3s's own pods for a Service. */

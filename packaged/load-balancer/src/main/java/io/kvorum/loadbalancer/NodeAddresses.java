@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,6 +21,8 @@ import org.slf4j.LoggerFactory;
 public final class NodeAddresses {
     private static final Logger LOG = LoggerFactory.getLogger(NodeAddresses.class);
 
+    private static final String BY_ADDRESS = "virtual-ip-address";
+
     private final Informer<Node> nodes;
     /** Said once for each node and address. */
     private final Set<String> told = ConcurrentHashMap.newKeySet();
@@ -29,18 +30,24 @@ public final class NodeAddresses {
     /** @param changed told when the nodes are known, and when one has another address; must not block */
     public NodeAddresses(Informers informers, Runnable changed) {
         this.nodes = informers.of(Node.class).onChange((before, after) -> {
-            if (before == null || !of(before).toList().equals(of(after).toList())) {
+            if (!of(before).equals(of(after))) {
                 changed.run();
             }
         });
+        nodes.addIndex(
+                BY_ADDRESS,
+                node -> of(node).stream()
+                        .flatMap(each -> IpNetwork.address(each.getAddress()).stream())
+                        .map(IpNetwork::addressText)
+                        .distinct()
+                        .toList());
         nodes.onListed(changed);
     }
 
-    private static Stream<String> of(@Nullable Node node) {
-        return Stream.ofNullable(node)
-                .flatMap(known -> Stream.ofNullable(known.getStatus()))
-                .flatMap(status -> status.getAddresses().stream())
-                .map(NodeAddress::getAddress);
+    static List<NodeAddress> of(@Nullable Node node) {
+        return node == null || node.getStatus() == null
+                ? List.of()
+                : node.getStatus().getAddresses();
     }
 
     /** Those that no node has; none while the nodes are not known. */
@@ -49,11 +56,8 @@ public final class NodeAddresses {
     }
 
     private boolean isFree(InetAddress address) {
-        IpNetwork wanted = IpNetwork.of(address); // IPv6 addresses have many spellings
-        String text = wanted.addressText();
-        Optional<String> owner = nodes.all().stream()
-                .filter(node -> of(node).flatMap(each -> IpNetwork.address(each).stream())
-                        .anyMatch(wanted::equals))
+        String text = IpNetwork.of(address).addressText(); // IPv6 addresses have many spellings
+        Optional<String> owner = nodes.byIndex(BY_ADDRESS, text).stream()
                 .map(node -> node.getMetadata().getName())
                 .findFirst();
         if (owner.isPresent() && told.add(owner.get() + " " + text)) {

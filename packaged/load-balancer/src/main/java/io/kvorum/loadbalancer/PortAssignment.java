@@ -78,6 +78,26 @@ final class PortAssignment {
         return service.getSpec().getLoadBalancerClass() == null || VirtualAssignment.isOfClass(service);
     }
 
+    static boolean isLocal(Service service) {
+        return "Local".equals(service.getSpec().getExternalTrafficPolicy());
+    }
+
+    static Optional<ObjectKey> serviceOf(EndpointSlice slice) {
+        return label(slice.getMetadata(), SERVICE_NAME)
+                .map(name -> new ObjectKey(slice.getMetadata().getNamespace(), name));
+    }
+
+    /** Whether two states of a node lead to the same assignment and reservations. */
+    static boolean areAlike(Node one, Node other) {
+        return NodeState.isReady(one) == NodeState.isReady(other)
+                && isFit(one) == isFit(other)
+                && Objects.equals(
+                        one.getMetadata().getLabels(), other.getMetadata().getLabels())
+                && Objects.equals(
+                        one.getMetadata().getAnnotations(), other.getMetadata().getAnnotations())
+                && NodeAddresses.of(one).equals(NodeAddresses.of(other));
+    }
+
     void take(HostPorts.Taken port) {
         taken.computeIfAbsent(port.node(), each -> new HashMap<>()).putIfAbsent(port.port(), port.holder());
     }
@@ -177,7 +197,7 @@ final class PortAssignment {
 
     /** A Local Service is reached where its pods are; it keeps its ports elsewhere too, since pods come back. */
     private boolean isOpen(Node node, Service service) {
-        return !"Local".equals(service.getSpec().getExternalTrafficPolicy())
+        return !isLocal(service)
                 || nodesOfEndpoints
                         .getOrDefault(ObjectKey.of(service), Set.of())
                         .contains(name(node));
@@ -199,9 +219,8 @@ final class PortAssignment {
     private static Map<ObjectKey, Set<String>> nodesOfEndpoints(List<EndpointSlice> slices) {
         Map<ObjectKey, Set<String>> nodes = new HashMap<>();
         for (EndpointSlice slice : slices) {
-            label(slice.getMetadata(), SERVICE_NAME).ifPresent(service -> {
-                Set<String> ready = nodes.computeIfAbsent(
-                        new ObjectKey(slice.getMetadata().getNamespace(), service), each -> new TreeSet<>());
+            serviceOf(slice).ifPresent(service -> {
+                Set<String> ready = nodes.computeIfAbsent(service, _ -> new TreeSet<>());
                 Optional.ofNullable(slice.getEndpoints()).orElse(List.of()).stream()
                         .filter(endpoint -> endpoint.getConditions() == null
                                 || !Boolean.FALSE.equals(

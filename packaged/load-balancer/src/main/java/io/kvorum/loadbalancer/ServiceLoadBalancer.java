@@ -23,7 +23,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Writes into each Service of type LoadBalancer at which nodes it is reached. One per leadership, begun before the informers
@@ -36,6 +39,11 @@ public final class ServiceLoadBalancer implements AutoCloseable {
     /** One Service's ports decide about another's, so there is one thing to do whatever changed. */
     private static final ObjectKey ALL = ObjectKey.ofCluster("services");
 
+    /** An assignment visits every node, so a larger cluster handles more changes in each. */
+    private static final Duration PAUSE_PER_NODE = Duration.ofMillis(1);
+
+    private static final String INDEX = "servicelb";
+    private static final String USES_PORTS = "uses-ports";
     private static final Duration UNTIL_LISTED = Duration.ofMillis(100);
 
     private static final ObjectKey OLD_PODS = ObjectKey.ofCluster("pods-of-k3s");
@@ -54,6 +62,8 @@ public final class ServiceLoadBalancer implements AutoCloseable {
     /** What each Service was given last, by the same thread. */
     private final Map<ObjectKey, Given> given = new HashMap<>();
 
+    private long pauseEndNanos = System.nanoTime();
+
     /** @param revision of the Service that says so */
     private record Given(List<String> addresses, long revision) {}
 
@@ -65,12 +75,37 @@ public final class ServiceLoadBalancer implements AutoCloseable {
         this.reservations = new PortReservations(api);
         this.events = new EventRecorder(api, "service-lb-controller", host, clock);
         this.loop = new ControlLoop(NAME, 1, this::reconcile);
-        this.services = informers.of(Service.class).onChange((before, after) -> changed(true));
-        this.nodes = informers.of(Node.class).onChange((before, after) -> changed(true));
-        this.slices = informers.of(EndpointSlice.class).onChange((before, after) -> changed(true));
-        this.pods = informers
-                .of(Pod.class)
-                .onChange((before, after) -> changed(HostPorts.areIn(before) || HostPorts.areIn(after)));
+        this.services = informers.of(Service.class);
+        this.nodes = informers.of(Node.class);
+        this.slices = informers.of(EndpointSlice.class);
+        this.pods = informers.of(Pod.class);
+        services.addIndex(INDEX, service -> usesPorts(service) ? List.of(USES_PORTS) : List.of());
+        pods.addIndex(INDEX, pod -> HostPorts.areIn(pod) ? List.of(USES_PORTS) : List.of());
+        slices.addIndex(
+                INDEX,
+                slice -> PortAssignment.serviceOf(slice).map(ObjectKey::toString).stream()
+                        .toList());
+        services.onChange((before, after) -> changed(usesPorts(before) || usesPorts(after)));
+        nodes.onChange(
+                (before, after) -> changed(before == null || after == null || !PortAssignment.areAlike(before, after)));
+        slices.onChange((before, after) -> changed(isOfLocalService(before) || isOfLocalService(after)));
+        pods.onChange((before, after) -> changed(!hostPorts(before).equals(hostPorts(after))));
+    }
+
+    private static boolean usesPorts(@Nullable Service service) {
+        return service != null && (isConcerned(service) || HostPorts.areUsedBy(service));
+    }
+
+    private boolean isOfLocalService(@Nullable EndpointSlice slice) {
+        return Optional.ofNullable(slice)
+                .flatMap(PortAssignment::serviceOf)
+                .flatMap(services::find)
+                .filter(PortAssignment::isLocal)
+                .isPresent();
+    }
+
+    private static List<HostPorts.Taken> hostPorts(@Nullable Pod pod) {
+        return pod != null && HostPorts.areIn(pod) ? HostPorts.of(List.of(pod)) : List.of();
     }
 
     public void start() {
@@ -99,17 +134,33 @@ public final class ServiceLoadBalancer implements AutoCloseable {
             // without the nodes, say, each Service would lose its addresses whenever another server leads
             return Result.again(UNTIL_LISTED);
         }
+        Duration pause = Duration.ofNanos(pauseEndNanos - System.nanoTime());
+        if (pause.isPositive()) {
+            return Result.again(pause);
+        }
+        assign();
+        return Result.done();
+    }
+
+    private void assign() {
+        List<Service> withPorts = services.byIndex(INDEX, USES_PORTS);
         List<Service> concerned =
-                services.all().stream().filter(ServiceLoadBalancer::isConcerned).toList();
-        List<ObjectKey> keys = concerned.stream().map(ObjectKey::of).toList();
+                withPorts.stream().filter(ServiceLoadBalancer::isConcerned).toList();
+        Set<ObjectKey> keys = concerned.stream().map(ObjectKey::of).collect(Collectors.toSet());
         told.keySet().retainAll(keys);
         given.keySet().retainAll(keys);
         List<Node> allNodes = nodes.all();
-        var assignment = new PortAssignment(allNodes, concerned.isEmpty() ? List.of() : slices.all(), concerned, offer);
+        pauseEndNanos = System.nanoTime() + PAUSE_PER_NODE.toNanos() * allNodes.size();
+        List<EndpointSlice> ofLocal = concerned.stream()
+                .filter(PortAssignment::isLocal)
+                .flatMap(service -> slices.byIndex(INDEX, ObjectKey.of(service).toString()).stream())
+                .toList();
+        var assignment = new PortAssignment(allNodes, ofLocal, concerned, offer);
         if (!concerned.isEmpty()) {
-            PortReservations.withoutReserved(HostPorts.of(pods.all()), allNodes).forEach(assignment::take);
+            PortReservations.withoutReserved(HostPorts.of(pods.byIndex(INDEX, USES_PORTS)), allNodes)
+                    .forEach(assignment::take);
             HostPorts.ofNodes(allNodes).forEach(assignment::take);
-            HostPorts.ofServices(services.all(), allNodes).forEach(assignment::take);
+            HostPorts.ofServices(withPorts, allNodes).forEach(assignment::take);
         }
         Map<Service, PortAssignment.Outcome> outcomes = assignment.serve(concerned);
         // a node that is down keeps its reservations, or the pods of a DaemonSet would take the ports meanwhile
@@ -120,7 +171,6 @@ public final class ServiceLoadBalancer implements AutoCloseable {
         concerned.stream()
                 .filter(service -> !PortAssignment.isBalanced(service) && PortAssignment.isOurs(service))
                 .forEach(service -> write(service, PortAssignment.Outcome.NONE));
-        return Result.done();
     }
 
     private void write(Service service, PortAssignment.Outcome outcome) {

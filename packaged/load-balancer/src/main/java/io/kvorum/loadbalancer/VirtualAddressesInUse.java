@@ -11,6 +11,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The virtual addresses that Services have, as their status says. Made before the informers start; any thread. */
 public final class VirtualAddressesInUse {
+    private static final String IN_USE = "virtual-ip-in-use";
+
     private final AddressPool pool;
     private final Informer<Service> services;
     private volatile List<InetAddress> now = List.of();
@@ -24,6 +26,7 @@ public final class VirtualAddressesInUse {
                 changed.run();
             }
         });
+        services.addIndex(IN_USE, service -> uses(service) ? List.of(IN_USE) : List.of());
     }
 
     private boolean uses(@Nullable Service service) {
@@ -31,7 +34,7 @@ public final class VirtualAddressesInUse {
     }
 
     private void look() {
-        now = services.all().stream()
+        now = services.byIndex(IN_USE, IN_USE).stream()
                 .flatMap(this::addresses)
                 .distinct()
                 .map(InetAddress::ofLiteral)

@@ -28,6 +28,7 @@ final class VolumeRemover {
     static final String FINALIZER = "external-provisioner.volume.kubernetes.io/finalizer";
 
     private static final String IN_USE = "kubernetes.io/pv-protection";
+    private static final String BY_DIRECTORY = "local-path-directory";
 
     private final ObjectApi api;
     private final NodeFolders folders;
@@ -41,6 +42,17 @@ final class VolumeRemover {
         this.events = events;
         this.volumes = informers.of(PersistentVolume.class);
         this.clock = clock;
+        volumes.addIndex(
+                BY_DIRECTORY,
+                volume -> pathOf(volume).map(VolumeRemover::withParents).orElse(List.of()));
+    }
+
+    private static List<String> withParents(String path) {
+        List<String> paths = new ArrayList<>(List.of(path));
+        for (int slash = path.indexOf('/'); slash >= 0; slash = path.indexOf('/', slash + 1)) {
+            paths.add(path.substring(0, slash));
+        }
+        return paths;
     }
 
     /**
@@ -194,10 +206,8 @@ final class VolumeRemover {
 
     /** People copy a volume's object to give its data to another claim, and then delete the old one. */
     private boolean isNamedByAnother(PersistentVolume volume, String path) {
-        return volumes.all().stream()
-                .filter(other -> !ObjectKey.of(other).equals(ObjectKey.of(volume)))
-                .flatMap(other -> pathOf(other).stream())
-                .anyMatch(other -> (other + "/").startsWith(path + "/"));
+        return volumes.byIndex(BY_DIRECTORY, path).stream()
+                .anyMatch(other -> !ObjectKey.of(other).equals(ObjectKey.of(volume)));
     }
 
     static Optional<String> pathOf(PersistentVolume volume) {

@@ -23,6 +23,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import tools.jackson.databind.json.JsonMapper;
@@ -96,11 +97,9 @@ public final class MetricsApi implements Endpoint {
     private void answer(Exchange exchange, String kind, String namespace, String name, String selector)
             throws IOException {
         boolean isOfNodes = kind.equals("NodeMetrics");
-        List<? extends HasMetadata> subjects = (isOfNodes ? nodes(selector) : pods(namespace, selector))
-                .stream()
-                        .filter(each ->
-                                name.isEmpty() || each.getMetadata().getName().equals(name))
-                        .toList();
+        List<? extends HasMetadata> subjects = name.isEmpty()
+                ? (isOfNodes ? nodes(selector) : pods(namespace, selector))
+                : named(isOfNodes, namespace, name);
         Map<String, Measured> measured = measure(subjects.stream()
                 .map(each -> each instanceof Pod pod
                         ? pod.getSpec().getNodeName()
@@ -124,6 +123,20 @@ public final class MetricsApi implements Endpoint {
         } else {
             respond(exchange, 200, items.getFirst().put("kind", kind).put("apiVersion", GROUP + "/" + VERSION));
         }
+    }
+
+    private List<HasMetadata> named(boolean isNode, String namespace, String name) {
+        if (isNode) {
+            return Stream.<HasMetadata>ofNullable(client.nodes().withName(name).get())
+                    .toList();
+        }
+        return namespace.isEmpty()
+                ? List.of()
+                : Stream.<HasMetadata>ofNullable(client.pods()
+                                .inNamespace(namespace)
+                                .withName(name)
+                                .get())
+                        .toList();
     }
 
     private List<Node> nodes(String selector) {

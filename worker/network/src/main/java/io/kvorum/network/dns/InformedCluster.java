@@ -9,7 +9,9 @@ import io.kvorum.client.Informer;
 import io.kvorum.client.Informers;
 import io.kvorum.client.ObjectKey;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 
 /** {@link ClusterView} on informers: nothing is kept beside their copies but indexes. Any thread. */
 final class InformedCluster implements ClusterView {
@@ -20,6 +22,7 @@ final class InformedCluster implements ClusterView {
     private final Informer<Service> services;
     private final Informer<EndpointSlice> slices;
     private final Informer<Node> nodes;
+    private final Map<String, Integer> servicesByNamespace = new ConcurrentHashMap<>();
 
     /** To be made before the informers start. */
     InformedCluster(Informers informers) {
@@ -29,6 +32,18 @@ final class InformedCluster implements ClusterView {
         services.addIndex(BY_ADDRESS, InformedCluster::addresses);
         slices.addIndex(BY_ADDRESS, InformedCluster::addresses);
         slices.addIndex(BY_SERVICE, InformedCluster::serviceName);
+        services.onChange((before, after) -> {
+            if (before == null && after != null) {
+                count(after, 1);
+            } else if (before != null && after == null) {
+                count(before, -1);
+            }
+        });
+    }
+
+    private void count(Service service, int change) {
+        servicesByNamespace.merge(
+                service.getMetadata().getNamespace(), change, (known, more) -> known + more == 0 ? null : known + more);
     }
 
     private static List<String> addresses(Service service) {
@@ -71,7 +86,7 @@ final class InformedCluster implements ClusterView {
 
     @Override
     public boolean hasServices(String namespace) {
-        return !services.inNamespace(namespace).isEmpty();
+        return servicesByNamespace.containsKey(namespace);
     }
 
     @Override

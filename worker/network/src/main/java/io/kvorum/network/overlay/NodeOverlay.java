@@ -7,6 +7,7 @@ import io.kvorum.client.ObjectApi;
 import io.kvorum.client.ObjectKey;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ArrayBlockingQueue;
@@ -14,6 +15,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -24,6 +26,10 @@ import org.slf4j.LoggerFactory;
 public final class NodeOverlay implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NodeOverlay.class);
     private static final Duration GATHER = Duration.ofMillis(50);
+
+    /** Finding the routes that changed visits every node, so a larger cluster handles more changes at a time. */
+    private static final Duration PAUSE_PER_NODE = Duration.ofMillis(1);
+
     private static final Duration RETRY = Duration.ofSeconds(10);
     /** Somebody may have changed routes by hand, or the uplink was away. */
     private static final Duration RENEWAL = Duration.ofMinutes(1);
@@ -48,7 +54,11 @@ public final class NodeOverlay implements AutoCloseable {
 
     private NodeOverlay(OverlayConfig config, Informer<Node> informer, ObjectApi api) {
         this(config, informer::all, patch -> api.mergePatch(Node.class, ObjectKey.ofCluster(config.nodeName()), patch));
-        informer.onChange((before, after) -> changed.offer(true));
+        informer.onChange((before, after) -> {
+            if (isOwn(after) || !peer(before).equals(peer(after))) {
+                look();
+            }
+        });
     }
 
     /** @param annotate takes a merge patch of this node */
@@ -61,6 +71,14 @@ public final class NodeOverlay implements AutoCloseable {
 
     private static Informer<Node> nodeInformer(Informers informers) {
         return informers.of(Node.class);
+    }
+
+    private boolean isOwn(@Nullable Node node) {
+        return node != null && node.getMetadata().getName().equals(config.nodeName());
+    }
+
+    private Optional<Peer> peer(@Nullable Node node) {
+        return node == null || isOwn(node) ? Optional.empty() : Peer.of(node, config.backend());
     }
 
     public void start() {
@@ -81,7 +99,10 @@ public final class NodeOverlay implements AutoCloseable {
                 }
                 Thread.sleep(GATHER);
                 changed.clear();
-                if (!apply()) {
+                List<Node> all = nodes.get();
+                if (apply(all)) {
+                    Thread.sleep(PAUSE_PER_NODE.multipliedBy(all.size()));
+                } else {
                     Thread.sleep(RETRY);
                     changed.offer(true);
                 }
@@ -91,15 +112,15 @@ public final class NodeOverlay implements AutoCloseable {
         }
     }
 
-    private boolean apply() {
+    private boolean apply(List<Node> all) {
         try {
-            for (Node node : nodes.get()) {
-                if (node.getMetadata().getName().equals(config.nodeName())) {
+            for (Node node : all) {
+                if (isOwn(node)) {
                     if (node.getSpec() == null || node.getSpec().getPodCIDR() == null) {
                         return true; // its range comes with a change of the node
                     }
                     announce(node, links.ensureDevice(node.getSpec().getPodCIDR()));
-                    links.connect(peers());
+                    links.connect(peers(all));
                     return true;
                 }
             }
@@ -119,13 +140,9 @@ public final class NodeOverlay implements AutoCloseable {
         }
     }
 
-    private SortedMap<String, Peer> peers() {
+    private SortedMap<String, Peer> peers(List<Node> all) {
         SortedMap<String, Peer> peers = new TreeMap<>();
-        for (Node node : nodes.get()) {
-            if (!node.getMetadata().getName().equals(config.nodeName())) {
-                Peer.of(node, config.backend()).ifPresent(peer -> peers.put(peer.podCidr(), peer));
-            }
-        }
+        all.forEach(node -> peer(node).ifPresent(peer -> peers.put(peer.podCidr(), peer)));
         return peers;
     }
 

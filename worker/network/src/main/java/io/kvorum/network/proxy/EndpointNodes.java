@@ -54,6 +54,30 @@ final class EndpointNodes {
                 .map(address -> new InetSocketAddress(InetAddress.ofLiteral(address.addressText()), port));
     }
 
+    /** The name and the address by which endpoints may refer to a node. Empty until it has an address. */
+    static List<String> references(@Nullable Node node) {
+        return node == null
+                ? List.of()
+                : kubelet(node)
+                        .map(kubelet -> Stream.of(
+                                        node.getMetadata().getName(),
+                                        kubelet.getAddress().getHostAddress())
+                                .distinct()
+                                .toList())
+                        .orElse(List.of());
+    }
+
+    /** The names or addresses by which the endpoints of a slice refer to their nodes. */
+    static List<String> references(EndpointSlice slice) {
+        return Stream.ofNullable(slice.getEndpoints())
+                .flatMap(List::stream)
+                .flatMap(endpoint -> endpoint.getNodeName() == null
+                        ? endpoint.getAddresses().stream()
+                        : Stream.of(endpoint.getNodeName()))
+                .distinct()
+                .toList();
+    }
+
     /** Those of API servers do not name their node, but have its address. */
     Optional<String> of(Endpoint endpoint) {
         return Optional.ofNullable(endpoint.getNodeName())

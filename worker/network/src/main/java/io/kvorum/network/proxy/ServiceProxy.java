@@ -39,6 +39,11 @@ public final class ServiceProxy implements AutoCloseable {
     /** Changes come in flocks; one transaction takes them all. */
     private static final Duration GATHER = Duration.ofMillis(50);
 
+    /** Finding the rules that changed visits every endpoint, so a larger cluster handles more changes at a time. */
+    private static final Duration PAUSE_PER_ENDPOINT = Duration.ofNanos(50_000);
+
+    private static final int MOST_PAUSE_ENDPOINTS = 40_000;
+    private static final String BY_NODE = "proxy-node";
     private static final Duration LOOK = Duration.ofSeconds(10);
     private static final Duration RETRY = Duration.ofSeconds(2);
     private static final Duration NFT_DEADLINE = Duration.ofSeconds(30);
@@ -72,13 +77,21 @@ public final class ServiceProxy implements AutoCloseable {
         this.nodes = informers.of(Node.class).onChange((before, after) -> {
             if (!zone(before).equals(zone(after))
                     || (isOwn(after) && !BalancerScope.of(before).equals(BalancerScope.of(after)))
-                    || !EndpointNodes.kubelet(before).equals(EndpointNodes.kubelet(after))) {
+                    || (!EndpointNodes.kubelet(before).equals(EndpointNodes.kubelet(after))
+                            && (hasEndpoints(before) || hasEndpoints(after)))) {
                 changed.offer(true);
             }
         });
+        slices.addIndex(BY_NODE, EndpointNodes::references);
+        nodes.addIndex(BY_NODE, EndpointNodes::references);
         this.config = config;
         this.healthChecks = new HealthChecks(config.nodeAddress());
         this.nodeChecks = new NodeChecks(() -> changed.offer(true));
+    }
+
+    private boolean hasEndpoints(@Nullable Node node) {
+        return EndpointNodes.references(node).stream()
+                .anyMatch(reference -> !slices.byIndex(BY_NODE, reference).isEmpty());
     }
 
     private boolean isOwn(@Nullable Node node) {
@@ -104,7 +117,10 @@ public final class ServiceProxy implements AutoCloseable {
                 if (changed.poll(LOOK.toMillis(), TimeUnit.MILLISECONDS) != null || isRemoved()) {
                     Thread.sleep(GATHER);
                     changed.clear();
-                    if (!apply()) {
+                    List<EndpointSlice> allSlices = config.leadsServices() ? slices.all() : List.of();
+                    if (apply(allSlices)) {
+                        Thread.sleep(pause(allSlices));
+                    } else {
                         Thread.sleep(RETRY);
                         changed.offer(true);
                     }
@@ -126,12 +142,28 @@ public final class ServiceProxy implements AutoCloseable {
         return true;
     }
 
-    private boolean apply() {
+    private static Duration pause(List<EndpointSlice> allSlices) {
+        long endpoints = allSlices.stream()
+                .mapToLong(slice -> slice.getEndpoints() == null
+                        ? 1
+                        : 1 + slice.getEndpoints().size())
+                .sum();
+        return PAUSE_PER_ENDPOINT.multipliedBy(Math.min(endpoints, MOST_PAUSE_ENDPOINTS));
+    }
+
+    private List<Node> nodesOf(List<EndpointSlice> allSlices) {
+        return allSlices.stream()
+                .flatMap(slice -> EndpointNodes.references(slice).stream())
+                .distinct()
+                .flatMap(reference -> nodes.byIndex(BY_NODE, reference).stream())
+                .toList();
+    }
+
+    private boolean apply(List<EndpointSlice> allSlices) {
         try {
             List<Service> allServices = config.leadsServices() ? services.all() : List.of();
-            List<EndpointSlice> allSlices = config.leadsServices() ? slices.all() : List.of();
             Node own = nodes.find(ObjectKey.ofCluster(config.nodeName())).orElse(null);
-            EndpointNodes endpointNodes = new EndpointNodes(config.nodeName(), nodes.all());
+            EndpointNodes endpointNodes = new EndpointNodes(config.nodeName(), nodesOf(allSlices));
             Set<String> silent = nodeChecks.silent();
             Predicate<Endpoint> answers = endpoint ->
                     endpointNodes.of(endpoint).filter(silent::contains).isEmpty();
