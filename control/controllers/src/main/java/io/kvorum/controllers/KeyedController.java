@@ -11,19 +11,27 @@ import io.kvorum.client.Result;
 import io.kvorum.controllers.index.Orphans;
 import io.kvorum.controllers.index.SelectorIndex;
 import java.time.Duration;
+import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** A controller whose work is cut into keys, one worker at a time on each. */
 public abstract class KeyedController implements Controller {
     private final ControlLoop loop;
+    private final Pacing pacing = new Pacing(System::nanoTime);
 
     protected KeyedController(String name, int workers) {
-        this.loop = new ControlLoop(name, workers, this::reconcile);
+        this.loop = new ControlLoop(name, workers, key -> pacing.reconcile(key, this::reconcile));
     }
 
     /** Brings the world in line with what the object of this key asks for. */
     protected abstract Result reconcile(ObjectKey key);
+
+    /** Returns the objects that this reconciliation is going to visit, and delays the next one by their number. See {@link Pacing}. */
+    protected final <T> List<T> paced(ObjectKey key, List<T> objects) {
+        pacing.visited(key, objects.size());
+        return objects;
+    }
 
     protected final void enqueue(ObjectKey key) {
         loop.enqueue(key);

@@ -66,8 +66,8 @@ public final class DisruptionController extends KeyedController {
             return Result.done();
         }
         PodDisruptionBudget budget = found.get();
-        List<Pod> mine =
-                context.pods().selectedBy(key.namespace(), budget.getSpec().getSelector());
+        List<Pod> mine = paced(
+                key, context.pods().selectedBy(key.namespace(), budget.getSpec().getSelector()));
         if (mine.isEmpty()) {
             context.events().normal(budget, "NoPods", "No matching pods found");
         }

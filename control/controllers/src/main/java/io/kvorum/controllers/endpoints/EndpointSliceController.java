@@ -77,7 +77,10 @@ public final class EndpointSliceController extends KeyedController {
         if (isLate) {
             return Result.again(Duration.ofMillis(50));
         }
-        Slices.Changes changes = Slices.fit(service, ServicePods.of(service, context.pods()), present, this::zoneOf);
+        List<Pod> backends = paced(key, ServicePods.of(service, context.pods())).stream()
+                .filter(Backend::counts)
+                .toList();
+        Slices.Changes changes = Slices.fit(service, backends, present, this::zoneOf);
         try {
             write(key, changes);
         } catch (KubernetesClientException e) {

@@ -87,7 +87,10 @@ public final class EndpointsController extends KeyedController {
         if (!ServicePods.hasSelector(service) || service.getMetadata().getDeletionTimestamp() != null) {
             return Result.done();
         }
-        List<EndpointSubset> subsets = subsets(service, ServicePods.of(service, context.pods()));
+        List<Pod> backends = paced(key, ServicePods.of(service, context.pods())).stream()
+                .filter(Backend::counts)
+                .toList();
+        List<EndpointSubset> subsets = subsets(service, backends);
         Map<String, String> labels = labels(service);
         boolean isSame = present.isPresent()
                 && present.get().getSubsets().equals(subsets)

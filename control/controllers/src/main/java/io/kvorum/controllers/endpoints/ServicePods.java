@@ -31,11 +31,9 @@ final class ServicePods {
                 : null;
     }
 
-    /** In the order of their names. */
+    /** All selected pods, in the order of their names. */
     static List<Pod> of(Service service, PodIndexes pods) {
-        return pods.selectedBy(service.getMetadata().getNamespace(), selector(service)).stream()
-                .filter(Backend::counts)
-                .toList();
+        return pods.selectedBy(service.getMetadata().getNamespace(), selector(service));
     }
 
     /** Tells which Services to look at when a pod changes in a way that endpoints show. */

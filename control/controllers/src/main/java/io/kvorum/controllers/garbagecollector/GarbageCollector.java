@@ -14,6 +14,7 @@ import io.kvorum.client.ObjectMetadata;
 import io.kvorum.client.WorkQueue;
 import io.kvorum.controllers.Controller;
 import io.kvorum.controllers.ControllerContext;
+import io.kvorum.controllers.Pacing;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -53,6 +54,7 @@ public final class GarbageCollector implements Controller {
     private final ControllerContext context;
     private final Discovery discovery;
     private final OwnerGraph graph = new OwnerGraph();
+    private final AbsentOwners absentOwners = new AbsentOwners();
     private final WorkQueue<String> queue = new WorkQueue<>(Backoff.CONTROLLER);
     private final Map<String, MetadataWatch> watches = new ConcurrentHashMap<>();
     private final List<Thread> threads = new ArrayList<>();
@@ -207,7 +209,9 @@ public final class GarbageCollector implements Controller {
     }
 
     private void queueIfWaiting(String ownerUid) {
-        graph.find(ownerUid).filter(OwnerGraph.Node::isWaitingForDependents).ifPresent(owner -> queue.add(ownerUid));
+        graph.find(ownerUid)
+                .filter(OwnerGraph.Node::isWaitingForDependents)
+                .ifPresent(owner -> queue.addAfter(ownerUid, Pacing.pause(graph.dependentCount(ownerUid))));
     }
 
     private void work() {
@@ -360,10 +364,20 @@ public final class GarbageCollector implements Controller {
             return Standing.SOLID; // a cluster-scoped object cannot have a namespaced owner: never delete on a mistake
         }
         var key = new ObjectKey(namespace, reference.path("name").asString());
-        return readAt(resource.path(key))
-                .filter(owner -> owner.path("metadata").path("uid").asString().equals(uid))
-                .map(owner -> isWaiting(owner) ? Standing.WAITING : Standing.SOLID)
-                .orElse(Standing.ABSENT);
+        return standingAt(resource.path(key), uid);
+    }
+
+    private Standing standingAt(String path, String uid) {
+        if (absentOwners.contains(path, uid)) {
+            return Standing.ABSENT;
+        }
+        Optional<JsonNode> owner = readAt(path)
+                .filter(live -> live.path("metadata").path("uid").asString().equals(uid));
+        if (owner.isEmpty()) {
+            absentOwners.add(path, uid);
+            return Standing.ABSENT;
+        }
+        return isWaiting(owner.get()) ? Standing.WAITING : Standing.SOLID;
     }
 
     private void reportInvalidNamespace(OwnerGraph.Node dependent, JsonNode reference) {

@@ -98,6 +98,10 @@ final class OwnerGraph {
         return Optional.ofNullable(nodes.get(uid));
     }
 
+    synchronized int dependentCount(String uid) {
+        return dependents.getOrDefault(uid, Set.of()).size();
+    }
+
     synchronized List<Node> dependentsOf(String uid) {
         return dependents.getOrDefault(uid, Set.of()).stream()
                 .map(nodes::get)

@@ -56,7 +56,11 @@ public final class JobController extends KeyedController {
             return Result.done(); // the expected pod event triggers the next reconciliation
         }
         List<Pod> mine = claims.settle(
-                job, context.pods().orphans().claimableBy(job, job.getSpec().getSelector()), pod -> selects(job, pod));
+                job,
+                paced(
+                        key,
+                        context.pods().orphans().claimableBy(job, job.getSpec().getSelector())),
+                pod -> selects(job, pod));
         JobMemory memory = memories.compute(
                 key, (_, known) -> known != null && known.isOf(job) ? known : new JobMemory(job, mine));
         if (memory.isStale(job)) {

@@ -101,7 +101,7 @@ public final class ReplicaController<T extends HasMetadata> extends KeyedControl
             return Result.again(statusDelay(key));
         }
         LabelSelector selector = replicated.selector(owner);
-        List<Pod> candidates = context.pods().orphans().claimableBy(owner, selector).stream()
+        List<Pod> candidates = paced(key, context.pods().orphans().claimableBy(owner, selector)).stream()
                 .filter(PodState::isActive)
                 .toList();
         List<Pod> active = claims.settle(

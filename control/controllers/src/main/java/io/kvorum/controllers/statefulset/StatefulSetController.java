@@ -111,7 +111,11 @@ public final class StatefulSetController extends KeyedController {
         NavigableMap<Integer, Pod> mine = new TreeMap<>();
         claims.settle(
                         set,
-                        context.pods().orphans().claimableBy(set, set.getSpec().getSelector()),
+                        paced(
+                                key,
+                                context.pods()
+                                        .orphans()
+                                        .claimableBy(set, set.getSpec().getSelector())),
                         pod -> Identity.ordinal(set, pod) >= 0 && selects(set, pod))
                 .forEach(pod -> mine.put(Identity.ordinal(set, pod), pod));
         ControllerRevision update = history.current(set, set.getSpec().getTemplate());
