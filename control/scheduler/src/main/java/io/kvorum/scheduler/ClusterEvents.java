@@ -18,6 +18,7 @@ import io.kvorum.client.Informers;
 import io.kvorum.client.ObjectKey;
 import io.kvorum.client.PodState;
 import io.kvorum.scheduler.state.ClusterState;
+import io.kvorum.scheduler.state.DevicesView;
 import io.kvorum.scheduler.state.FreeVolumes;
 import io.kvorum.scheduler.state.PodInfo;
 import io.kvorum.scheduler.state.Volumes;
@@ -43,17 +44,30 @@ final class ClusterEvents implements ClusterState.Observer {
     private final SchedulingQueue queue;
     private final DevicesState devices;
     private final ClusterState state;
+    private @Nullable DevicesView devicesView;
 
     ClusterEvents(String schedulerName, Inbox inbox, SchedulingQueue queue, DevicesState devices) {
         this.schedulerName = schedulerName;
         this.inbox = inbox;
         this.queue = queue;
         this.devices = devices;
-        this.state = new ClusterState(devices::view, this);
+        this.state = new ClusterState(this::devicesView, this);
     }
 
     ClusterState state() {
         return state;
+    }
+
+    /** Other threads change the devices, and all steps of one attempt must see the same ones. */
+    void beginAttempt() {
+        devicesView = null;
+    }
+
+    private DevicesView devicesView() {
+        if (devicesView == null) {
+            devicesView = devices.view();
+        }
+        return devicesView;
     }
 
     /** Call it before the informers start. */

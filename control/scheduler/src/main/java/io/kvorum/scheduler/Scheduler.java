@@ -58,7 +58,7 @@ public final class Scheduler implements AutoCloseable {
     private final Placer placer;
     private final Binder binder;
     private final FailureReporter failures;
-    /** One thread per claim that is being deallocated. */
+    /** At most one thread per claim that is being deallocated. */
     private final ExecutorService deallocators = Executors.newThreadPerTaskExecutor(
             Thread.ofVirtual().name("deallocate").factory());
 
@@ -149,6 +149,7 @@ public final class Scheduler implements AutoCloseable {
 
     /** Returns true if the pod is being bound. */
     private boolean attempt(PodInfo pod) {
+        changes.beginAttempt();
         try {
             if (!pod.pod().getSpec().getResourceClaims().isEmpty() && !PodResourceClaims.areNamed(pod.pod())) {
                 queue.park(
@@ -220,15 +221,16 @@ public final class Scheduler implements AutoCloseable {
 
     private void deallocate(Pod pod) {
         List<ObjectKey> withheld = devices.withhold(pod);
+        if (withheld.isEmpty()) {
+            return;
+        }
         deallocators.execute(() -> {
             try {
                 deviceBinding.release(pod, withheld);
             } catch (RuntimeException e) { // the top of this thread: the pod is tried again, and then its claims
                 LOG.atDebug().addKeyValue("pod", ObjectKey.of(pod)).setCause(e).log("failed to deallocate devices");
             }
-            if (!withheld.isEmpty()) {
-                changes.devicesChanged(); // other pods may have waited for these claims
-            }
+            changes.devicesChanged(); // other pods may have waited for these claims
         });
     }
 

@@ -230,6 +230,27 @@ class SchedulerTest {
                 .isPresent());
     }
 
+    @Test
+    void podsThatWaitForVolumesDoNotBlockOtherBindings() {
+        api.create(VolumePlacementTest.storageClass("made", "example.org/maker"));
+        api.create(Sample.node("a", "100", "8Gi"));
+        for (int number = 0; number <= Binder.MAX_IN_FLIGHT; number++) {
+            api.create(VolumePlacementTest.claim("data-" + number, "made"));
+            Pod pod = VolumePlacementTest.using("data-" + number);
+            pod.getMetadata().setName("db-" + number);
+            pod.getMetadata().setUid("uid-" + number);
+            api.create(pod);
+        }
+        eventually(() -> assertThat(informers.of(PersistentVolumeClaim.class).all())
+                .filteredOn(claim -> VolumeAnnotations.of(claim, VolumeAnnotations.SELECTED_NODE)
+                        .isPresent())
+                .hasSize(Binder.MAX_IN_FLIGHT + 1));
+
+        api.create(Sample.pod("plain", "1"));
+
+        eventually(() -> assertThat(pod("plain").getSpec().getNodeName()).isEqualTo("a"));
+    }
+
     private PersistentVolumeClaim claim() {
         return api.find(PersistentVolumeClaim.class, new ObjectKey("default", "data"))
                 .orElseThrow();
