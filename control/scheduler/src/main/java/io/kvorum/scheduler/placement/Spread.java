@@ -76,6 +76,9 @@ public final class Spread {
     /** A node without the label ranks last, except under the default constraints. */
     private static void add(
             long[] crowds, NodeInfo[] nodes, @Nullable String[] domains, DomainCounts counts, boolean isDefault) {
+        if (isDefault && counts.total() == 0) {
+            return;
+        }
         int outside = isDefault ? 0 : -1;
         for (int index = 0; index < nodes.length; index++) {
             String domain = domains[nodes[index].position()];

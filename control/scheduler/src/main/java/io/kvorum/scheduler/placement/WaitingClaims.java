@@ -8,11 +8,8 @@ import io.kvorum.client.VolumeMatch;
 import io.kvorum.scheduler.state.FreeVolumes;
 import io.kvorum.scheduler.state.NodeInfo;
 import io.kvorum.scheduler.state.Volumes;
-import java.math.BigDecimal;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** The filter for claims that wait for their first consumer: each must be able to get a volume of its own on the node. Not thread-safe. */
@@ -24,14 +21,11 @@ final class WaitingClaims implements Filters.Filter {
      * A parsed claim.
      *
      * @param selectedNode the node for which a volume is being provisioned
-     * @param suitable the smallest volumes for the claim in each pool that was searched
      */
     private record Claim(
-            PersistentVolumeClaim claim,
+            FreeVolumes.Need need,
             StorageClass storageClass,
-            BigDecimal bytes,
-            @Nullable String selectedNode,
-            Map<FreeVolumes.Pool, List<FreeVolumes.Free>> suitable) {}
+            @Nullable String selectedNode) {}
 
     private final List<Claim> claims;
     private final Volumes volumes;
@@ -49,7 +43,7 @@ final class WaitingClaims implements Filters.Filter {
             if (storageClass != null) {
                 String selected = VolumeAnnotations.of(claim, VolumeAnnotations.SELECTED_NODE)
                         .orElse(null);
-                waiting.add(new Claim(claim, storageClass, VolumeMatch.requested(claim), selected, new HashMap<>()));
+                waiting.add(new Claim(volumes.free().needOf(claim, all.size()), storageClass, selected));
             }
         }
         if (!waiting.isEmpty()) {
@@ -79,15 +73,14 @@ final class WaitingClaims implements Filters.Filter {
         if (!VolumeMatch.hasProvisioner(claim.storageClass) || !isAllowed(claim.storageClass, node)) {
             return NONE_FOUND;
         }
-        return volumes.storage().isEnough(claim.bytes, claim.storageClass, node) ? List.of() : NO_STORAGE;
+        return volumes.storage().isEnough(claim.need.bytes(), claim.storageClass, node) ? List.of() : NO_STORAGE;
     }
 
     private FreeVolumes.@Nullable Free smallestFree(Claim claim, NodeInfo node) {
         FreeVolumes.Free best = null;
         for (FreeVolumes.Pool pool : volumes.free()
                 .reachableFrom(node, claim.storageClass.getMetadata().getName())) {
-            for (FreeVolumes.Free free : claim.suitable.computeIfAbsent(
-                    pool, _ -> pool.smallestFor(claim.claim, claim.bytes, claims.size()))) {
+            for (FreeVolumes.Free free : pool.smallestFor(claim.need)) {
                 if (!taken.contains(free.name())
                         && (best == null || FreeVolumes.SMALLEST_FIRST.compare(free, best) < 0)) {
                     best = free;

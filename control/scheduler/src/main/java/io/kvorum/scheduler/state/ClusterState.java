@@ -221,7 +221,7 @@ public final class ClusterState {
         endNomination(pod.uid());
         if (node != null) {
             pod.assignTo(byName.computeIfAbsent(node, NodeInfo::new));
-            pod.node().nominated().add(pod);
+            pod.node().nominate(pod);
             nominated.put(pod.uid(), pod);
         }
     }
@@ -229,7 +229,7 @@ public final class ClusterState {
     private void endNomination(String uid) {
         PodInfo pod = nominated.remove(uid);
         if (pod != null) {
-            pod.node().nominated().remove(pod);
+            pod.node().endNomination(pod);
             dropIfUnused(pod.node());
             observer.removed(pod);
         }

@@ -1,5 +1,6 @@
 package io.kvorum.scheduler.state;
 
+import io.fabric8.kubernetes.api.model.LabelSelector;
 import io.fabric8.kubernetes.api.model.NodeSelector;
 import io.fabric8.kubernetes.api.model.NodeSelectorRequirement;
 import io.fabric8.kubernetes.api.model.NodeSelectorTerm;
@@ -29,6 +30,9 @@ public final class FreeVolumes {
     public static final Comparator<Free> SMALLEST_FIRST =
             Comparator.comparing(Free::bytes).thenComparing(Free::name);
 
+    /** A cache of needs or of their results that has this many entries is cleared. */
+    private static final int MAX_NEEDS = 16;
+
     private static final String OLD_CLASS = "volume.beta.kubernetes.io/storage-class";
 
     /** A free volume with its parsed capacity. */
@@ -36,21 +40,64 @@ public final class FreeVolumes {
 
     private record PoolKey(String storageClass, @Nullable NodeSelector affinity) {}
 
+    private record Criteria(
+            BigDecimal bytes,
+            boolean isBlockDevice,
+            List<String> accessModes,
+            @Nullable LabelSelector selector,
+            int limit) {
+        /** Checks the conditions of {@link VolumeMatch#best} other than class and size, which it would parse again each time. */
+        boolean accepts(PersistentVolume volume) {
+            return VolumeMatch.isBlockDevice(volume) == isBlockDevice
+                    && volume.getSpec().getAccessModes().containsAll(accessModes)
+                    && (selector == null
+                            || LabelSelectors.matches(
+                                    selector, volume.getMetadata().getLabels()));
+        }
+    }
+
+    /** The requirements of a claim. Equal claims share one instance, by which the pools cache their search results. */
+    public static final class Need {
+        private final Criteria criteria;
+
+        private Need(Criteria criteria) {
+            this.criteria = criteria;
+        }
+
+        public BigDecimal bytes() {
+            return criteria.bytes;
+        }
+    }
+
+    /** The pools that a node could reach when this many pools had been created. */
+    record Reachable(String storageClass, long poolsCreated, List<Pool> pools) {}
+
     /** The free volumes of one class that the same nodes can reach. */
     public static final class Pool {
         private final PoolKey key;
         private final TreeMap<BigDecimal, TreeMap<String, Free>> bySize = new TreeMap<>();
+        private final Map<Need, List<Free>> results = HashMap.newHashMap(1);
 
         private Pool(PoolKey key) {
             this.key = key;
         }
 
-        /** Returns up to {@code limit} volumes that satisfy the claim, smallest first. */
-        public List<Free> smallestFor(PersistentVolumeClaim claim, BigDecimal bytes, int limit) {
-            List<Free> found = new ArrayList<>(limit);
-            for (TreeMap<String, Free> sameSize : bySize.tailMap(bytes, true).values()) {
+        /** Returns the first few volumes that satisfy the need, smallest first. */
+        public List<Free> smallestFor(Need need) {
+            List<Free> found = results.get(need);
+            if (found == null) {
+                found = List.copyOf(search(need.criteria));
+                bounded(results).put(need, found);
+            }
+            return found;
+        }
+
+        private List<Free> search(Criteria criteria) {
+            List<Free> found = new ArrayList<>();
+            for (TreeMap<String, Free> sameSize :
+                    bySize.tailMap(criteria.bytes, true).values()) {
                 for (Free free : sameSize.values()) {
-                    if (satisfies(free.volume, claim) && found.add(free) && found.size() == limit) {
+                    if (criteria.accepts(free.volume) && found.add(free) && found.size() == criteria.limit) {
                         return found;
                     }
                 }
@@ -61,6 +108,8 @@ public final class FreeVolumes {
 
     private final Map<PoolKey, Pool> pools = new HashMap<>();
     private final LabelIndex<Pool> byNodeLabel = new LabelIndex<>();
+    private final Map<Criteria, Need> needs = new HashMap<>();
+    private long poolsCreated;
 
     FreeVolumes() {}
 
@@ -68,11 +117,29 @@ public final class FreeVolumes {
         return volume.getSpec().getClaimRef() == null && volume.getMetadata().getDeletionTimestamp() == null;
     }
 
+    /** @param limit the number of volumes to find in each pool */
+    public Need needOf(PersistentVolumeClaim claim, int limit) {
+        var spec = claim.getSpec();
+        Criteria criteria = new Criteria(
+                VolumeMatch.requested(claim),
+                "Block".equals(spec.getVolumeMode()),
+                spec.getAccessModes(),
+                spec.getSelector(),
+                limit);
+        return bounded(needs).computeIfAbsent(criteria, Need::new);
+    }
+
+    /** The result may contain pools that have become empty. */
     public List<Pool> reachableFrom(NodeInfo node, String storageClass) {
-        List<Pool> found = new ArrayList<>();
-        byNodeLabel.collect(storageClass, node.labels(), found);
-        found.removeIf(pool -> !NodeTerms.matches(pool.key.affinity, node));
-        return found;
+        Reachable known = node.reachablePools();
+        if (known == null || known.poolsCreated != poolsCreated || !known.storageClass.equals(storageClass)) {
+            List<Pool> found = new ArrayList<>();
+            byNodeLabel.collect(storageClass, node.labels(), found);
+            found.removeIf(pool -> !NodeTerms.matches(pool.key.affinity, node));
+            known = new Reachable(storageClass, poolsCreated, List.copyOf(found));
+            node.cache(known);
+        }
+        return known.pools;
     }
 
     void replace(@Nullable PersistentVolume before, @Nullable PersistentVolume after) {
@@ -82,7 +149,9 @@ public final class FreeVolumes {
         if (after != null && isFree(after)) {
             Free free = parse(after);
             Pool pool = pools.computeIfAbsent(keyOf(after), Pool::new);
+            pool.results.clear();
             if (pool.bySize.isEmpty()) {
+                poolsCreated++;
                 forEachLabel(pool, (key, value) -> byNodeLabel.add(pool.key.storageClass, key, value, pool));
             }
             pool.bySize.computeIfAbsent(free.bytes, _ -> new TreeMap<>()).put(free.name, free);
@@ -93,6 +162,7 @@ public final class FreeVolumes {
         Pool pool = Objects.requireNonNull(pools.get(keyOf(free.volume)));
         TreeMap<String, Free> sameSize = Objects.requireNonNull(pool.bySize.get(free.bytes));
         sameSize.remove(free.name);
+        pool.results.clear();
         if (sameSize.isEmpty()) {
             pool.bySize.remove(free.bytes);
         }
@@ -133,14 +203,10 @@ public final class FreeVolumes {
                 volume);
     }
 
-    /** Checks the conditions of {@link VolumeMatch#best} other than class and size, which it would parse again for each node. */
-    private static boolean satisfies(PersistentVolume volume, PersistentVolumeClaim claim) {
-        return VolumeMatch.isBlockDevice(volume)
-                        == "Block".equals(claim.getSpec().getVolumeMode())
-                && volume.getSpec().getAccessModes().containsAll(claim.getSpec().getAccessModes())
-                && (claim.getSpec().getSelector() == null
-                        || LabelSelectors.matches(
-                                claim.getSpec().getSelector(),
-                                volume.getMetadata().getLabels()));
+    private static <K, V> Map<K, V> bounded(Map<K, V> cache) {
+        if (cache.size() >= MAX_NEEDS) {
+            cache.clear();
+        }
+        return cache;
     }
 }

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,9 +25,9 @@ public final class NodeInfo {
 
     private final String name;
     private final List<PodInfo> pods = new ArrayList<>();
-    private final List<PodInfo> nominated = new ArrayList<>();
     private final List<HostPort> hostPorts = new ArrayList<>();
     private final Map<String, Long> requestedOthers = new HashMap<>();
+    private List<PodInfo> nominated = List.of();
     private @Nullable Node node;
     private Map<String, String> labels = Map.of();
     private List<Taint> taints = List.of();
@@ -36,6 +37,7 @@ public final class NodeInfo {
     private Map<String, Long> imageBytes = Map.of();
     private Set<String> loadBalancerPorts = Set.of();
     private Set<String> disksInUse = Set.of();
+    private FreeVolumes.@Nullable Reachable reachablePools;
     private int position;
     private int podCount;
     private int lowestPriority = Integer.MAX_VALUE;
@@ -86,7 +88,7 @@ public final class NodeInfo {
         return pods;
     }
 
-    /** The pods for which others were preempted here. Do not change the list. */
+    /** The pods for which others were preempted here. */
     public List<PodInfo> nominated() {
         return nominated;
     }
@@ -135,6 +137,14 @@ public final class NodeInfo {
         return disksInUse;
     }
 
+    FreeVolumes.@Nullable Reachable reachablePools() {
+        return reachablePools;
+    }
+
+    void cache(FreeVolumes.Reachable pools) {
+        reachablePools = pools;
+    }
+
     boolean exists() {
         return node != null;
     }
@@ -155,6 +165,7 @@ public final class NodeInfo {
                 && resources.isSameAs(allocatable)
                 && ports.equals(loadBalancerPorts)
                 && disks.equals(disksInUse);
+        reachablePools = isSame ? reachablePools : null;
         node = newer;
         labels = labelsOf(newer);
         taints = List.copyOf(taintsOf(newer));
@@ -173,6 +184,16 @@ public final class NodeInfo {
 
     void moveTo(int index) {
         position = index;
+    }
+
+    void nominate(PodInfo pod) {
+        nominated =
+                List.copyOf(Stream.concat(nominated.stream(), Stream.of(pod)).toList());
+    }
+
+    void endNomination(PodInfo pod) {
+        nominated = List.copyOf(
+                nominated.stream().filter(other -> !other.equals(pod)).toList());
     }
 
     void add(PodInfo pod) {
@@ -249,6 +270,6 @@ public final class NodeInfo {
                 }
             }
         }
-        return images;
+        return images.isEmpty() ? Map.of() : images;
     }
 }
