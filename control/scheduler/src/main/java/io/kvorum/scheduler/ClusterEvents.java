@@ -119,6 +119,11 @@ final class ClusterEvents implements ClusterState.Observer {
     }
 
     @Override
+    public void reclassified(PodInfo before) {
+        queue.wakeAffectedBy(before, state.namespaceLabels(before.namespace()));
+    }
+
+    @Override
     public void removed(PodInfo pod) {
         queue.wake(SchedulingQueue.Event.POD_REMOVED);
     }

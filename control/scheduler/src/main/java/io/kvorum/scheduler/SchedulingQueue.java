@@ -50,7 +50,7 @@ final class SchedulingQueue {
         private long notBeforeNanos;
         private long dueNanos;
         private List<Object> events = List.of();
-        private List<SelectorIndex.Entry<Entry>> selectors = List.of();
+        private List<SelectorIndex.Entry<Watch>> selectors = List.of();
 
         Entry(PodInfo pod, long order) {
             this.pod = pod;
@@ -58,6 +58,9 @@ final class SchedulingQueue {
             this.order = order;
         }
     }
+
+    /** A selector of a parked pod. A new pod cannot help one that only has to avoid it. */
+    private record Watch(Entry entry, PodSelector selector, boolean isAntiAffinity) {}
 
     private final Map<String, Entry> entries = new HashMap<>();
     private final TreeSet<Entry> ready = new TreeSet<>((one, other) -> one.priority == other.priority
@@ -69,7 +72,7 @@ final class SchedulingQueue {
             : Long.signum(one.dueNanos - other.dueNanos));
 
     private final Map<Object, Set<Entry>> byEvent = new HashMap<>();
-    private final SelectorIndex<Entry> byPodSelector = new SelectorIndex<>();
+    private final SelectorIndex<Watch> byPodSelector = new SelectorIndex<>();
     private long order;
 
     boolean isEmpty() {
@@ -139,8 +142,8 @@ final class SchedulingQueue {
         }
         entry.selectors = isBlocked
                 ? List.of()
-                : helpfulPods(pod).stream()
-                        .map(selector -> byPodSelector.add(selector, entry))
+                : watches(entry).stream()
+                        .map(watch -> byPodSelector.add(watch.selector, watch))
                         .toList();
     }
 
@@ -154,8 +157,17 @@ final class SchedulingQueue {
 
     /** Wakes the pods whose required affinity or spread constraints select a pod that was placed. */
     void wakeSelecting(PodInfo placed, Map<String, String> namespaceLabels) {
-        for (Entry entry : byPodSelector.matching(placed, namespaceLabels)) {
-            wake(entry);
+        for (Watch watch : byPodSelector.matching(placed, namespaceLabels)) {
+            if (!watch.isAntiAffinity) {
+                wake(watch.entry);
+            }
+        }
+    }
+
+    /** Wakes the pods whose required terms or constraints selected a pod before it changed. */
+    void wakeAffectedBy(PodInfo before, Map<String, String> namespaceLabels) {
+        for (Watch watch : byPodSelector.matching(before, namespaceLabels)) {
+            wake(watch.entry);
         }
     }
 
@@ -218,18 +230,24 @@ final class SchedulingQueue {
         return events;
     }
 
-    private static List<PodSelector> helpfulPods(PodInfo pod) {
-        List<PodSelector> selectors = new ArrayList<>();
-        PodSelector required = AffinityTerm.requiredPods(AffinityTerm.of(pod));
+    private static List<Watch> watches(Entry entry) {
+        List<Watch> watches = new ArrayList<>();
+        List<AffinityTerm> terms = AffinityTerm.of(entry.pod);
+        PodSelector required = AffinityTerm.requiredPods(terms);
         if (required != null) {
-            selectors.add(required);
+            watches.add(new Watch(entry, required, false));
         }
-        for (TopologySpreadConstraint constraint : pod.pod().getSpec().getTopologySpreadConstraints()) {
-            if (Spread.isRequired(constraint)) {
-                selectors.add(PodSelector.of(constraint, pod));
+        for (AffinityTerm term : terms) {
+            if (term.kind() == AffinityTerm.Kind.REQUIRED_ANTI_AFFINITY) {
+                watches.add(new Watch(entry, term.selector(), true));
             }
         }
-        return selectors;
+        for (TopologySpreadConstraint constraint : entry.pod.pod().getSpec().getTopologySpreadConstraints()) {
+            if (Spread.isRequired(constraint)) {
+                watches.add(new Watch(entry, PodSelector.of(constraint, entry.pod), false));
+            }
+        }
+        return watches;
     }
 
     private static boolean isChanged(Pod before, Pod after) {

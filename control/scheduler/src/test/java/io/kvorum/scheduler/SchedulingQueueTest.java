@@ -7,6 +7,7 @@ import io.fabric8.kubernetes.api.model.LabelSelector;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodAffinity;
 import io.fabric8.kubernetes.api.model.PodAffinityTerm;
+import io.fabric8.kubernetes.api.model.PodAntiAffinity;
 import io.kvorum.client.ObjectKey;
 import io.kvorum.scheduler.state.ClusterState;
 import io.kvorum.scheduler.state.PodInfo;
@@ -71,6 +72,33 @@ class SchedulingQueueTest {
 
         state.put(Sample.node("a", "8", "8Gi"));
         assertThat(takeAll(AFTER_BACKOFF)).containsExactly("near-db");
+    }
+
+    @Test
+    void aLabelChangeWakesOnlyThePodsThatSelectEitherVersion() {
+        Pod far = near("db");
+        far.getMetadata().setName("far-from-db");
+        far.getSpec()
+                .setAffinity(new Affinity(
+                        null,
+                        null,
+                        new PodAntiAffinity(
+                                List.of(),
+                                far.getSpec()
+                                        .getAffinity()
+                                        .getPodAffinity()
+                                        .getRequiredDuringSchedulingIgnoredDuringExecution())));
+        park(far);
+        park(near("cache"));
+        park(Sample.pod("large", "100"));
+        state.assume(PodInfo.of(Sample.pod("db", "1")), "a");
+        assertThat(takeAll(AFTER_BACKOFF)).isEmpty();
+
+        Pod relabelled = Sample.pod("db", "1");
+        relabelled.getMetadata().setLabels(Map.of("app", "cache"));
+        state.put(PodInfo.of(relabelled));
+
+        assertThat(takeAll(AFTER_BACKOFF)).containsExactly("far-from-db", "near-cache");
     }
 
     @Test

@@ -19,8 +19,11 @@ import java.util.function.Supplier;
 public final class ClusterState {
     /** Receives the changes that can make a pending pod schedulable. */
     public interface Observer {
-        /** Reports a pod that now counts on a node. A changed pod is removed and then placed. */
+        /** Reports a pod that now counts on a node, or the new version of a changed one. */
         void placed(PodInfo pod);
+
+        /** Reports the old version of a pod that keeps its resources, but has other labels or has begun to terminate. */
+        void reclassified(PodInfo before);
 
         /** Reports a pod that no longer counts on its node, or whose nomination has ended. */
         void removed(PodInfo pod);
@@ -144,9 +147,7 @@ public final class ClusterState {
         endNomination(uid);
         PodInfo pod = placed.remove(uid);
         if (pod != null) {
-            count(pod, -1);
-            pod.node().remove(pod);
-            dropIfUnused(pod.node());
+            unplace(pod);
             observer.removed(pod);
         }
     }
@@ -202,12 +203,23 @@ public final class ClusterState {
             before.refresh(pod.pod());
             return;
         }
-        remove(pod.uid());
+        if (before != null && before.node().name().equals(nodeName) && before.occupiesTheSameAs(pod)) {
+            unplace(before);
+            observer.reclassified(before);
+        } else {
+            remove(pod.uid());
+        }
         pod.assignTo(byName.computeIfAbsent(nodeName, NodeInfo::new));
         placed.put(pod.uid(), pod);
         pod.node().add(pod);
         count(pod, 1);
         observer.placed(pod);
+    }
+
+    private void unplace(PodInfo pod) {
+        count(pod, -1);
+        pod.node().remove(pod);
+        dropIfUnused(pod.node());
     }
 
     private void nominate(PodInfo pod) {

@@ -131,6 +131,11 @@ public final class PodInfo {
                 && labels().equals(other.labels());
     }
 
+    /** Labels can be part of the pod's own anti-affinity terms, through matchLabelKeys. */
+    boolean occupiesTheSameAs(PodInfo other) {
+        return requests.isSameAs(other.requests) && AffinityTerm.of(this).equals(AffinityTerm.of(other));
+    }
+
     /** Releases the previous version of the object, given one that {@link #countsLike} it. */
     void refresh(Pod newer) {
         pod = newer;
