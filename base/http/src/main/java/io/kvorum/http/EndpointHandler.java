@@ -1,11 +1,15 @@
 package io.kvorum.http;
 
 import java.io.IOException;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import org.eclipse.jetty.http.HttpStatus;
 import org.eclipse.jetty.server.Handler;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.util.Callback;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -16,6 +20,8 @@ final class EndpointHandler extends Handler.Abstract.NonBlocking {
     private final Endpoint endpoint;
     private final HttpConfig config;
     private final RunningRequests running;
+    private final ThreadFactory threads =
+            Thread.ofVirtual().name("http-request").factory();
 
     EndpointHandler(Endpoint endpoint, HttpConfig config, RunningRequests running) {
         this.endpoint = endpoint;
@@ -25,7 +31,8 @@ final class EndpointHandler extends Handler.Abstract.NonBlocking {
 
     @Override
     public boolean handle(Request request, Response response, Callback callback) {
-        Thread thread = Thread.ofVirtual().name("http-request").unstarted(() -> converse(request, response, callback));
+        Conversation conversation = new Conversation(request, response, callback);
+        Thread thread = conversation.thread;
         if (!running.enter(thread)) {
             Response.writeError(request, response, callback, HttpStatus.SERVICE_UNAVAILABLE_503, "shutting down");
             return true;
@@ -33,15 +40,39 @@ final class EndpointHandler extends Handler.Abstract.NonBlocking {
         // A watch may be silent for longer than any connection: only reads and writes may run into the timeout.
         request.addIdleTimeoutListener(timeout -> false);
         request.addFailureListener(gone -> thread.interrupt());
+        Request.addCompletionListener(request, conversation);
         thread.start();
         return true;
     }
 
-    private void converse(Request request, Response response, Callback callback) {
-        try {
-            answer(request, response, callback);
-        } finally {
-            running.leave(Thread.currentThread());
+    /** A request, which counts as running until its thread has ended and its response has been sent. */
+    private final class Conversation implements Runnable, Consumer<Throwable> {
+        private final Request request;
+        private final Response response;
+        private final Callback callback;
+        private final Thread thread = threads.newThread(this);
+        private final AtomicBoolean isHalfDone = new AtomicBoolean();
+
+        Conversation(Request request, Response response, Callback callback) {
+            this.request = request;
+            this.response = response;
+            this.callback = callback;
+        }
+
+        @Override
+        public void run() {
+            try {
+                answer(request, response, callback);
+            } finally {
+                accept(null);
+            }
+        }
+
+        @Override
+        public void accept(@Nullable Throwable failure) {
+            if (isHalfDone.getAndSet(true)) {
+                running.leave(thread);
+            }
         }
     }
 

@@ -1,14 +1,14 @@
 package io.kvorum.http;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 
 /** HTTP header fields in the order they were added; names are case-insensitive. One thread at a time. */
 public final class Headers {
-    private record Field(String lowerName, String name, String value) {}
+    private record Field(String name, String value) {}
 
     private final List<Field> fields = new ArrayList<>();
 
@@ -19,26 +19,33 @@ public final class Headers {
     }
 
     public Optional<String> first(String name) {
-        String wanted = name.toLowerCase(Locale.ROOT);
-        return fields.stream()
-                .filter(field -> field.lowerName.equals(wanted))
-                .map(Field::value)
-                .findFirst();
+        for (int i = 0; i < fields.size(); i++) {
+            if (isNamed(i, name)) {
+                return Optional.of(fields.get(i).value);
+            }
+        }
+        return Optional.empty();
     }
 
     public List<String> all(String name) {
-        String wanted = name.toLowerCase(Locale.ROOT);
-        return fields.stream()
-                .filter(field -> field.lowerName.equals(wanted))
-                .map(Field::value)
-                .toList();
+        List<String> values = new ArrayList<>(0);
+        for (int i = 0; i < fields.size(); i++) {
+            if (isNamed(i, name)) {
+                values.add(fields.get(i).value);
+            }
+        }
+        return Collections.unmodifiableList(values);
+    }
+
+    private boolean isNamed(int index, String name) {
+        return fields.get(index).name.equalsIgnoreCase(name);
     }
 
     public Headers add(String name, String value) {
         if (value.indexOf('\n') >= 0 || value.indexOf('\r') >= 0) {
             throw new IllegalArgumentException("header " + name + " must not hold a line break");
         }
-        fields.add(new Field(name.toLowerCase(Locale.ROOT), name, value));
+        fields.add(new Field(name, value));
         return this;
     }
 
@@ -49,12 +56,17 @@ public final class Headers {
     }
 
     public Headers remove(String name) {
-        String unwanted = name.toLowerCase(Locale.ROOT);
-        fields.removeIf(field -> field.lowerName.equals(unwanted));
+        for (int i = fields.size() - 1; i >= 0; i--) {
+            if (isNamed(i, name)) {
+                fields.remove(i);
+            }
+        }
         return this;
     }
 
     public void forEach(BiConsumer<String, String> action) {
-        fields.forEach(field -> action.accept(field.name, field.value));
+        for (Field field : fields) {
+            action.accept(field.name, field.value);
+        }
     }
 }

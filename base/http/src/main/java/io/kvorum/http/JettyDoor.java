@@ -15,7 +15,8 @@ import org.eclipse.jetty.http.UriCompliance;
 import org.eclipse.jetty.http2.HTTP2Cipher;
 import org.eclipse.jetty.http2.server.HTTP2ServerConnectionFactory;
 import org.eclipse.jetty.io.Content;
-import org.eclipse.jetty.io.WindowRateControl;
+import org.eclipse.jetty.io.EndPoint;
+import org.eclipse.jetty.io.RateControl;
 import org.eclipse.jetty.server.ConnectionFactory;
 import org.eclipse.jetty.server.HttpConfiguration;
 import org.eclipse.jetty.server.NetworkConnectionLimit;
@@ -37,8 +38,6 @@ final class JettyDoor {
     private static final Logger log = LoggerFactory.getLogger(JettyDoor.class);
     /** A client of the API keeps one connection with a stream per watch: upstream's 250 is small for dashboards. */
     private static final int MAX_STREAMS = 1000;
-    /** Pings, resets and settings a second; an informer that drops all watches at once sends hundreds of resets. */
-    private static final int MAX_CONTROL_FRAMES_PER_SECOND = 2000;
 
     private static final int RESPONSE_HEADER_BYTES = 32 * 1024;
     private static final Duration LAST_WORDS = Duration.ofSeconds(2);
@@ -149,10 +148,15 @@ final class JettyDoor {
         HTTP2ServerConnectionFactory http2 = new HTTP2ServerConnectionFactory(http);
         http2.setMaxConcurrentStreams(MAX_STREAMS);
         http2.setStreamIdleTimeout(0);
-        http2.setRateControlFactory(new WindowRateControl.Factory(MAX_CONTROL_FRAMES_PER_SECOND));
+        http2.setRateControlFactory(new RateControl.Factory() {
+            @Override
+            public RateControl newRateControl(EndPoint endPoint) {
+                return new FrameRateLimit(() -> endPoint.getConnection().getBytesOut());
+            }
+        });
         ALPNServerConnectionFactory alpn = new ALPNServerConnectionFactory("h2", "http/1.1");
         alpn.setDefaultProtocol("http/1.1");
-        SslConnectionFactory ssl = new SslConnectionFactory(sslFactory(tls), alpn.getProtocol());
+        SslConnectionFactory ssl = new CoalescingTls(sslFactory(tls), alpn.getProtocol());
         return new ConnectionFactory[] {ssl, alpn, http2, new PromptChunks(http)};
     }
 

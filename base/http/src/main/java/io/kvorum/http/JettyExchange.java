@@ -8,6 +8,7 @@ import java.net.SocketAddress;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.zip.GZIPOutputStream;
 import org.eclipse.jetty.http.HttpStatus;
 import org.eclipse.jetty.http.HttpVersion;
@@ -31,6 +32,7 @@ final class JettyExchange implements Exchange {
     private final Headers requestHeaders = new Headers();
     private final Headers responseHeaders = new Headers();
     private @Nullable InputStream body;
+    private @Nullable ResponseBody plain;
     private @Nullable OutputStream output;
     private boolean isUpgraded;
 
@@ -118,7 +120,7 @@ final class JettyExchange implements Exchange {
             responseHeaders.add("Vary", "Accept-Encoding");
         }
         sendHeaders(status);
-        OutputStream plain = new ResponseBody(response, callback);
+        plain = new ResponseBody(response, callback);
         output = compresses ? new GZIPOutputStream(plain, GZIP_BUFFER_BYTES, true) : plain;
         return output;
     }
@@ -161,10 +163,10 @@ final class JettyExchange implements Exchange {
         if (isUpgraded) {
             return;
         }
-        if (output == null) {
+        if (plain == null) {
             Response.writeError(request, response, callback, status, cause.getMessage());
         } else {
-            callback.failed(cause);
+            plain.abort(cause);
         }
     }
 
@@ -174,16 +176,13 @@ final class JettyExchange implements Exchange {
     }
 
     private boolean isWorthCompressing() {
-        boolean isAccepted = requestHeaders.all("Accept-Encoding").stream()
-                .anyMatch(value -> value.toLowerCase(Locale.ROOT).contains("gzip"));
-        return isAccepted
+        Optional<String> length = responseHeaders.first("Content-Length");
+        return length.isPresent()
+                && Long.parseLong(length.get()) > config.compressAboveBytes()
                 && !method().equals("HEAD")
                 && responseHeaders.first("Content-Encoding").isEmpty()
-                && responseHeaders
-                        .first("Content-Length")
-                        .map(Long::parseLong)
-                        .filter(length -> length > config.compressAboveBytes())
-                        .isPresent();
+                && requestHeaders.all("Accept-Encoding").stream()
+                        .anyMatch(value -> value.toLowerCase(Locale.ROOT).contains("gzip"));
     }
 
     private static String orEmpty(@Nullable String text) {

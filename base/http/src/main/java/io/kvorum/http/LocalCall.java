@@ -1,5 +1,6 @@
 package io.kvorum.http;
 
+import io.kvorum.model.LazyTimer;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
@@ -7,7 +8,6 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 
@@ -26,6 +26,7 @@ public final class LocalCall {
     private final Endpoint endpoint;
     private final Supplier<List<X509Certificate>> identity;
     private final Duration answerDeadline;
+    private final LazyTimer timer = new LazyTimer();
 
     private LocalCall(Endpoint endpoint, Supplier<List<X509Certificate>> identity, Duration answerDeadline) {
         this.endpoint = endpoint;
@@ -59,7 +60,7 @@ public final class LocalCall {
                 new LocalExchange(method, rawPathAndQuery, Headers.copyOf(headers), body, identity.get());
         exchange.start(endpoint);
         try {
-            return exchange.answer().get(answerDeadline.toNanos(), TimeUnit.NANOSECONDS);
+            return timer.await(exchange.answer(), answerDeadline);
         } catch (InterruptedException e) {
             exchange.cancel();
             Thread.currentThread().interrupt();

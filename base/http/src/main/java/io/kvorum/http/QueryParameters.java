@@ -35,13 +35,18 @@ public final class QueryParameters {
     }
 
     public Optional<String> first(String name) {
-        return parameters.stream()
-                .filter(parameter -> parameter.name.equals(name))
-                .map(Parameter::value)
-                .findFirst();
+        for (int i = 0; i < parameters.size(); i++) {
+            if (parameters.get(i).name.equals(name)) {
+                return Optional.of(parameters.get(i).value);
+            }
+        }
+        return Optional.empty();
     }
 
     public List<String> all(String name) {
+        if (parameters.isEmpty()) {
+            return List.of();
+        }
         return parameters.stream()
                 .filter(parameter -> parameter.name.equals(name))
                 .map(Parameter::value)

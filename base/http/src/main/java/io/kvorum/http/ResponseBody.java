@@ -1,14 +1,21 @@
 package io.kvorum.http;
 
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.Objects;
+import java.util.concurrent.ExecutionException;
 import org.eclipse.jetty.server.Response;
-import org.eclipse.jetty.util.Blocker;
 import org.eclipse.jetty.util.Callback;
+import org.eclipse.jetty.util.thread.Invocable.InvocationType;
+import org.jspecify.annotations.Nullable;
 
-/** The body of one response of Jetty, gathered into few frames; for the thread that answers. */
+/**
+ * The body of one Jetty response, buffered into few frames. A flush or close returns before the bytes are sent, and the next write to
+ * Jetty waits for them, so at most one buffer is in flight. Used by the thread that responds.
+ */
 final class ResponseBody extends OutputStream {
     private static final int BUFFER_BYTES = 16 * 1024;
 
@@ -17,6 +24,8 @@ final class ResponseBody extends OutputStream {
     private byte[] buffer = new byte[512];
     private int filled;
     private boolean isClosed;
+    private Callback.@Nullable Completable inFlight;
+    private boolean isLastSent;
 
     ResponseBody(Response response, Callback callback) {
         this.response = response;
@@ -35,10 +44,11 @@ final class ResponseBody extends OutputStream {
             throw new IOException("the response has been closed");
         }
         if (filled + length > BUFFER_BYTES) {
-            push(false);
+            flush();
         }
         if (length >= BUFFER_BYTES) {
-            send(false, ByteBuffer.wrap(source, offset, length));
+            send(ByteBuffer.wrap(source, offset, length));
+            awaitSent(); // the caller may reuse its array
         } else {
             makeRoom(filled + length);
             System.arraycopy(source, offset, buffer, filled, length);
@@ -48,9 +58,12 @@ final class ResponseBody extends OutputStream {
 
     @Override
     public void flush() throws IOException {
-        if (!isClosed) {
-            push(false);
+        if (isClosed || (filled == 0 && inFlight != null)) {
+            return;
         }
+        ByteBuffer bytes = ByteBuffer.wrap(Arrays.copyOf(buffer, filled));
+        filled = 0;
+        send(bytes);
     }
 
     @Override
@@ -59,8 +72,22 @@ final class ResponseBody extends OutputStream {
             return;
         }
         isClosed = true;
-        push(true);
-        callback.succeeded();
+        awaitSent();
+        isLastSent = true;
+        response.write(true, ByteBuffer.wrap(buffer, 0, filled), callback);
+    }
+
+    /** Resets the response after the flushed bytes have been sent. Does nothing if it is complete. */
+    void abort(Throwable cause) {
+        if (isLastSent) {
+            return;
+        }
+        try {
+            awaitSent();
+        } catch (IOException e) {
+            cause.addSuppressed(e);
+        }
+        callback.failed(cause);
     }
 
     /** Grows in steps: most answers and watch events are small, and there may be a thousand watches. */
@@ -72,19 +99,23 @@ final class ResponseBody extends OutputStream {
         }
     }
 
-    private void push(boolean isLast) throws IOException {
-        ByteBuffer bytes = ByteBuffer.wrap(buffer, 0, filled);
-        filled = 0;
-        send(isLast, bytes);
+    private void send(ByteBuffer bytes) throws IOException {
+        awaitSent();
+        inFlight = new Callback.Completable(InvocationType.NON_BLOCKING);
+        response.write(false, bytes, inFlight);
     }
 
-    private void send(boolean isLast, ByteBuffer bytes) throws IOException {
-        try (Blocker.Callback written = Blocker.callback()) {
-            response.write(isLast, bytes, written);
-            written.block();
-        } catch (IOException e) {
-            // Jetty throws the same exception at the close again, and none can be suppressed by itself.
-            throw new IOException(e.getMessage(), e);
+    /** The connection's idle timeout ends the wait for a client that does not read. */
+    private void awaitSent() throws IOException {
+        try {
+            if (inFlight != null) {
+                inFlight.get();
+            }
+        } catch (ExecutionException e) {
+            throw new IOException(String.valueOf(e.getCause()), e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("interrupted while sending a response");
         }
     }
 }
