@@ -1,5 +1,7 @@
 package io.kvorum.model;
 
+import org.jspecify.annotations.Nullable;
+
 /** A key of the store; keys are ordered byte by byte, unsigned. */
 public record Key(Bytes bytes) implements Comparable<Key> {
     public Key {
@@ -20,5 +22,16 @@ public record Key(Bytes bytes) implements Comparable<Key> {
     @Override
     public String toString() {
         return bytes.toString();
+    }
+
+    // Written out, because the generated methods are slow until the JIT has fully optimized their callers.
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof Key that && bytes.equals(that.bytes);
+    }
+
+    @Override
+    public int hashCode() {
+        return bytes.hashCode();
     }
 }

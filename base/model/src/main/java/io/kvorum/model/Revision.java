@@ -1,5 +1,7 @@
 package io.kvorum.model;
 
+import org.jspecify.annotations.Nullable;
+
 /** A point in the history of the whole store; every committed change makes the next one. Zero is "before everything". */
 public record Revision(long value) implements Comparable<Revision> {
     public static final Revision ZERO = new Revision(0);
@@ -26,5 +28,16 @@ public record Revision(long value) implements Comparable<Revision> {
     @Override
     public String toString() {
         return Long.toString(value);
+    }
+
+    // Written out, because the generated methods are slow until the JIT has fully optimized their callers.
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof Revision that && value == that.value;
+    }
+
+    @Override
+    public int hashCode() {
+        return Long.hashCode(value);
     }
 }

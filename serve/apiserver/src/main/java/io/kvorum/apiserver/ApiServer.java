@@ -260,6 +260,5 @@ public final class ApiServer implements Endpoint, AutoCloseable {
         longRequests.interruptAll();
         authenticator.close();
         authorizer.close();
-        timeLimit.close();
     }
 }

@@ -26,7 +26,8 @@ import io.kvorum.http.Endpoint;
 import io.kvorum.http.Exchange;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.HexFormat;
+import java.util.Random;
+import java.util.UUID;
 import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -51,12 +52,17 @@ final class RequestPipeline implements Endpoint {
 
     private final Stages stages;
     private final LongRequests longRequests;
-    private final RandomGenerator chance;
+
+    /** Audit IDs need to be unique but not secret, so they come from a generator that is cheaper than the injected one. */
+    private final RandomGenerator ids;
+
+    private final long idMask;
 
     RequestPipeline(Stages stages, LongRequests longRequests, RandomGenerator chance) {
         this.stages = stages;
         this.longRequests = longRequests;
-        this.chance = chance;
+        this.ids = new Random(chance.nextLong());
+        this.idMask = chance.nextLong();
     }
 
     @Override
@@ -78,13 +84,15 @@ final class RequestPipeline implements Endpoint {
         } finally {
             Duration took = Duration.ofNanos(System.nanoTime() - start);
             stages.metrics().ended(request, exchange.status(), took);
-            log.atDebug()
-                    .addKeyValue("verb", request.verb())
-                    .addKeyValue("path", request.path())
-                    .addKeyValue("code", exchange.status())
-                    .addKeyValue("took", took)
-                    .addKeyValue("from", exchange.remoteAddress())
-                    .log("request answered");
+            if (log.isDebugEnabled()) {
+                log.atDebug()
+                        .addKeyValue("verb", request.verb())
+                        .addKeyValue("path", request.path())
+                        .addKeyValue("code", exchange.status())
+                        .addKeyValue("took", took)
+                        .addKeyValue("from", exchange.remoteAddress())
+                        .log("request answered");
+            }
         }
     }
 
@@ -179,15 +187,7 @@ final class RequestPipeline implements Endpoint {
     }
 
     private String newId() {
-        byte[] id = new byte[16];
-        chance.nextBytes(id);
-        String hex = HexFormat.of().formatHex(id);
-        return "%s-%s-4%s-a%s-%s"
-                .formatted(
-                        hex.substring(0, 8),
-                        hex.substring(8, 12),
-                        hex.substring(13, 16),
-                        hex.substring(17, 20),
-                        hex.substring(20));
+        long high = ((ids.nextLong() ^ idMask) & ~0xf000L) | 0x4000L;
+        return new UUID(high, (ids.nextLong() >>> 2) | Long.MIN_VALUE).toString();
     }
 }

@@ -6,6 +6,7 @@ import io.kvorum.apimachinery.type.ResourceType;
 import io.kvorum.kinds.Kind;
 import io.kvorum.kinds.VersionConversion;
 import io.kvorum.model.Bytes;
+import io.kvorum.model.JsonSpans;
 import io.kvorum.model.Revision;
 import io.kvorum.registry.cache.StoredObject;
 import java.io.IOException;
@@ -15,6 +16,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonParser;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -35,6 +37,8 @@ public final class ObjectFormat {
     private static final JsonMapper JSON = new JsonMapper();
 
     private static final byte[] ITEM_HEAD = "{\"metadata\":{".getBytes(StandardCharsets.US_ASCII);
+
+    private static final Bytes CLOSING_BRACE = Bytes.utf8("}");
 
     /** Of what one program has converted to one version. */
     private static final long KEPT_BYTES = 4 << 20;
@@ -95,6 +99,19 @@ public final class ObjectFormat {
         shown.put("kind", type.kind()).put("apiVersion", type.groupVersion().apiVersion());
         shown.set("metadata", storedMetadata(object.value()));
         return at(object.revision(), shown);
+    }
+
+    /** The object as a PartialObjectMetadata in JSON, cut from the stored bytes; null if they have to be converted. */
+    public @Nullable Bytes partialMetadata(StoredObject object, String metaVersion) {
+        if (!object.value().startsWith(head) || object.revision().value() == 0) {
+            return null;
+        }
+        int end = JsonSpans.end(object.value().toByteArray(), head.length() - 1);
+        String start = "{\"kind\":\"PartialObjectMetadata\",\"apiVersion\":\"meta.k8s.io/" + metaVersion
+                + "\",\"metadata\":{\"resourceVersion\":\"" + object.revision() + "\",";
+        return Bytes.utf8(start)
+                .concat(object.value().slice(head.length(), end))
+                .concat(CLOSING_BRACE);
     }
 
     /** Parses no further than the end of the metadata, which precedes the data. */
@@ -249,9 +266,26 @@ public final class ObjectFormat {
         throw ApiException.internal("a stored value is not a JSON object");
     }
 
-    /** Whether two stored forms say the same, whatever the order of their fields. */
-    static boolean isSame(Bytes one, Bytes other) {
-        return one.equals(other) || parse(one).equals(parse(other));
+    /**
+     * Whether two stored forms are equal but for the order of their fields. Parses them only if that is likely.
+     *
+     * @param mayBeSame false if the objects differed before they were normalized for storage
+     */
+    static boolean isSame(Bytes one, Bytes other, boolean mayBeSame) {
+        return one.equals(other)
+                || ((mayBeSame || isPermutation(one, other)) && parse(one).equals(parse(other)));
+    }
+
+    /** May also be true for bytes that are no permutation. */
+    private static boolean isPermutation(Bytes one, Bytes other) {
+        if (one.length() != other.length()) {
+            return false;
+        }
+        long difference = 0;
+        for (int i = 0; i < one.length(); i++) {
+            difference += one.at(i) * one.at(i) - other.at(i) * other.at(i);
+        }
+        return difference == 0;
     }
 
     public ResourceType type() {

@@ -1,5 +1,6 @@
 package io.kvorum.registry;
 
+import io.kvorum.apimachinery.selector.Selection;
 import io.kvorum.apimachinery.status.ApiException;
 import io.kvorum.apimachinery.status.ApiStatus;
 import io.kvorum.apimachinery.status.ApiStatus.Cause;
@@ -23,6 +24,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -71,6 +73,10 @@ final class ObjectReader {
             cache.await(revision(resourceVersion), PATIENCE);
         }
         try {
+            StoredObject cached = cache.findCurrent(path.key());
+            if (cached != null) {
+                return new LookupResult(Optional.of(cached), staleSince);
+            }
             var one = new Operation.Range(KeyRange.single(path.key()));
             List<KeyValue> items =
                     store.range(one, Consistency.SERIALIZABLE).answer().items();
@@ -115,7 +121,7 @@ final class ObjectReader {
             return nextPage(type, options, ContinueToken.parse(options.continuation()));
         }
         String version = options.resourceVersion();
-        if (!VERSION.matcher(version).matches()) {
+        if (!version.equals("0") && !VERSION.matcher(version).matches()) {
             throw ApiException.badRequest("invalid resource version: \"%s\" is not a number".formatted(version));
         }
         boolean isAnything =
@@ -198,6 +204,14 @@ final class ObjectReader {
         return KeyRange.prefix(Key.of(prefix));
     }
 
+    /** One key, if the selection names one object. */
+    private static KeyRange range(ResourceType type, String namespace, Selection selection) {
+        Optional<String> name = selection.fields().isEverything() ? Optional.empty() : selection.name();
+        return name.isPresent() && !name.get().isEmpty() && type.isNamespaced() != namespace.isEmpty()
+                ? KeyRange.single(Key.of(type.storageKey(namespace, name.get())))
+                : range(type, namespace);
+    }
+
     private ObjectList fromCache(ResourceType type, ListOptions options, @Nullable Instant staleSince) {
         return fromSnapshot(
                 type,
@@ -214,7 +228,9 @@ final class ObjectReader {
             Bytes start,
             @Nullable Instant staleSince) {
         KeyRange range = range(type, options.namespace());
-        KeyRange rest = new KeyRange(start, range.end());
+        KeyRange rest = start.equals(range.start())
+                ? range(type, options.namespace(), options.selection())
+                : new KeyRange(start, range.end());
         ObjectSnapshot.Page page = snapshot.select(rest, options.selection(), options.limit());
         if (staleSince != null) {
             page.items().requireReadable();
@@ -314,7 +330,7 @@ final class ObjectReader {
     }
 
     ObjectWatch watch(ResourceType type, WatchOptions options) {
-        KeyRange range = range(type, options.namespace());
+        KeyRange range = range(type, options.namespace(), options.selection());
         String version = options.resourceVersion();
         boolean isOpen = version.isEmpty() || version.equals("0");
         if (version.isEmpty()) {

@@ -2,6 +2,7 @@ package io.kvorum.registry;
 
 import io.kvorum.apimachinery.apply.StatusMetadata;
 import io.kvorum.apimachinery.codec.EquivalentValues;
+import io.kvorum.apimachinery.patch.SameValue;
 import io.kvorum.apimachinery.status.ApiException;
 import io.kvorum.apimachinery.status.ApiStatus;
 import io.kvorum.apimachinery.status.ApiStatus.Cause;
@@ -110,7 +111,9 @@ final class ObjectWriter {
     /** Only a dry run accepts a resourceVersion in a new object, and returns it. */
     private static Revision givenRevision(ObjectNode object, WriteOptions options) {
         String version = Metadata.of(object).resourceVersion();
-        Revision given = version.matches("\\d{1,18}") ? new Revision(Long.parseLong(version)) : Revision.ZERO;
+        Revision given = !version.isEmpty() && version.matches("\\d{1,18}")
+                ? new Revision(Long.parseLong(version))
+                : Revision.ZERO;
         if (!options.isDryRun() && !given.equals(Revision.ZERO)) {
             throw ApiException.unclassified("resourceVersion should not be set on objects to be created");
         }
@@ -287,7 +290,7 @@ final class ObjectWriter {
         }
         Reservation reservation = part == Part.OBJECT ? reserve(kind, next, old) : Reservation.NONE;
         Bytes value = format.encode(next);
-        if (reservation.isNone() && ObjectFormat.isSame(value, current.value())) {
+        if (reservation.isNone() && ObjectFormat.isSame(value, current.value(), SameValue.of(next, old))) {
             return new Step(next, old, current, null);
         }
         options.gate().checkSize(value.length(), current.value().length());

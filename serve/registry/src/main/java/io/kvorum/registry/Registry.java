@@ -72,7 +72,7 @@ public final class Registry implements AutoCloseable {
         this.ownership = new FieldOwnership(kinds);
         this.clock = clock;
         this.serviceRanges = configuration.serviceRanges();
-        Transactions transactions = new Transactions(store, configuration.seal());
+        Transactions transactions = new Transactions(store, cache, configuration.seal());
         ResourceQuotas quotas =
                 new ResourceQuotas(kinds, this::format, reader, transactions, configuration.seal(), clock);
         this.quotaUpkeep = new QuotaUpkeep(quotas);
@@ -115,6 +115,11 @@ public final class Registry implements AutoCloseable {
     /** The size of each resource that has been read. */
     public List<ResourceUsage> usage() {
         return cache.usage();
+    }
+
+    /** The estimated heap for the objects of all resources that have been read. */
+    public long heapBytes() {
+        return cache.heapBytes();
     }
 
     /** The three largest resources by a measure, for messages. */

@@ -10,6 +10,7 @@ import io.kvorum.mvcc.KeyValue;
 import io.kvorum.mvcc.Operation;
 import io.kvorum.registry.ValueSeal.Sealed;
 import io.kvorum.registry.cache.StoredObject;
+import io.kvorum.registry.cache.WatchCache;
 import io.kvorum.store.Consistency;
 import io.kvorum.store.Fence;
 import io.kvorum.store.Store;
@@ -24,9 +25,11 @@ final class Transactions {
     private static final int SEAL_TRIES = 10;
 
     private final Store store;
+    private final WatchCache cache;
     private final ValueSeal seal;
 
-    Transactions(Store store, ValueSeal seal) {
+    Transactions(Store store, WatchCache cache, ValueSeal seal) {
+        this.cache = cache;
         this.store = store;
         this.seal = seal;
     }
@@ -53,6 +56,10 @@ final class Transactions {
 
     @Nullable
     StoredObject read(Key key, Consistency consistency) {
+        StoredObject cached = consistency == Consistency.SERIALIZABLE ? cache.findCurrent(key) : null;
+        if (cached != null) {
+            return cached;
+        }
         List<KeyValue> items = store.range(new Operation.Range(KeyRange.single(key)), consistency)
                 .answer()
                 .items();

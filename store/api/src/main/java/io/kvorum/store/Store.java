@@ -1,5 +1,6 @@
 package io.kvorum.store;
 
+import io.kvorum.model.Key;
 import io.kvorum.model.KeyRange;
 import io.kvorum.model.Revision;
 import io.kvorum.mvcc.Answer;
@@ -71,6 +72,14 @@ public interface Store extends AutoCloseable {
      * @throws StoreException.NoQuorum also when patience is over and no leader is known
      */
     Revision readBarrier(Duration patience);
+
+    /**
+     * Whether a serializable read would find the key as it was written at this revision. False also if the store would have to read
+     * to know.
+     */
+    default boolean isCurrent(Key key, Revision modified) {
+        return false;
+    }
 
     StoreStatus status();
 

@@ -1,6 +1,7 @@
 package io.kvorum.engine;
 
 import io.kvorum.backend.BackendException;
+import io.kvorum.model.Key;
 import io.kvorum.model.KeyRange;
 import io.kvorum.model.Revision;
 import io.kvorum.mvcc.Answer;
@@ -248,6 +249,14 @@ public final class EmbeddedStore implements Store {
                         Consistency.SERIALIZABLE,
                         (revision, reader, state) -> reader.page(range, revision, limit, state))
                 .result();
+    }
+
+    @Override
+    public boolean isCurrent(Key key, Revision modified) {
+        health.refuseReadsIfStopped();
+        quota.refuseWhenCorrupt();
+        Replica replica = currentReplica.get();
+        return replica.reader().isModifiedAt(key, modified, replica.newest());
     }
 
     /** Reads at one revision. */

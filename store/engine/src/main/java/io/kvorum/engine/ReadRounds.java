@@ -1,5 +1,6 @@
 package io.kvorum.engine;
 
+import io.kvorum.model.LazyTimer;
 import io.kvorum.raft.LogUnavailable;
 import io.kvorum.raft.ReplicatedLog;
 import io.kvorum.store.StoreException;
@@ -7,7 +8,6 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +29,7 @@ final class ReadRounds {
     private final Quorum quorum;
     private final Duration deadline;
     private CompletableFuture<Outcome> gathering = new CompletableFuture<>();
+    private final LazyTimer timer = new LazyTimer();
     private boolean isEmpty = true;
     private boolean isRunning;
 
@@ -51,7 +52,7 @@ final class ReadRounds {
 
     /** Returns when this replica has every write acknowledged before the call. */
     void await() {
-        judge(outcome(join(), deadline.multipliedBy(2)));
+        judge(outcome(join(), deadline.plus(deadline)));
     }
 
     /**
@@ -61,7 +62,7 @@ final class ReadRounds {
     void await(Duration patience, BooleanSupplier isLeaderless) {
         CompletableFuture<Outcome> mine = join();
         Optional<Outcome> outcome = outcome(mine, patience);
-        for (long looks = deadline.multipliedBy(2).dividedBy(LOOK); looks > 0 && outcome.isEmpty(); looks--) {
+        for (long looks = 2 * deadline.toMillis() / LOOK.toMillis(); looks > 0 && outcome.isEmpty(); looks--) {
             outcome = isLeaderless.getAsBoolean() ? Optional.of(new Outcome.NoQuorum()) : outcome(mine, LOOK);
         }
         judge(outcome);
@@ -94,9 +95,9 @@ final class ReadRounds {
     }
 
     /** Empty when it is not there by then. */
-    private static Optional<Outcome> outcome(CompletableFuture<Outcome> mine, Duration patience) {
+    private Optional<Outcome> outcome(CompletableFuture<Outcome> mine, Duration patience) {
         try {
-            return Optional.of(mine.get(patience.toNanos(), TimeUnit.NANOSECONDS));
+            return Optional.of(timer.await(mine, patience));
         } catch (TimeoutException e) {
             return Optional.empty();
         } catch (ExecutionException e) {

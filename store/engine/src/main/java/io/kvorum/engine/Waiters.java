@@ -1,6 +1,7 @@
 package io.kvorum.engine;
 
 import io.kvorum.model.Bytes;
+import io.kvorum.model.LazyTimer;
 import io.kvorum.raft.Proposal;
 import io.kvorum.store.StoreException;
 import java.time.Duration;
@@ -24,6 +25,7 @@ final class Waiters {
     private final AtomicInteger count = new AtomicInteger();
     private final AtomicLong bytes = new AtomicLong();
     private final AtomicBoolean expiring = new AtomicBoolean();
+    private final LazyTimer timer = new LazyTimer();
     private final int mostWaiting;
     private final long mostBytes;
     private final Duration patience;
@@ -120,7 +122,7 @@ final class Waiters {
         /** Empty when there was no result in time. */
         Optional<ProposalResult> await() throws InterruptedException {
             try {
-                return Optional.of(result.get(patience.toNanos(), TimeUnit.NANOSECONDS));
+                return Optional.of(timer.await(result, patience));
             } catch (TimeoutException e) {
                 return Optional.empty();
             } catch (ExecutionException e) {

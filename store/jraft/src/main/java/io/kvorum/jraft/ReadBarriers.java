@@ -3,10 +3,10 @@ package io.kvorum.jraft;
 import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.closure.ReadIndexClosure;
+import io.kvorum.model.LazyTimer;
 import io.kvorum.raft.LogUnavailable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Learns from the leader how far every earlier acknowledged entry goes at most. Any thread. */
 final class ReadBarriers {
+    private final LazyTimer timer = new LazyTimer();
     private final Node node;
     private final LongSupplier applied;
     private final BooleanSupplier isRemoved;
@@ -38,7 +39,7 @@ final class ReadBarriers {
             var closure = new BarrierClosure();
             askHowFar(closure);
             try {
-                Barrier barrier = closure.ended.get(deadline.remaining().toNanos(), TimeUnit.NANOSECONDS);
+                Barrier barrier = timer.await(closure.ended, deadline.remaining());
                 if (barrier.status().isOk()) {
                     // the library has applied up to there; behind the machine's last entry only its own ones can stand
                     return Math.min(barrier.index(), applied.getAsLong());

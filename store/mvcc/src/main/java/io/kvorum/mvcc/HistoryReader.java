@@ -25,6 +25,13 @@ public final class HistoryReader {
         return new RangeReader(index, Records.of(state)).read(range, revision.value(), new ReadBudget());
     }
 
+    /** Whether the key exists at a revision, with the value that it got at another. Reads only the index. */
+    public boolean isModifiedAt(Key key, Revision modified, Revision revision) {
+        KeyHistory history = index.history(key);
+        int place = history.aliveAt(revision.value());
+        return place >= 0 && history.revision(place).main() == modified.value();
+    }
+
     public KeyPage page(KeyRange range, Revision revision, KeyPage.Limit limit, StoredState state) {
         return new RangeReader(index, Records.of(state)).page(range, revision.value(), limit);
     }

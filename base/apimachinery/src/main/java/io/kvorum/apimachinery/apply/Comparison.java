@@ -79,14 +79,18 @@ record Comparison(FieldSet changed, FieldSet removed) {
     }
 
     private void objects(JsonNode old, JsonNode now, Shape shape) {
-        Set<String> names = new LinkedHashSet<>(old.propertyNames());
-        names.addAll(now.propertyNames());
-        for (String name : names) {
-            JsonNode before = old.get(name);
-            JsonNode after = now.get(name);
-
-            if (before == null || !before.equals(after)) {
-                below(Element.field(name)).compare(before, after, shape.field(name));
+        for (Map.Entry<String, JsonNode> field : now.properties()) {
+            JsonNode before = old.get(field.getKey());
+            JsonNode after = field.getValue();
+            if (before == null && !after.isContainer()) {
+                changed.below(Element.field(field.getKey())).addSelf();
+            } else if (before == null || !before.equals(after)) {
+                below(Element.field(field.getKey())).compare(before, after, shape.field(field.getKey()));
+            }
+        }
+        for (Map.Entry<String, JsonNode> field : old.properties()) {
+            if (!now.has(field.getKey())) {
+                below(Element.field(field.getKey())).compare(field.getValue(), null, shape.field(field.getKey()));
             }
         }
     }

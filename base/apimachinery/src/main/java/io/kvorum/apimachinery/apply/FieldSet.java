@@ -3,6 +3,7 @@ package io.kvorum.apimachinery.apply;
 import io.kvorum.apimachinery.tree.Tree;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
@@ -39,19 +40,31 @@ final class FieldSet {
 
     ObjectNode toJson() {
         ObjectNode json = Tree.object();
-        if (holdsSelf && !children.values().stream().allMatch(FieldSet::isEmpty)) {
+        if (holdsSelf && hasChildren()) {
             json.putObject(SELF);
         }
-        children.forEach((element, child) -> {
-            if (!child.isEmpty()) {
-                json.set(element, child.toJson());
+        for (Map.Entry<String, FieldSet> child : children.entrySet()) {
+            if (!child.getValue().isEmpty()) {
+                json.set(child.getKey(), child.getValue().toJson());
             }
-        });
+        }
         return json;
     }
 
     boolean isEmpty() {
-        return !holdsSelf && children.values().stream().allMatch(FieldSet::isEmpty);
+        return !holdsSelf && !hasChildren();
+    }
+
+    private boolean hasChildren() {
+        if (children.isEmpty()) {
+            return false;
+        }
+        for (FieldSet child : children.values()) {
+            if (!child.isEmpty()) {
+                return true;
+            }
+        }
+        return false;
     }
 
     boolean holdsSelf() {

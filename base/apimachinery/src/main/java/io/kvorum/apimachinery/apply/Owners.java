@@ -19,6 +19,12 @@ final class Owners {
 
     private static final String OLDEST = "ancient-changes";
 
+    private static final Comparator<Entry> ORDER = Comparator.comparing((Entry entry) -> !entry.isApply())
+            .thenComparing(Entry::time)
+            .thenComparing(Entry::manager)
+            .thenComparing(Entry::apiVersion)
+            .thenComparing(Entry::subresource);
+
     /** @param time empty where unknown */
     record Entry(
             String manager, String operation, String apiVersion, String subresource, String time, FieldSet fields) {
@@ -93,6 +99,9 @@ final class Owners {
 
     /** Folds the oldest updates beyond the limit. */
     private void fold() {
+        if (entries.size() <= MAX_UPDATES) {
+            return;
+        }
         List<Entry> updates = entries.stream()
                 .filter(entry -> !entry.isApply())
                 .sorted(Comparator.comparing((Entry entry) -> !entry.manager().equals(OLDEST))
@@ -115,11 +124,7 @@ final class Owners {
     ArrayNode toJson() {
         entries.removeIf(entry -> entry.fields().isEmpty());
         fold();
-        entries.sort(Comparator.comparing((Entry entry) -> !entry.isApply())
-                .thenComparing(Entry::time)
-                .thenComparing(Entry::manager)
-                .thenComparing(Entry::apiVersion)
-                .thenComparing(Entry::subresource));
+        entries.sort(ORDER);
         ArrayNode json = Tree.array();
         for (Entry entry : entries) {
             ObjectNode node = json.addObject();

@@ -40,7 +40,8 @@ record Shape(Catalogue catalogue, FieldType type, @Nullable String mapType, bool
     }
 
     private Optional<Field> declared(String name) {
-        return schema().flatMap(schema -> schema.field(name));
+        Optional<ObjectSchema> schema = schema();
+        return schema.isEmpty() ? Optional.empty() : schema.get().field(name);
     }
 
     private Optional<ObjectSchema> schema() {
@@ -73,9 +74,10 @@ record Shape(Catalogue catalogue, FieldType type, @Nullable String mapType, bool
     }
 
     Shape field(String name) {
-        return declared(name)
-                .map(field -> child(field.type(), field.traits().mapType()))
-                .orElseGet(() -> child(type instanceof MapOf map ? map.value() : new FieldType.Free(), null));
+        Field field = declared(name).orElse(null);
+        return field == null
+                ? child(type instanceof MapOf map ? map.value() : new FieldType.Free(), null)
+                : child(field.type(), field.traits().mapType());
     }
 
     /** Whether the list here is owned element by element. */

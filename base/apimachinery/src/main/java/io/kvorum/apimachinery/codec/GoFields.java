@@ -29,7 +29,7 @@ final class GoFields {
     record Field(String name, FieldType type, boolean isPointer, boolean isAlwaysWritten) {}
 
     /** The fields of one type. */
-    record Struct(String name, Map<String, Field> fields, List<Field> alwaysWritten) {}
+    record Struct(String name, Map<String, Field> fields, List<Field> alwaysWritten, List<String> alwaysWrittenNames) {}
 
     private final Catalogue catalogue;
     private final Map<String, String> lines = read();
@@ -75,7 +75,11 @@ final class GoFields {
                 alwaysWritten.add(field);
             }
         }
-        return new Struct(schema.name(), fields, List.copyOf(alwaysWritten));
+        return new Struct(
+                schema.name(),
+                fields,
+                List.copyOf(alwaysWritten),
+                alwaysWritten.stream().map(Field::name).toList());
     }
 
     private static Map<String, String> read() {

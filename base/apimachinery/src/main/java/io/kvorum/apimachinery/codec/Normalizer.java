@@ -45,9 +45,7 @@ public final class Normalizer {
     /** The names of the fields that every normalized object of the type has. */
     public static List<String> alwaysWritten(String schema) {
         Struct struct = GoFields.BUILT_IN.struct(schema);
-        return struct == null
-                ? List.of()
-                : struct.alwaysWritten().stream().map(Field::name).toList();
+        return struct == null ? List.of() : struct.alwaysWrittenNames();
     }
 
     private void object(String schema, ObjectNode object) {

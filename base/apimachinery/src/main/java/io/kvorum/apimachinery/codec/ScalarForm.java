@@ -9,6 +9,7 @@ import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.math.RoundingMode;
 import java.time.Instant;
+import java.time.Month;
 import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -29,6 +30,9 @@ final class ScalarForm {
     private static final Pattern TIME = Pattern.compile("(" + SECONDS + ")(?:[.,](\\d)\\d*)?(" + OFFSET + ")");
     private static final Pattern MICRO_TIME = Pattern.compile("(" + SECONDS + ")[.,](\\d{6})(" + OFFSET + ")");
 
+    /** The layout of a canonical time, with the highest digit for each position. */
+    private static final String CANONICAL_TIME = "9999-19-39T29:59:59Z";
+
     private ScalarForm() {}
 
     static JsonNode canonical(JsonNode value, Scalar type, String struct, Step at) {
@@ -48,9 +52,11 @@ final class ScalarForm {
         return switch (type.form()) {
             case QUANTITY -> quantity(value);
             case TIME ->
-                NODES.stringNode(time(value.stringValue(), TIME)
-                        .truncatedTo(ChronoUnit.SECONDS)
-                        .toString());
+                isCanonicalTime(value.stringValue())
+                        ? value
+                        : NODES.stringNode(time(value.stringValue(), TIME)
+                                .truncatedTo(ChronoUnit.SECONDS)
+                                .toString());
             case MICRO_TIME ->
                 NODES.stringNode(
                         MICROS.format(time(value.stringValue(), MICRO_TIME).atOffset(ZoneOffset.UTC)));
@@ -120,6 +126,27 @@ final class ScalarForm {
         } catch (Quantity.Malformed e) {
             throw new TypeMismatch(e.problem());
         }
+    }
+
+    /** Recognizes nearly all times that objects have, much faster than parsing does. */
+    private static boolean isCanonicalTime(String text) {
+        if (text.length() != CANONICAL_TIME.length()) {
+            return false;
+        }
+        for (int i = 0; i < text.length(); i++) {
+            char highest = CANONICAL_TIME.charAt(i);
+            char found = text.charAt(i);
+            if (Character.isDigit(highest) ? found < '0' || found > highest : found != highest) {
+                return false;
+            }
+        }
+        int month = Integer.parseInt(text, 5, 7, 10);
+        int day = Integer.parseInt(text, 8, 10, 10);
+        return month >= 1
+                && month <= 12
+                && day >= 1
+                && day <= Month.of(month).minLength()
+                && Integer.parseInt(text, 11, 13, 10) < 24;
     }
 
     /** @param layout has groups for the time in seconds, the fraction and the offset */

@@ -32,7 +32,9 @@ public final class TreeSize {
                 add(field.getValue(), depth + 1);
             }
         } else if (node.isArray()) {
-            node.forEach(item -> add(item, depth + 1));
+            for (int i = 0; i < node.size(); i++) {
+                add(node.get(i), depth + 1);
+            }
         } else if (node.isString()) {
             chars += node.stringValue().length();
         }

@@ -94,11 +94,16 @@ public final class Selection {
         return isEverything() || matches(scan(conversion == null ? json : conversion.apply(json)));
     }
 
-    Scanned scan(Bytes json) {
+    private Scanned scan(Bytes json) {
         return scanner.scan(json.toByteArray());
     }
 
-    boolean matches(Scanned scanned) {
+    /** The value that a field selector sees for one of its fields. */
+    public String value(String field, Scanned scanned) {
+        return known.value(field, scanned.fields());
+    }
+
+    public boolean matches(Scanned scanned) {
         return labels.matches(scanned.labels()) && fields.matches(label -> known.value(label, scanned.fields()));
     }
 

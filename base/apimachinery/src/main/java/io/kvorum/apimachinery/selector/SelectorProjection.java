@@ -56,11 +56,15 @@ public final class SelectorProjection {
         return projection;
     }
 
-    /** @param namespace empty for a cluster-scoped object */
-    public static boolean matches(Selection selection, Bytes projection, String namespace, String name) {
-        ObjectScanner.Scanned scanned = selection.scan(projection);
+    /**
+     * The labels and all selectable fields of an object or its projection, for any selection that this {@link #covers}.
+     *
+     * @param namespace empty for a cluster-scoped object
+     */
+    public ObjectScanner.Scanned attributes(Bytes json, String namespace, String name) {
+        ObjectScanner.Scanned scanned = scanner.scan(json.toByteArray());
         scanned.fields().put(NAME, name);
         scanned.fields().put(NAMESPACE, namespace);
-        return selection.matches(scanned);
+        return scanned;
     }
 }

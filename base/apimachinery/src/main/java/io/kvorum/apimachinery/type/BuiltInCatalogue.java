@@ -68,6 +68,10 @@ public final class BuiltInCatalogue implements Catalogue {
 
     @Override
     public Optional<ObjectSchema> schema(String name) {
+        ObjectSchema known = schemas.get(name);
+        if (known != null) {
+            return Optional.of(known);
+        }
         if (!file.has(name)) {
             return Optional.empty();
         }

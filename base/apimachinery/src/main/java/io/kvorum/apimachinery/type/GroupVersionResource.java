@@ -1,5 +1,7 @@
 package io.kvorum.apimachinery.type;
 
+import org.jspecify.annotations.Nullable;
+
 /** Names a resource as URLs do, such as apps, v1, deployments. */
 public record GroupVersionResource(String group, String version, String resource) {
     public GroupVersion groupVersion() {
@@ -9,5 +11,19 @@ public record GroupVersionResource(String group, String version, String resource
     /** As error messages name it: {@code pods} or {@code deployments.apps}. */
     public String qualified() {
         return group.isEmpty() ? resource : resource + "." + group;
+    }
+
+    // Written out, because the generated methods are slow until the JIT has fully optimized their callers.
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof GroupVersionResource that
+                && resource.equals(that.resource)
+                && group.equals(that.group)
+                && version.equals(that.version);
+    }
+
+    @Override
+    public int hashCode() {
+        return (group.hashCode() * 31 + version.hashCode()) * 31 + resource.hashCode();
     }
 }

@@ -14,9 +14,9 @@ class SelectorProjectionTest {
                 .replace('\'', '"')));
     }
 
-    private static boolean matches(Bytes projection, String labels, String fields) {
-        return SelectorProjection.matches(
-                Selection.parse(FieldLabels.METADATA, labels, fields), projection, "shop", "a");
+    private boolean matches(Bytes projection, String labels, String fields) {
+        return Selection.parse(FieldLabels.METADATA, labels, fields)
+                .matches(projector.attributes(projection, "shop", "a"));
     }
 
     @Test

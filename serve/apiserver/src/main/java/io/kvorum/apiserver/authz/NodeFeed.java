@@ -4,6 +4,8 @@ import io.kvorum.apiserver.cluster.ClusterObjects;
 import io.kvorum.apiserver.cluster.ClusterObjects.Following;
 import io.kvorum.apiserver.cluster.Fields;
 import io.kvorum.apiserver.cluster.KnownResources;
+import io.kvorum.model.Bytes;
+import io.kvorum.model.JsonSpans;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -30,6 +32,13 @@ final class NodeFeed implements ClusterObjects.Listener, AutoCloseable {
         return podsByNode.getOrDefault(node, Map.of()).values().stream()
                 .anyMatch(pod ->
                         pod.namespace().equals(namespace) && pod.of(resource).contains(name));
+    }
+
+    /** Only pods that have a node count. */
+    @Override
+    public boolean needs(Bytes json) {
+        byte[] pod = json.toByteArray();
+        return JsonSpans.field(pod, JsonSpans.field(pod, 0, "spec"), "nodeName") != JsonSpans.NONE;
     }
 
     @Override

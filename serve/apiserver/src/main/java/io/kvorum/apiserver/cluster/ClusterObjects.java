@@ -1,11 +1,12 @@
 package io.kvorum.apiserver.cluster;
 
 import io.kvorum.apimachinery.type.GroupVersionResource;
+import io.kvorum.model.Bytes;
 import java.util.List;
 import java.util.Optional;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Reads what is stored, from this server's replica if need be; any thread. Trees belong to the caller. */
+/** Reads what is stored, from this server's replica if need be; any thread. Trees may be shared: never change one. */
 public interface ClusterObjects {
     /** @param namespace empty for a cluster-wide kind */
     Optional<ObjectNode> find(GroupVersionResource resource, String namespace, String name);
@@ -22,6 +23,11 @@ public interface ClusterObjects {
 
     /** Hears of one kind's objects; called by one thread at a time. */
     interface Listener {
+        /** Whether it needs the changes of an object with this stored JSON. Skipping one saves parsing it. */
+        default boolean needs(Bytes json) {
+            return true;
+        }
+
         /** All there are: at the start, and again whenever changes may have been missed. Each access decodes the object again. */
         void replaced(List<ObjectNode> all);
 

@@ -10,6 +10,7 @@ import io.kvorum.registry.ObjectPath;
 import io.kvorum.registry.Registry;
 import io.kvorum.registry.WatchOptions;
 import io.kvorum.registry.cache.ObjectWatch;
+import io.kvorum.registry.cache.StoredObject;
 import io.kvorum.registry.cache.WatchEvent;
 import java.time.Duration;
 import java.util.List;
@@ -27,25 +28,20 @@ public final class RegistryObjects implements ClusterObjects {
     private static final Duration PAUSE = Duration.ofSeconds(1);
 
     private final Registry registry;
+    private final ParsedObjects parsed;
 
     public RegistryObjects(Registry registry) {
         this.registry = registry;
+        this.parsed = new ParsedObjects(registry);
     }
 
     /** Reads what is at hand, without asking the other servers: the stages of a request must work without a quorum. */
     @Override
     public Optional<ObjectNode> find(GroupVersionResource resource, String namespace, String name) {
         ResourceType type = type(resource);
-        try {
-            return Optional.of(registry.tree(
-                    type,
-                    registry.get(new ObjectPath(type, namespace, name), "0").object()));
-        } catch (ApiException e) {
-            if (e.status().code() == 404) {
-                return Optional.empty();
-            }
-            throw e;
-        }
+        Optional<StoredObject> stored =
+                registry.seek(new ObjectPath(type, namespace, name), "0").object();
+        return stored.isEmpty() ? Optional.empty() : Optional.of(parsed.tree(type, stored.get()));
     }
 
     @Override
@@ -53,7 +49,7 @@ public final class RegistryObjects implements ClusterObjects {
         ResourceType type = type(resource);
         return MappedList.of(
                 registry.list(type, ListOptions.ALL.in(namespace).at("0", "")).items(),
-                object -> registry.tree(type, object));
+                object -> parsed.tree(type, object));
     }
 
     @Override
@@ -124,7 +120,11 @@ public final class RegistryObjects implements ClusterObjects {
         }
 
         private void tell(WatchEvent event) {
-            ObjectNode object = listener.outline(registry.tree(type, event.object()));
+            StoredObject stored = event.object();
+            if (!listener.needs(stored.value())) {
+                return;
+            }
+            ObjectNode object = listener.outline(registry.tree(type, stored));
             switch (event.type()) {
                 case ADDED, MODIFIED -> listener.changed(object);
                 case DELETED -> listener.removed(object);

@@ -140,7 +140,7 @@ final class Reading {
             case METADATA, METADATA_LIST ->
                 new EventEncoding.Transformed(
                         accepted.encoding(),
-                        true,
+                        accepted.metaVersion(),
                         new FormKey(call.type().id(), "metadata", accepted.metaVersion()),
                         (object, isFirst) -> MetadataOnly.of(object, accepted.metaVersion()));
             case TABLE -> {
@@ -148,7 +148,7 @@ final class Reading {
                 Layout columns = call.kind().columns();
                 yield new EventEncoding.Transformed(
                         accepted.encoding(),
-                        false,
+                        "",
                         new FormKey(call.type().id(), "table " + include, accepted.metaVersion()),
                         (object, isFirst) -> tables.ofEvent(columns, object, include, accepted.metaVersion(), isFirst));
             }

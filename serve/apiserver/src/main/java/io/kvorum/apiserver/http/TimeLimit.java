@@ -3,14 +3,13 @@ package io.kvorum.apiserver.http;
 import io.kvorum.apimachinery.status.ApiException;
 import io.kvorum.http.Exchange;
 import io.kvorum.model.GoDuration;
+import io.kvorum.model.LazyTimer;
 import java.time.Duration;
-import java.util.concurrent.ScheduledFuture;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
 
 /** Interrupts the threads of requests that take too long; any thread. */
-public final class TimeLimit implements AutoCloseable {
+public final class TimeLimit {
     private enum State {
         RUNNING,
         DONE,
@@ -18,13 +17,10 @@ public final class TimeLimit implements AutoCloseable {
     }
 
     private final Duration limit;
-    private final ScheduledThreadPoolExecutor clock;
+    private final LazyTimer timer = new LazyTimer();
 
     public TimeLimit(Duration limit) {
         this.limit = limit;
-        this.clock = new ScheduledThreadPoolExecutor(
-                1, Thread.ofPlatform().daemon().name("request-time-limit").factory());
-        clock.setRemoveOnCancelPolicy(true);
     }
 
     /** @throws ApiException 400 when the parameter {@code timeout} is no duration */
@@ -41,7 +37,7 @@ public final class TimeLimit implements AutoCloseable {
         if (LongRunning.is(request)) {
             return Running.UNLIMITED;
         }
-        return new Running(clock, wanted(exchange));
+        return new Running(timer, wanted(exchange));
     }
 
     /** A caller may ask for less than the limit by {@code timeout=10s}. */
@@ -53,26 +49,20 @@ public final class TimeLimit implements AutoCloseable {
                 .orElse(limit);
     }
 
-    @Override
-    public void close() {
-        clock.shutdownNow();
-    }
-
     /** One request's clock. */
     public static final class Running implements AutoCloseable {
         private static final Running UNLIMITED = new Running();
 
         private final AtomicReference<State> state = new AtomicReference<>(State.RUNNING);
-        private final Runnable cancel;
+        private final LazyTimer.@Nullable Timeout timeout;
 
         private Running() {
-            this.cancel = () -> {};
+            this.timeout = null;
         }
 
-        private Running(ScheduledThreadPoolExecutor clock, Duration limit) {
+        private Running(LazyTimer timer, Duration limit) {
             Thread thread = Thread.currentThread();
-            ScheduledFuture<?> alarm = clock.schedule(() -> interrupt(thread), limit.toNanos(), TimeUnit.NANOSECONDS);
-            this.cancel = () -> alarm.cancel(false);
+            this.timeout = timer.schedule(limit.toNanos(), () -> interrupt(thread));
         }
 
         public boolean isTimedOut() {
@@ -88,7 +78,9 @@ public final class TimeLimit implements AutoCloseable {
         @Override
         public void close() {
             state.compareAndSet(State.RUNNING, State.DONE);
-            cancel.run();
+            if (timeout != null) {
+                timeout.cancel();
+            }
         }
     }
 }

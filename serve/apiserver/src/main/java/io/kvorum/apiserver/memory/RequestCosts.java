@@ -2,8 +2,6 @@ package io.kvorum.apiserver.memory;
 
 import io.kvorum.apimachinery.codec.Limits;
 import io.kvorum.apimachinery.codec.TreeSize;
-import java.util.Objects;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
@@ -29,7 +27,12 @@ public final class RequestCosts {
 
     public static long ofTrees(@Nullable JsonNode object, @Nullable JsonNode old) {
         TreeSize size = new TreeSize(NO_LIMITS);
-        Stream.of(object, old).filter(Objects::nonNull).forEach(size::add);
+        if (object != null) {
+            size.add(object);
+        }
+        if (old != null) {
+            size.add(old);
+        }
         return size.values() * BYTES_PER_VALUE + size.chars() * BYTES_PER_BODY_BYTE / 2;
     }
 

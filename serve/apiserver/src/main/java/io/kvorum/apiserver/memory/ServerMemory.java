@@ -43,12 +43,7 @@ public final class ServerMemory {
         this.registry = registry;
         this.heap = heap;
         this.clock = clock;
-        this.pressure = new MemoryPressure(
-                () -> registry.usage().stream()
-                        .mapToLong(ResourceUsage::heapBytes)
-                        .sum(),
-                heap,
-                System::nanoTime);
+        this.pressure = new MemoryPressure(registry::heapBytes, heap, System::nanoTime);
         this.bodies = new RequestMemory(heap.limitBytes() / 12, RequestCosts.FREE_BODY_BYTES, Duration.ZERO);
         this.requests = new RequestMemory(
                 heap.limitBytes() / 12, RequestCosts.ofBody(RequestCosts.FREE_BODY_BYTES), REQUEST_WAIT);

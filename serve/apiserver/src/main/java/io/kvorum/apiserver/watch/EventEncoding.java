@@ -22,10 +22,15 @@ public sealed interface EventEncoding {
     /**
      * Something made of the object, such as a table.
      *
-     * @param isOfMetadata whether it is made of the object's metadata alone
+     * @param metadataVersion the version of meta.k8s.io if it is a PartialObjectMetadata, otherwise empty
      * @param key equal for watchers that get the same bytes, which are made once for all of them
      */
-    record Transformed(Encoding wire, boolean isOfMetadata, Object key, Form form) implements EventEncoding {}
+    record Transformed(Encoding wire, String metadataVersion, Object key, Form form) implements EventEncoding {
+        @Override
+        public boolean isOfMetadata() {
+            return !metadataVersion.isEmpty();
+        }
+    }
 
     /** Makes what is shown of an object. */
     @FunctionalInterface

@@ -13,6 +13,11 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** Events as lines of JSON; one thread. */
 final class JsonEvents implements EventWriter {
+    private static final Bytes ADDED = head("ADDED");
+    private static final Bytes MODIFIED = head("MODIFIED");
+    private static final Bytes DELETED = head("DELETED");
+    private static final Bytes END = Bytes.utf8("}\n");
+
     private final ObjectFormat format;
     private final EventEncoding encoding;
     private boolean isFirst = true;
@@ -36,16 +41,27 @@ final class JsonEvents implements EventWriter {
 
     @Override
     public void event(WatchEvent event, OutputStream out) throws IOException {
-        write(out, head(event.type()));
+        Bytes head = switch (event.type()) {
+            case ADDED -> ADDED;
+            case MODIFIED -> MODIFIED;
+            case DELETED -> DELETED;
+        };
+        head.writeTo(out);
         switch (encoding) {
             case EventEncoding.Plain _ -> format.write(event.object(), out);
             case EventEncoding.Transformed transformed ->
                 frame(event, transformed).writeTo(out);
         }
-        write(out, "}\n");
+        END.writeTo(out);
     }
 
     private Bytes frame(WatchEvent event, EventEncoding.Transformed transformed) {
+        Bytes metadata = transformed.isOfMetadata()
+                ? format.partialMetadata(event.object(), transformed.metadataVersion())
+                : null;
+        if (metadata != null) {
+            return metadata;
+        }
         boolean first = isFirst;
         isFirst = false;
         return event.frame(
@@ -57,12 +73,8 @@ final class JsonEvents implements EventWriter {
         return encoding.isOfMetadata() ? format.metadata(event.object()) : format.tree(event.object());
     }
 
-    private static String head(WatchEvent.Type type) {
-        return switch (type) {
-            case ADDED -> "{\"type\":\"ADDED\",\"object\":";
-            case MODIFIED -> "{\"type\":\"MODIFIED\",\"object\":";
-            case DELETED -> "{\"type\":\"DELETED\",\"object\":";
-        };
+    private static Bytes head(String type) {
+        return Bytes.utf8("{\"type\":\"" + type + "\",\"object\":");
     }
 
     @Override

@@ -180,13 +180,13 @@ public final class WatchResponder {
             if (events.isEmpty()) {
                 return;
             }
-            List<StoredObject> stored = MappedList.of(events, WatchEvent::object);
-            List<StoredObject> objects = converter == null ? stored : converter.converted(stored);
+            List<StoredObject> converted =
+                    converter == null ? null : converter.converted(MappedList.of(events, WatchEvent::object));
             for (int i = 0; i < events.size(); i++) {
                 WatchEvent event = events.get(i);
                 try (RequestMemory.Reservation reserved = terms.memory()) {
                     reserved.await(RequestCosts.ofResponse(event.length()));
-                    out.event(event.showing(objects.get(i)));
+                    out.event(event.showing(converted == null ? event.object() : converted.get(i)));
                 }
             }
         }

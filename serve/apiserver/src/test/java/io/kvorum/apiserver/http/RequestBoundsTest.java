@@ -32,19 +32,18 @@ class RequestBoundsTest {
     }
 
     private static boolean interruptedBy(Duration limit, RequestInfo request, String url) throws Exception {
-        try (TimeLimit timeLimit = new TimeLimit(limit)) {
-            Endpoint endpoint = exchange -> {
-                boolean isTimedOut;
-                try (TimeLimit.Running running = timeLimit.start(request, exchange)) {
-                    isTimedOut = waits() && running.isTimedOut();
-                }
-                Thread.interrupted();
-                exchange.respond(isTimedOut ? 504 : 200, "text/plain", new byte[0]);
-            };
-            try (var response =
-                    LocalCall.to(endpoint, List.of()).send("GET", url, new Headers(), InputStream.nullInputStream())) {
-                return response.status() == 504;
+        TimeLimit timeLimit = new TimeLimit(limit);
+        Endpoint endpoint = exchange -> {
+            boolean isTimedOut;
+            try (TimeLimit.Running running = timeLimit.start(request, exchange)) {
+                isTimedOut = waits() && running.isTimedOut();
             }
+            Thread.interrupted();
+            exchange.respond(isTimedOut ? 504 : 200, "text/plain", new byte[0]);
+        };
+        try (var response =
+                LocalCall.to(endpoint, List.of()).send("GET", url, new Headers(), InputStream.nullInputStream())) {
+            return response.status() == 504;
         }
     }
 

@@ -1,5 +1,6 @@
 package io.kvorum.registry.cache;
 
+import io.kvorum.apimachinery.codec.ObjectScanner.Scanned;
 import io.kvorum.apimachinery.selector.Selection;
 import io.kvorum.apimachinery.selector.SelectorProjection;
 import io.kvorum.model.Bytes;
@@ -20,6 +21,7 @@ public final class CachedObject {
     private final long revision;
     private final int length;
     private final int heapBytes;
+    private final boolean isAsStored;
     private volatile @Nullable Bytes value;
     private volatile @Nullable Bytes projection;
 
@@ -30,6 +32,7 @@ public final class CachedObject {
         this.revision = object.revision().value();
         this.length = object.value().length();
         this.heapBytes = HeapEstimate.of(object.value(), isDecoded);
+        this.isAsStored = object.value().equals(object.original());
         this.value = object.value();
     }
 
@@ -49,6 +52,11 @@ public final class CachedObject {
     /** The estimated heap that the object costs in the whole process, apart from its cached value. */
     int heapBytes() {
         return heapBytes;
+    }
+
+    /** False if the value was decrypted or converted. */
+    boolean isAsStored() {
+        return isAsStored;
     }
 
     int cachedBytes() {
@@ -71,14 +79,22 @@ public final class CachedObject {
         if (json != null) {
             return Optional.of(selection.matches(json));
         }
-        Bytes reduced = projection;
-        if (reduced == null || !projector.covers(selection)) {
-            return Optional.empty();
+        Scanned attributes = projector.covers(selection) ? attributes(projector, isNamespaced) : null;
+        return attributes == null ? Optional.empty() : Optional.of(selection.matches(attributes));
+    }
+
+    /** The labels and selectable fields; null when only the value in the store has them. */
+    @Nullable
+    Scanned attributes(SelectorProjection projector, boolean isNamespaced) {
+        Bytes cached = value;
+        Bytes json = cached == null ? projection : cached;
+        if (json == null) {
+            return null;
         }
         String path = key.bytes().utf8();
         int slash = path.lastIndexOf('/');
         String namespace = isNamespaced ? path.substring(path.lastIndexOf('/', slash - 1) + 1, slash) : "";
-        return Optional.of(SelectorProjection.matches(selection, reduced, namespace, path.substring(slash + 1)));
+        return projector.attributes(json, namespace, path.substring(slash + 1));
     }
 
     /** Drops the value but keeps what selectors need, unless that is large too. */

@@ -1,5 +1,6 @@
 package io.kvorum.registry.cache;
 
+import io.kvorum.apimachinery.codec.ObjectScanner.Scanned;
 import io.kvorum.apimachinery.selector.Selection;
 import io.kvorum.model.Bytes;
 import io.kvorum.model.Key;
@@ -23,6 +24,11 @@ final class Change {
     private final Revision revision;
     private final int bytes;
     private volatile @Nullable Map<Object, Bytes> frames = new ConcurrentHashMap<>(0);
+
+    private volatile @Nullable Attributes attributes;
+
+    /** The labels and selectable fields before and after the change; null where there is no object. */
+    record Attributes(@Nullable Scanned before, @Nullable Scanned after) {}
 
     /**
      * @param before null for a creation
@@ -79,14 +85,45 @@ final class Change {
     /** From now on a message is made anew for each watcher that asks for it. */
     void dropFrames() {
         frames = null;
+        attributes = null;
     }
 
-    /** What a watcher with this selection sees; null when nothing. */
+    /** Scans the objects once for all watchers. Null when a value would have to be read from the store. */
     @Nullable
-    WatchEvent seenBy(Selection selection, ObjectSource source) {
+    Attributes attributes(ObjectSource source) {
+        Attributes known = attributes;
+        if (known != null) {
+            return known;
+        }
+        Scanned old = before == null ? null : source.attributes(before);
+        Scanned now = after == null ? null : source.attributes(after);
+        if ((old == null) != (before == null) || (now == null) != (after == null)) {
+            return null;
+        }
+        known = new Attributes(old, now);
+        if (frames != null) {
+            attributes = known;
+        }
+        return known;
+    }
+
+    /**
+     * The event for a watcher with this selection; null if there is none.
+     *
+     * @param isCovered whether {@link #attributes} suffice for the selection
+     */
+    @Nullable
+    WatchEvent seenBy(Selection selection, boolean isCovered, ObjectSource source) {
         Revision previous = new Revision(revision.value() - 1);
-        CachedObject old = before != null && source.matches(before, selection, previous) ? before : null;
-        CachedObject now = after != null && source.matches(after, selection, revision) ? after : null;
+        Attributes known = isCovered && !selection.isEverything() ? attributes(source) : null;
+        boolean wasSelected = known == null
+                ? before != null && source.matches(before, selection, previous)
+                : known.before() != null && selection.matches(known.before());
+        boolean isSelected = known == null
+                ? after != null && source.matches(after, selection, revision)
+                : known.after() != null && selection.matches(known.after());
+        CachedObject old = wasSelected ? before : null;
+        CachedObject now = isSelected ? after : null;
         if (now != null) {
             WatchEvent.Type type = old == null ? WatchEvent.Type.ADDED : WatchEvent.Type.MODIFIED;
             return new WatchEvent(type, now.length(), () -> source.read(now, revision), this);

@@ -8,11 +8,11 @@ import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/** The current objects of one resource, with their sizes. Guarded by its owner; the sizes may be read by any thread. */
+/** The current objects of one resource, with their sizes. Guarded by its owner; any thread may read the sizes and call {@link #find}. */
 final class ObjectIndex {
     private final ObjectSource source;
     private final Set<Key> unreadable = new TreeSet<>();
-    private SortedTree<CachedObject> objects = SortedTree.empty();
+    private volatile SortedTree<CachedObject> objects = SortedTree.empty();
     private volatile ResourceUsage usage;
     private final AtomicLong cachedBytes = new AtomicLong();
     /** Eviction goes round the keys, so that it does not pass the evicted ones again and again. */
@@ -29,6 +29,11 @@ final class ObjectIndex {
 
     long cachedBytes() {
         return cachedBytes.get();
+    }
+
+    @Nullable
+    CachedObject find(Key key) {
+        return objects.find(key);
     }
 
     ObjectSnapshot snapshot(Revision revision) {

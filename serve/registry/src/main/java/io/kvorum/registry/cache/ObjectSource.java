@@ -1,5 +1,6 @@
 package io.kvorum.registry.cache;
 
+import io.kvorum.apimachinery.codec.ObjectScanner.Scanned;
 import io.kvorum.apimachinery.selector.FieldLabels;
 import io.kvorum.apimachinery.selector.Selection;
 import io.kvorum.apimachinery.selector.SelectorProjection;
@@ -16,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
 
 /** Turns the stored values of one resource into cache entries, and reads evicted values back from the store. Thread-safe. */
 final class ObjectSource {
@@ -49,6 +51,21 @@ final class ObjectSource {
 
     void evict(CachedObject object) {
         object.evict(projector);
+    }
+
+    /** Whether {@link #attributes} has all that the selection needs. */
+    boolean covers(Selection selection) {
+        return projector.covers(selection);
+    }
+
+    /** Null when they would have to be read from the store, or cannot be decoded. */
+    @Nullable
+    Scanned attributes(CachedObject object) {
+        try {
+            return object.attributes(projector, isNamespaced);
+        } catch (JacksonException e) {
+            return null;
+        }
     }
 
     /** @param at a revision at which the entry was current */

@@ -17,6 +17,8 @@ public final class ObjectWatch {
     private final ResourceCache cache;
     private final KeyRange range;
     private final Selection selection;
+    private final boolean isCovered;
+    private final ParkedWatchers.Watcher watcher;
     private final long epoch;
     private @Nullable ObjectSnapshot initial;
     private long position;
@@ -28,6 +30,8 @@ public final class ObjectWatch {
         this.cache = cache;
         this.range = range;
         this.selection = selection;
+        this.isCovered = cache.source().covers(selection);
+        this.watcher = new ParkedWatchers.Watcher(range, selection, isCovered);
         this.epoch = cursor.epoch();
         this.position = cursor.position();
         this.initial = cursor.initial();
@@ -60,8 +64,8 @@ public final class ObjectWatch {
     public List<WatchEvent> next(Duration patience) throws InterruptedException {
         long deadline = System.nanoTime() + patience.toNanos();
         while (true) {
-            Duration left = Duration.ofNanos(Math.max(0, deadline - System.nanoTime()));
-            ResourceCache.Reading reading = cache.read(epoch, position, left, owner::upTo, MOST_AT_ONCE);
+            position = cache.await(watcher, epoch, position, deadline - System.nanoTime());
+            ResourceCache.Reading reading = cache.read(epoch, position, owner.upTo(), MOST_AT_ONCE);
             position = reading.position();
             List<WatchEvent> seen = seen(reading.changes());
             delivered = delivered.isBefore(reading.upTo()) ? reading.upTo() : delivered;
@@ -75,7 +79,7 @@ public final class ObjectWatch {
         List<WatchEvent> events = new ArrayList<>(changes.size());
         for (Change change : changes) {
             if (range.contains(change.key())) {
-                WatchEvent event = change.seenBy(selection, cache.source());
+                WatchEvent event = change.seenBy(selection, isCovered, cache.source());
                 if (event != null) {
                     events.add(event);
                 }

@@ -4,6 +4,7 @@ import io.kvorum.apimachinery.status.ApiException;
 import io.kvorum.apimachinery.type.ResourceType;
 import io.kvorum.model.Key;
 import io.kvorum.model.KeyRange;
+import io.kvorum.model.LazyTimer;
 import io.kvorum.model.Revision;
 import io.kvorum.mvcc.Event;
 import java.time.Duration;
@@ -13,6 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -52,6 +54,8 @@ final class ResourceCache {
     private final ObjectSource source;
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition changed = lock.newCondition();
+    private final LazyTimer timer;
+    private final ParkedWatchers parked;
     private final List<Update> aside = new ArrayList<>();
     private final Deque<PagedSnapshot> paged = new ConcurrentLinkedDeque<>();
     private Phase phase = Phase.EMPTY;
@@ -64,7 +68,9 @@ final class ResourceCache {
     private ChangeRing ring;
     private Revision newest = Revision.ZERO;
 
-    ResourceCache(ResourceType type, long ringBytes, ObjectSource source) {
+    ResourceCache(ResourceType type, long ringBytes, ObjectSource source, LazyTimer timer) {
+        this.timer = timer;
+        this.parked = new ParkedWatchers(source);
         this.resource = type.id().qualified();
         this.range = KeyRange.prefix(Key.of(type.storagePrefix()));
         this.ringBytes = ringBytes;
@@ -89,7 +95,7 @@ final class ResourceCache {
         return locked(() -> {
             phase = Phase.LOADING;
             aside.clear();
-            epoch++;
+            nextEpoch();
             objects = new ObjectIndex(resource, source);
             return objects;
         });
@@ -104,10 +110,18 @@ final class ResourceCache {
             newest = at;
             ring = new ChangeRing(ringBytes, at);
             phase = Phase.READY;
-            aside.stream().filter(update -> at.isBefore(update.revision())).forEach(this::change);
+            List<Thread> woken = new ArrayList<>();
+            aside.stream().filter(update -> at.isBefore(update.revision())).forEach(update -> change(update, woken));
+            woken.forEach(LockSupport::unpark);
             aside.clear();
             return true;
         });
+    }
+
+    /** The newest entry that the cache has seen, in any phase. */
+    @Nullable
+    CachedObject peek(Key key) {
+        return objects.find(key);
     }
 
     ResourceUsage usage() {
@@ -131,6 +145,7 @@ final class ResourceCache {
 
     /** Takes the events of whole revisions, in order. */
     void apply(List<Event> events) {
+        List<Thread> woken = new ArrayList<>();
         lock.lock();
         try {
             if (phase == Phase.LOADING) {
@@ -139,13 +154,13 @@ final class ResourceCache {
                 Revision known = newest;
                 for (Event event : events) {
                     if (known.isBefore(event.now().modified())) {
-                        change(update(event));
+                        change(update(event), woken);
                     }
                 }
-                changed.signalAll();
             }
         } finally {
             lock.unlock();
+            woken.forEach(LockSupport::unpark);
         }
     }
 
@@ -166,7 +181,7 @@ final class ResourceCache {
         aside.add(update);
     }
 
-    private void change(Update update) {
+    private void change(Update update, List<Thread> woken) {
         newest = update.revision();
         CachedObject after = update.object();
         if (after == null && update.type() == Event.Type.PUT) {
@@ -178,7 +193,9 @@ final class ResourceCache {
             source.evict(before);
         }
         if (before != null || after != null) {
-            ring.add(new Change(before, after, newest));
+            Change change = new Change(before, after, newest);
+            parked.wake(change, ring.end(), woken);
+            ring.add(change);
         }
     }
 
@@ -223,7 +240,7 @@ final class ResourceCache {
     void reset() {
         lock.lock();
         try {
-            epoch++;
+            nextEpoch();
             phase = Phase.EMPTY;
             objects = new ObjectIndex(resource, source);
             paged.clear();
@@ -233,6 +250,13 @@ final class ResourceCache {
         } finally {
             lock.unlock();
         }
+    }
+
+    private void nextEpoch() {
+        epoch++;
+        List<Thread> woken = new ArrayList<>();
+        parked.wakeAll(ring.end(), woken);
+        woken.forEach(LockSupport::unpark);
     }
 
     /** The server stops: watchers end without being told to list anew. */
@@ -276,19 +300,43 @@ final class ResourceCache {
     record Cursor(long epoch, long position, @Nullable ObjectSnapshot initial, Revision revision) {}
 
     /**
-     * Waits until there are changes behind the position, the patience ends, or the cursor is lost.
+     * Waits until there is a change after the position that may concern the watcher, the time is over, or the cursor is lost.
      *
-     * @param progress asked before the changes are read: the revision up to which every change has been applied
+     * @return the position to read from: the changes before it do not concern the watcher
      */
-    Reading read(long cursorEpoch, long position, Duration patience, Supplier<Revision> progress, int most)
+    long await(ParkedWatchers.Watcher watcher, long cursorEpoch, long position, long nanos)
             throws InterruptedException {
-        long nanos = patience.toNanos();
-        Revision upTo = progress.get();
         lock.lockInterruptibly();
         try {
-            while (epoch == cursorEpoch && position == ring.end() && nanos > 0) {
-                nanos = changed.awaitNanos(nanos);
+            if (epoch != cursorEpoch || position != ring.end() || nanos <= 0) {
+                return position;
             }
+            parked.add(watcher);
+        } finally {
+            lock.unlock();
+        }
+        long deadline = System.nanoTime() + nanos;
+        for (long left = nanos;
+                left > 0 && !Thread.currentThread().isInterrupted();
+                left = deadline - System.nanoTime()) {
+            timer.park(left);
+            if (watcher.wokenAt() != ParkedWatchers.Watcher.NOT_WOKEN) {
+                return watcher.wokenAt();
+            }
+        }
+        return locked(() -> {
+            if (watcher.wokenAt() != ParkedWatchers.Watcher.NOT_WOKEN) {
+                return watcher.wokenAt();
+            }
+            parked.remove(watcher);
+            return ring.end();
+        });
+    }
+
+    /** @param upTo a revision up to which every change had been applied before this call */
+    Reading read(long cursorEpoch, long position, Revision upTo, int most) throws InterruptedException {
+        lock.lockInterruptibly();
+        try {
             if (isClosed) {
                 throw ApiException.unavailable("the server is shutting down", 1);
             }

@@ -31,7 +31,7 @@ public final class StoredObject {
         return value;
     }
 
-    /** The bytes before they were converted from the form of an earlier release; kept only for objects that are read to be updated. */
+    /** The bytes before they were converted from the form of an earlier release. The watch cache does not keep them. */
     public Bytes original() {
         return original;
     }

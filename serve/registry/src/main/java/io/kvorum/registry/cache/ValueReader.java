@@ -23,7 +23,7 @@ public record ValueReader(UnaryOperator<Bytes> toJson, Function<StoreException, 
     @Nullable
     StoredObject read(KeyValue item) {
         try {
-            return new StoredObject(item.key(), toJson.apply(item.value()), item.modified());
+            return new StoredObject(item.key(), toJson.apply(item.value()), item.value(), item.modified());
         } catch (UnreadableValue e) {
             LOG.atWarn()
                     .addKeyValue("key", item.key())

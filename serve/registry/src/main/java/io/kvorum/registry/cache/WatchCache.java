@@ -10,6 +10,7 @@ import io.kvorum.apimachinery.type.ResourceType;
 import io.kvorum.model.Bytes;
 import io.kvorum.model.Key;
 import io.kvorum.model.KeyRange;
+import io.kvorum.model.LazyTimer;
 import io.kvorum.model.Revision;
 import io.kvorum.mvcc.Event;
 import io.kvorum.mvcc.KeyValue;
@@ -55,6 +56,9 @@ public final class WatchCache implements AutoCloseable {
     private final ConcurrentSkipListMap<Bytes, ResourceCache> caches = new ConcurrentSkipListMap<>();
     private final ReentrantLock progressLock = new ReentrantLock();
     private final Condition progressed = progressLock.newCondition();
+    private final LazyTimer timer = new LazyTimer();
+    private long nextBudgetCheckNanos = System.nanoTime();
+    private long bytesSinceBudgetCheck;
     private volatile Revision upTo = Revision.ZERO;
     private volatile boolean isClosed;
     private volatile @Nullable Thread dispatcher;
@@ -117,6 +121,27 @@ public final class WatchCache implements AutoCloseable {
     /** Of the resources that have been read. */
     public List<ResourceUsage> usage() {
         return caches.values().stream().map(ResourceCache::usage).toList();
+    }
+
+    public long heapBytes() {
+        long bytes = 0;
+        for (ResourceCache cache : caches.values()) {
+            bytes += cache.usage().heapBytes();
+        }
+        return bytes;
+    }
+
+    /** The object from the cache, if that has the same bytes as the store has now; otherwise null. Reads nothing and loads nothing. */
+    public @Nullable StoredObject findCurrent(Key key) {
+        ResourceCache cache = cacheOf(key);
+        CachedObject entry = cache == null ? null : cache.peek(key);
+        StoredObject object = entry == null || !entry.isAsStored() ? null : entry.cached();
+        return object != null && store.isCurrent(key, object.revision()) ? object : null;
+    }
+
+    private @Nullable ResourceCache cacheOf(Key key) {
+        var entry = caches.floorEntry(key.bytes());
+        return entry != null && key.bytes().startsWith(entry.getKey()) ? entry.getValue() : null;
     }
 
     /** The bytes of current values that are held in the heap. */
@@ -216,7 +241,7 @@ public final class WatchCache implements AutoCloseable {
         return caches.computeIfAbsent(
                 prefix.bytes(),
                 ignored -> new ResourceCache(
-                        type, budget.ringBytes(), new ObjectSource(store, values, type, fields.apply(type))));
+                        type, budget.ringBytes(), new ObjectSource(store, values, type, fields.apply(type)), timer));
     }
 
     /** Reads everything under the prefix; of several threads that need it one does. */
@@ -302,8 +327,7 @@ public final class WatchCache implements AutoCloseable {
             Optional<WatchBatch> batch = stream.next(PATIENCE);
             if (batch.isPresent()) {
                 hand(batch.get().events());
-                keepBudget();
-                keepValueBudget();
+                keepBudgets(batch.get().events());
                 progress(batch.get().upTo());
             }
         }
@@ -312,13 +336,26 @@ public final class WatchCache implements AutoCloseable {
     private void hand(List<Event> events) {
         Map<ResourceCache, List<Event>> parts = new LinkedHashMap<>();
         for (Event event : events) {
-            var entry = caches.floorEntry(event.now().key().bytes());
-            if (entry != null && event.now().key().bytes().startsWith(entry.getKey())) {
-                parts.computeIfAbsent(entry.getValue(), ignored -> new ArrayList<>())
-                        .add(event);
+            ResourceCache cache = cacheOf(event.now().key());
+            if (cache != null) {
+                parts.computeIfAbsent(cache, ignored -> new ArrayList<>()).add(event);
             }
         }
         parts.forEach(ResourceCache::apply);
+    }
+
+    /** A check visits every resource, so small changes share one. */
+    private void keepBudgets(List<Event> events) {
+        for (Event event : events) {
+            bytesSinceBudgetCheck += event.now().value().length() + HeapEstimate.INDEX_BYTES;
+        }
+        long tolerated = Math.min(budget.totalBytes(), budget.valueBytes()) / 128;
+        if (bytesSinceBudgetCheck > tolerated || System.nanoTime() - nextBudgetCheckNanos >= 0) {
+            bytesSinceBudgetCheck = 0;
+            nextBudgetCheckNanos = System.nanoTime() + PATIENCE.toNanos();
+            keepBudget();
+            keepValueBudget();
+        }
     }
 
     /** The resource with the longest history gives way, so that quiet ones keep theirs. */
