@@ -7,19 +7,26 @@ import java.util.List;
 /** A resource as discovery names it, in one version. */
 public record ApiResource(
         String group, String version, String plural, String kind, boolean namespaced, List<String> verbs) {
+    private static final ClassValue<ApiResource> OF_MODELS = new ClassValue<>() {
+        @Override
+        protected ApiResource computeValue(Class<?> kind) {
+            return new ApiResource(
+                    HasMetadata.getGroup(kind),
+                    HasMetadata.getVersion(kind),
+                    HasMetadata.getPlural(kind),
+                    HasMetadata.getKind(kind),
+                    Namespaced.class.isAssignableFrom(kind),
+                    List.of());
+        }
+    };
+
     public ApiResource {
         verbs = List.copyOf(verbs);
     }
 
     /** The resource of one of fabric8's model classes. */
     public static ApiResource of(Class<? extends HasMetadata> kind) {
-        return new ApiResource(
-                HasMetadata.getGroup(kind),
-                HasMetadata.getVersion(kind),
-                HasMetadata.getPlural(kind),
-                HasMetadata.getKind(kind),
-                Namespaced.class.isAssignableFrom(kind),
-                List.of());
+        return OF_MODELS.get(kind);
     }
 
     public String apiVersion() {

@@ -22,6 +22,9 @@ import javax.net.ssl.TrustManager;
  * {@code kube-scheduler}: objects name it as the manager of the fields that it writes. Safe from any thread.
  */
 public final class Clients {
+    /** After a 429 or a 5xx response. */
+    static final int RETRIES = 3;
+
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(30);
 
     private Clients() {}
@@ -64,7 +67,7 @@ public final class Clients {
                 .withUserAgent(program)
                 .withOnlyHttpWatches(true) // they share a connection; within this process there is none to upgrade
                 .withRequestTimeout((int) REQUEST_TIMEOUT.toMillis())
-                .withRequestRetryBackoffLimit(3)
+                .withRequestRetryBackoffLimit(RETRIES)
                 .withMaxConcurrentRequests(1024)
                 .withMaxConcurrentRequestsPerHost(1024)
                 .withNamespace(null);

@@ -2,7 +2,6 @@ package io.kvorum.client;
 
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.ObjectReference;
-import io.fabric8.kubernetes.api.model.ObjectReferenceBuilder;
 import java.time.InstantSource;
 
 /**
@@ -44,14 +43,14 @@ public final class EventRecorder implements AutoCloseable {
     }
 
     public static ObjectReference reference(HasMetadata about) {
-        return new ObjectReferenceBuilder()
-                .withApiVersion(about.getApiVersion())
-                .withKind(about.getKind())
-                .withNamespace(about.getMetadata().getNamespace())
-                .withName(about.getMetadata().getName())
-                .withUid(about.getMetadata().getUid())
-                .withResourceVersion(about.getMetadata().getResourceVersion())
-                .build();
+        ObjectReference reference = new ObjectReference();
+        reference.setApiVersion(about.getApiVersion());
+        reference.setKind(about.getKind());
+        reference.setNamespace(about.getMetadata().getNamespace());
+        reference.setName(about.getMetadata().getName());
+        reference.setUid(about.getMetadata().getUid());
+        reference.setResourceVersion(about.getMetadata().getResourceVersion());
+        return reference;
     }
 
     @Override

@@ -1,7 +1,8 @@
 package io.kvorum.client;
 
 import io.fabric8.kubernetes.api.model.Event;
-import io.fabric8.kubernetes.api.model.EventBuilder;
+import io.fabric8.kubernetes.api.model.EventSource;
+import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.ObjectReference;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.time.Duration;
@@ -131,7 +132,7 @@ final class EventWriter implements AutoCloseable {
         if (before != null && raiseCount(before, message, happening.at)) {
             written.put(key, new Written(before.key, before.count + 1));
         } else {
-            written.put(key, new Written(ObjectKey.of(api.create(event(happening, message))), 1));
+            written.put(key, new Written(create(happening, message), 1));
         }
     }
 
@@ -157,31 +158,32 @@ final class EventWriter implements AutoCloseable {
                 .toString();
 
         try {
-            return api.mergePatch(Event.class, before.key, patch).isPresent();
+            return api.mergePatchAt(ApiResource.of(Event.class).path(before.key), patch);
         } catch (KubernetesClientException e) {
             return false;
         }
     }
 
-    private Event event(Happening happening, String message) {
+    private ObjectKey create(Happening happening, String message) {
         String namespace = happening.about.getNamespace() == null ? "default" : happening.about.getNamespace();
         String suffix = Long.toHexString(happening.at.getEpochSecond() * 1_000_000_000L + happening.at.getNano());
-        return new EventBuilder()
-                .withNewMetadata()
-                .withNamespace(namespace)
-                .withName(happening.about.getName() + "." + suffix)
-                .endMetadata()
-                .withInvolvedObject(happening.about)
-                .withType(happening.type)
-                .withReason(happening.reason)
-                .withMessage(message)
-                .withFirstTimestamp(text(happening.at))
-                .withLastTimestamp(text(happening.at))
-                .withCount(1)
-                .withNewSource(happening.component, host.isEmpty() ? null : host)
-                .withReportingComponent(happening.component)
-                .withReportingInstance(host)
-                .build();
+        ObjectMeta metadata = new ObjectMeta();
+        metadata.setNamespace(namespace);
+        metadata.setName(happening.about.getName() + "." + suffix);
+        Event event = new Event();
+        event.setMetadata(metadata);
+        event.setInvolvedObject(happening.about);
+        event.setType(happening.type);
+        event.setReason(happening.reason);
+        event.setMessage(message);
+        event.setFirstTimestamp(text(happening.at));
+        event.setLastTimestamp(event.getFirstTimestamp());
+        event.setCount(1);
+        event.setSource(new EventSource(happening.component, host.isEmpty() ? null : host));
+        event.setReportingComponent(happening.component);
+        event.setReportingInstance(host);
+        api.createAt(ApiResource.of(Event.class).pathIn(namespace), event);
+        return ObjectKey.of(event);
     }
 
     private static String text(Instant at) {

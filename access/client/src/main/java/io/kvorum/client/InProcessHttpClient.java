@@ -15,6 +15,7 @@ import io.fabric8.kubernetes.client.http.WebSocketUpgradeResponse;
 import io.kvorum.http.Headers;
 import io.kvorum.http.LocalCall;
 import java.io.ByteArrayInputStream;
+import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
 import java.nio.ByteBuffer;
@@ -46,6 +47,14 @@ final class InProcessHttpClient
         super((StandardHttpClientBuilder) builder, closed);
         this.call = call;
         this.open = open;
+    }
+
+    /** Sends a request without the library's interceptors, retries and threads. */
+    LocalCall.Response call(String method, String path, Headers headers, byte[] body) throws IOException {
+        if (isClosed()) {
+            throw new IOException("the client is closed");
+        }
+        return call.send(method, path, headers, new ByteArrayInputStream(body));
     }
 
     OpenBodies open() {

@@ -2,18 +2,19 @@ package io.kvorum.client;
 
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.OwnerReference;
-import io.fabric8.kubernetes.api.model.Secret;
-import io.fabric8.kubernetes.client.informers.ResourceEventHandler;
-import io.fabric8.kubernetes.client.informers.SharedIndexInformer;
-import io.fabric8.kubernetes.client.informers.cache.BasicItemStore;
-import io.fabric8.kubernetes.client.informers.cache.Cache;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.kvorum.model.LazyTimer;
 import java.util.List;
-import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.TreeMap;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A local, indexed, slightly late copy of the objects of one kind. What it returns is shared: never change it. Add
@@ -22,8 +23,8 @@ import org.jspecify.annotations.Nullable;
 public final class Informer<T extends HasMetadata> {
     private static final String BY_OWNER = "controller-uid";
 
-    /** Objects without a controller are indexed under this prefix and their namespace. */
-    private static final String ORPHANS = "orphans/";
+    private static final String BY_NAMESPACE = "namespace";
+    private static final Logger LOG = LoggerFactory.getLogger(Informer.class);
 
     /** Told about each change on the informer's own thread, one at a time; must not block. */
     @FunctionalInterface
@@ -32,75 +33,68 @@ public final class Informer<T extends HasMetadata> {
         void changed(@Nullable T before, @Nullable T after);
     }
 
-    private final SharedIndexInformer<T> source;
+    private final Class<T> kind;
+    private final ListWatch watch;
+    private final IndexedObjects<T> objects = new IndexedObjects<>();
+    private final List<Listener<? super T>> listeners = new CopyOnWriteArrayList<>();
     private final CompletableFuture<Void> listed = new CompletableFuture<>();
+
+    /** Held while a change is stored and its listeners run, so that a listener that is added later misses nothing. */
+    private final ReentrantLock changing = new ReentrantLock();
+
     private boolean isStarted;
 
-    Informer(SharedIndexInformer<T> source) {
-        this.source = source;
-        source.itemStore(new SlimStore<>());
-        source.exceptionHandler((isStarted, failure) -> true); // whatever broke, list and watch again
-        source.addIndexers(Map.of(BY_OWNER, Informer::controllerUid));
+    Informer(KubernetesClient client, Class<T> kind, Scope scope, LazyTimer timer) {
+        this.kind = kind;
+        ApiResource resource = ApiResource.of(kind);
+        String path = scope.namespace()
+                        .filter(_ -> resource.namespaced())
+                        .map(resource::pathIn)
+                        .orElse(resource.path())
+                + scope.field()
+                        .map(field -> "?fieldSelector=" + ListWatch.encode(field.path() + "=" + field.value()))
+                        .orElse("");
+        this.watch = new ListWatch(
+                client, new ListWatch.Source(path, "application/json", "application/json"), timer, new Changes());
+        objects.addIndex(BY_OWNER, Informer::controllerUid);
+        objects.addIndex(BY_NAMESPACE, object -> List.of(ObjectKey.of(object).namespace()));
     }
 
     public Optional<T> find(ObjectKey key) {
-        return Optional.ofNullable(source.getStore().getByKey(key.toString()));
+        return Optional.ofNullable(objects.find(key));
     }
 
     public List<T> all() {
-        return source.getStore().list();
+        return objects.all();
     }
 
     public List<T> inNamespace(String namespace) {
-        return source.getIndexer().byIndex(Cache.NAMESPACE_INDEX, namespace);
+        return objects.byIndex(BY_NAMESPACE, namespace);
     }
 
     /** The objects whose controller has this uid. */
     public List<T> controlledBy(String ownerUid) {
-        return source.getIndexer().byIndex(BY_OWNER, ownerUid);
+        return objects.byIndex(BY_OWNER, ownerUid);
     }
 
-    /** The objects that this owner controls, and those in its namespace that have no controller. */
-    public List<T> claimableBy(HasMetadata owner) {
-        // Orphans first: an object that is adopted between the two reads is then in both lists rather than in neither.
-        Map<String, T> byName = new TreeMap<>();
-        for (String value : List.of(
-                ORPHANS + owner.getMetadata().getNamespace(),
-                owner.getMetadata().getUid())) {
-            byIndex(BY_OWNER, value).stream()
-                    .filter(object -> owner.getMetadata()
-                            .getNamespace()
-                            .equals(object.getMetadata().getNamespace()))
-                    .forEach(object -> byName.put(object.getMetadata().getName(), object));
-        }
-        return List.copyOf(byName.values());
-    }
-
+    /** @param valuesOf must depend on the object alone */
     public void addIndex(String name, Function<T, List<String>> valuesOf) {
-        source.addIndexers(Map.of(name, valuesOf));
+        objects.addIndex(name, valuesOf);
     }
 
     public List<T> byIndex(String name, String value) {
-        return source.getIndexer().byIndex(name, value);
+        return objects.byIndex(name, value);
     }
 
+    /** Listeners are called in the order in which they were added. A new one is first called for each object that is present. */
     public Informer<T> onChange(Listener<? super T> listener) {
-        source.addEventHandler(new ResourceEventHandler<T>() {
-            @Override
-            public void onAdd(T object) {
-                listener.changed(null, object);
-            }
-
-            @Override
-            public void onUpdate(T before, T after) {
-                listener.changed(before, after);
-            }
-
-            @Override
-            public void onDelete(T object, boolean finalStateUnknown) {
-                listener.changed(object, null);
-            }
-        });
+        changing.lock();
+        try {
+            objects.all().forEach(object -> call(listener, null, object));
+            listeners.add(listener);
+        } finally {
+            changing.unlock();
+        }
         return this;
     }
 
@@ -112,76 +106,98 @@ public final class Informer<T extends HasMetadata> {
 
     /**
      * Starts once; later calls return the same future, which completes when the first list has arrived and the listeners
-     * have heard of all that is in it.
+     * have been called for all of it.
      */
     synchronized CompletableFuture<Void> start() {
         if (!isStarted) {
             isStarted = true;
-            // the library's own future does not wait for listeners, which a busy machine may call much later
-            CompletableFuture<Void> told = new CompletableFuture<>();
-            source.addEventHandler(new FirstList<>(told));
-            source.start().whenComplete((_, failure) -> {
-                if (failure == null) {
-                    told.thenRun(() -> listed.complete(null));
-                } else {
-                    listed.completeExceptionally(failure);
-                }
-            });
+            watch.start();
         }
         return listed;
     }
 
-    /** Whether the first list has arrived: before that, a controller would act on half a picture. */
+    /** Whether the first list has arrived: before that, a controller would act on incomplete data. */
     public boolean isListed() {
         return listed.isDone() && !listed.isCompletedExceptionally();
     }
 
     void stop() {
-        source.stop();
+        watch.close();
+        listed.completeExceptionally(new IllegalStateException("the informer was stopped"));
     }
 
     private static List<String> controllerUid(HasMetadata object) {
-        List<String> uids = object.getMetadata().getOwnerReferences().stream()
-                .filter(owner -> Boolean.TRUE.equals(owner.getController()))
-                .map(OwnerReference::getUid)
-                .toList();
-        return uids.isEmpty() ? List.of(ORPHANS + object.getMetadata().getNamespace()) : uids;
-    }
-
-    /** Completes after all listeners were told of the first list's objects, as their calls come in this order. */
-    private record FirstList<T>(CompletableFuture<Void> told) implements ResourceEventHandler<T> {
-        @Override
-        public void onList(String resourceVersion, boolean remainedEmpty) {
-            told.complete(null);
-        }
-
-        @Override
-        public void onAdd(T object) {}
-
-        @Override
-        public void onUpdate(T before, T after) {}
-
-        @Override
-        public void onDelete(T object, boolean finalStateUnknown) {}
-    }
-
-    /** Drops managed fields, the largest part of many objects, and the data of Secrets, which readers get from the API. */
-    private static final class SlimStore<T extends HasMetadata> extends BasicItemStore<T> {
-        SlimStore() {
-            super(Cache::metaNamespaceKeyFunc);
-        }
-
-        @Override
-        public T put(String key, T object) {
-            object.getMetadata().setManagedFields(List.of());
-            if (object instanceof Secret secret) {
-                secret.setData(Map.of());
-                secret.getMetadata()
-                        .getAnnotations()
-                        .keySet()
-                        .removeIf(name -> !name.startsWith("kubernetes.io/service-account."));
+        for (OwnerReference owner : object.getMetadata().getOwnerReferences()) {
+            if (Boolean.TRUE.equals(owner.getController())) {
+                return List.of(owner.getUid());
             }
-            return super.put(key, object);
+        }
+        return List.of();
+    }
+
+    private void call(Listener<? super T> listener, @Nullable T before, @Nullable T after) {
+        try {
+            listener.changed(before, after);
+        } catch (RuntimeException e) { // the other listeners still need the change
+            LOG.atError().addKeyValue("kind", kind.getSimpleName()).setCause(e).log("an informer's listener failed");
+        }
+    }
+
+    /** Applies what the watch reports. */
+    private final class Changes implements ListWatch.Sink {
+        private final Slimming slimming = new Slimming();
+        private @Nullable Set<ObjectKey> unlisted;
+
+        @Override
+        public void listStarted() {
+            unlisted = objects.keys();
+        }
+
+        @Override
+        public void present(byte[] json, int start) {
+            T object = Json.readWithoutManagedFields(json, start, kind);
+            ObjectKey key = ObjectKey.of(object);
+            T known = objects.find(key);
+            boolean isRelisted = unlisted != null && unlisted.remove(key);
+            if (!isRelisted
+                    || known == null
+                    || !Objects.equals(
+                            known.getMetadata().getResourceVersion(),
+                            object.getMetadata().getResourceVersion())) {
+                slimming.apply(object, known);
+                change(key, known, object);
+            }
+        }
+
+        @Override
+        public void listEnded() {
+            Set<ObjectKey> gone = Objects.requireNonNull(unlisted);
+            unlisted = null;
+            gone.forEach(key -> change(key, objects.find(key), null));
+            listed.complete(null);
+        }
+
+        @Override
+        public void deleted(byte[] json, int start) {
+            T last = Json.readWithoutManagedFields(json, start, kind);
+            ObjectKey key = ObjectKey.of(last);
+            T known = objects.find(key);
+            if (known != null) {
+                slimming.apply(last, known);
+                change(key, last, null);
+            }
+        }
+
+        private void change(ObjectKey key, @Nullable T before, @Nullable T after) {
+            changing.lock();
+            try {
+                objects.set(key, after);
+                for (Listener<? super T> listener : listeners) {
+                    call(listener, before, after);
+                }
+            } finally {
+                changing.unlock();
+            }
         }
     }
 }

@@ -1,9 +1,8 @@
 package io.kvorum.client;
 
-import io.fabric8.kubernetes.api.model.DefaultKubernetesResourceList;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.client.KubernetesClient;
-import io.fabric8.kubernetes.client.informers.SharedIndexInformer;
+import io.kvorum.model.LazyTimer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -18,9 +17,8 @@ import java.util.concurrent.TimeoutException;
 public final class Informers implements AutoCloseable {
     private record Key(Class<?> kind, Scope scope) {}
 
-    private static final long PAGE = 500;
-
     private final KubernetesClient client;
+    private final LazyTimer timer = new LazyTimer();
     private final Map<Key, Informer<?>> informers = new LinkedHashMap<>();
 
     public Informers(KubernetesClient client) {
@@ -34,7 +32,7 @@ public final class Informers implements AutoCloseable {
     @SuppressWarnings("unchecked") // the map's key names the kind of its value
     public synchronized <T extends HasMetadata> Informer<T> of(Class<T> kind, Scope scope) {
         return (Informer<T>)
-                informers.computeIfAbsent(new Key(kind, scope), key -> new Informer<>(source(kind, scope)));
+                informers.computeIfAbsent(new Key(kind, scope), key -> new Informer<>(client, kind, scope, timer));
     }
 
     /** Starts those not yet running and waits for their first lists; false when the time was too short. */
@@ -55,29 +53,5 @@ public final class Informers implements AutoCloseable {
     @Override
     public synchronized void close() {
         informers.values().forEach(Informer::stop);
-    }
-
-    /** Lists by the general class, of which {@link ModelSerialization} makes an empty one cheaply. */
-    @SuppressWarnings("unchecked") // a class knows nothing of its type's parameter
-    private <T extends HasMetadata> SharedIndexInformer<T> source(Class<T> kind, Scope scope) {
-        client.getKubernetesSerialization().registerKubernetesResource(kind);
-        var kinds = client.resources(
-                kind, (Class<DefaultKubernetesResourceList<T>>) (Class<?>) DefaultKubernetesResourceList.class);
-        if (scope.namespace().isPresent()) {
-            var some = kinds.inNamespace(scope.namespace().get());
-            return scope.field().isPresent()
-                    ? some.withField(
-                                    scope.field().get().path(),
-                                    scope.field().get().value())
-                            .withLimit(PAGE)
-                            .runnableInformer(0)
-                    : some.withLimit(PAGE).runnableInformer(0);
-        }
-        var all = kinds.inAnyNamespace();
-        return scope.field().isPresent()
-                ? all.withField(scope.field().get().path(), scope.field().get().value())
-                        .withLimit(PAGE)
-                        .runnableInformer(0)
-                : all.withLimit(PAGE).runnableInformer(0);
     }
 }

@@ -2,6 +2,8 @@ package io.kvorum.client;
 
 import io.fabric8.kubernetes.api.model.Status;
 import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
+import io.kvorum.model.JsonSpans;
+import java.util.Arrays;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ArrayNode;
@@ -11,12 +13,12 @@ import tools.jackson.databind.node.ObjectNode;
 public final class Json {
     private static final JsonMapper MAPPER = JsonMapper.builder().build();
     /** One for the process: what it learns of the model's classes takes megabytes, and the time to learn it. */
-    private static final KubernetesSerialization MODELS = models();
+    private static final ModelSerialization MODELS = models();
 
     private Json() {}
 
-    /** Knows a kind when somebody watches it. Watches tell of failures by a Status. */
-    private static KubernetesSerialization models() {
+    /** Registers only Status, which the library reads without knowing its class. */
+    private static ModelSerialization models() {
         var models = new ModelSerialization();
         models.registerKubernetesResource(Status.class);
         return models;
@@ -43,6 +45,25 @@ public final class Json {
     /** One of fabric8's objects, or a map, from JSON or YAML. */
     public static <T> T read(String text, Class<T> type) {
         return MODELS.unmarshal(text, type);
+    }
+
+    /** One of fabric8's objects, from the JSON that starts at this index. */
+    static <T> T read(byte[] json, int start, Class<T> type) {
+        return MODELS.mapper().readValue(json, start, json.length - start, type);
+    }
+
+    /** As {@link #read(byte[], int, Class)}, but first blanks the managed fields in the array: they are the most expensive part of many objects. */
+    static <T> T readWithoutManagedFields(byte[] json, int start, Class<T> type) {
+        int list = JsonSpans.field(json, JsonSpans.field(json, start, "metadata"), "managedFields");
+        int first = JsonSpans.first(json, list);
+        if (first != JsonSpans.NONE) {
+            Arrays.fill(json, first, JsonSpans.end(json, list) - 1, (byte) ' ');
+        }
+        return read(json, start, type);
+    }
+
+    static byte[] bytes(Object model) {
+        return MODELS.mapper().writeValueAsBytes(model);
     }
 
     public static ObjectNode object() {

@@ -3,37 +3,23 @@ package io.kvorum.client;
 import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
 import tools.jackson.core.ObjectReadContext;
 import tools.jackson.core.json.JsonFactory;
 
-/** Picks {@link ObjectMetadata} out of a list or a watch stream without building trees. One thread per stream. */
+/** Picks {@link ObjectMetadata} out of a list or an object without building trees. One thread per stream. */
 final class MetadataReader {
-    /** What stands in a list beside its items. */
-    record Page(String resourceVersion, String next) {}
-
     private static final JsonFactory JSON = new JsonFactory();
 
     private MetadataReader() {}
 
-    static Page readList(InputStream body, Consumer<ObjectMetadata> items) {
-        String[] page = {"", ""};
+    static void readList(InputStream body, Consumer<ObjectMetadata> items) {
         try (JsonParser parser = JSON.createParser(ObjectReadContext.empty(), body)) {
             parser.nextToken();
             eachField(parser, name -> {
-                if (name.equals("metadata") && parser.currentToken() == JsonToken.START_OBJECT) {
-                    eachField(parser, field -> {
-                        switch (field) {
-                            case "resourceVersion" -> page[0] = parser.getString();
-                            case "continue" -> page[1] = parser.getString();
-                            default -> parser.skipChildren();
-                        }
-                    });
-                } else if (name.equals("items") && parser.currentToken() == JsonToken.START_ARRAY) {
+                if (name.equals("items") && parser.currentToken() == JsonToken.START_ARRAY) {
                     while (parser.nextToken() != JsonToken.END_ARRAY) {
                         items.accept(readObject(parser));
                     }
@@ -42,26 +28,13 @@ final class MetadataReader {
                 }
             });
         }
-        return new Page(page[0], page[1]);
     }
 
-    /** Reads events until the stream ends; the type is {@code ADDED}, {@code MODIFIED}, {@code DELETED}, {@code BOOKMARK} or {@code ERROR}. */
-    static void readWatch(InputStream body, BiConsumer<String, ObjectMetadata> events) {
-        try (JsonParser parser = JSON.createParser(ObjectReadContext.empty(), body)) {
-            while (parser.nextToken() == JsonToken.START_OBJECT) {
-                String[] type = {""};
-                @Nullable ObjectMetadata[] object = {null};
-                eachField(parser, name -> {
-                    switch (name) {
-                        case "type" -> type[0] = parser.getString();
-                        case "object" -> object[0] = readObject(parser);
-                        default -> parser.skipChildren();
-                    }
-                });
-                if (object[0] != null) {
-                    events.accept(type[0], object[0]);
-                }
-            }
+    /** Reads the object that starts at this index. */
+    static ObjectMetadata read(byte[] json, int start) {
+        try (JsonParser parser = JSON.createParser(ObjectReadContext.empty(), json, start, json.length - start)) {
+            parser.nextToken();
+            return readObject(parser);
         }
     }
 

@@ -1,27 +1,18 @@
 package io.kvorum.client;
 
 import io.fabric8.kubernetes.client.KubernetesClient;
-import java.io.IOException;
-import java.io.InputStream;
-import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
+import io.kvorum.model.LazyTimer;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Follows the metadata of all objects of one resource on a virtual thread of its own: asks for PartialObjectMetadata and
  * is content with whole objects. Tells its listener one change at a time.
  */
 public final class MetadataWatch implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(MetadataWatch.class);
-    private static final Duration BRIEF = Duration.ofSeconds(1);
-    private static final int PAGE = 500;
     /** Metadata alone, or whole objects from a server that has nothing else. */
     static final String LIST_TYPES =
             "application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1,application/json";
@@ -36,23 +27,16 @@ public final class MetadataWatch implements AutoCloseable {
         void gone(String uid);
     }
 
-    private final KubernetesClient client;
     private final ApiResource resource;
     private final Listener listener;
-    private final Backoff backoff = new Backoff(Duration.ofMillis(200), Duration.ofSeconds(30));
-
+    private final ListWatch watch;
     private final CountDownLatch listed = new CountDownLatch(1);
-    private final Thread thread;
-    private volatile boolean closed;
-    private volatile @Nullable InputStream open;
-    private String resumeAt = "";
-    private final Set<String> knownUids = new HashSet<>();
 
     public MetadataWatch(KubernetesClient client, ApiResource resource, Listener listener) {
-        this.client = client;
         this.resource = resource;
         this.listener = listener;
-        this.thread = Thread.ofVirtual().name("metadata-" + resource.plural()).unstarted(this::follow);
+        this.watch = new ListWatch(
+                client, new ListWatch.Source(resource.path(), LIST_TYPES, WATCH_TYPES), new LazyTimer(), new Changes());
     }
 
     public ApiResource resource() {
@@ -60,7 +44,7 @@ public final class MetadataWatch implements AutoCloseable {
     }
 
     public MetadataWatch start() {
-        thread.start();
+        watch.start();
         return this;
     }
 
@@ -71,106 +55,42 @@ public final class MetadataWatch implements AutoCloseable {
 
     @Override
     public void close() {
-        closed = true;
-        thread.interrupt();
-        InputStream reading = open;
-        if (reading != null) {
-            try {
-                reading.close();
-            } catch (IOException e) {
-                LOG.atDebug().setCause(e).log("closing a metadata stream failed");
-            }
-        }
+        watch.close();
     }
 
-    private void follow() {
-        int failures = 0;
-        boolean mustList = true;
-        while (!closed) {
-            try {
-                if (mustList) {
-                    list();
-                    listed.countDown();
-                }
-                long startedNanos = System.nanoTime();
-                mustList = !watch();
-                boolean brief = System.nanoTime() - startedNanos < BRIEF.toNanos();
-                failures = brief ? failures + 1 : 0;
-                if (brief && !pause(backoff.after(failures))) {
-                    return;
-                }
-            } catch (IOException | RuntimeException e) { // top of the thread: retry after a backoff
-                if (closed) {
-                    return;
-                }
-                failures++;
-                LOG.atDebug()
-                        .addKeyValue("resource", resource.groupResource())
-                        .setCause(e)
-                        .log("metadata watch broke");
-                if (!pause(backoff.after(failures))) {
-                    return;
-                }
-                mustList = true;
-            }
-        }
-    }
+    /** Passes on what the watch reports. */
+    private final class Changes implements ListWatch.Sink {
+        private final Set<String> knownUids = new HashSet<>();
+        private Set<String> unlisted = new HashSet<>();
 
-    private boolean pause(Duration wait) {
-        try {
-            Thread.sleep(wait);
-            return true;
-        } catch (InterruptedException e) {
-            return false;
+        @Override
+        public void listStarted() {
+            unlisted = new HashSet<>(knownUids);
         }
-    }
 
-    private void list() throws IOException {
-        Set<String> found = new HashSet<>();
-        String next = "";
-        do {
-            String path = resource.path() + "?limit=" + PAGE
-                    + (next.isEmpty() ? "" : "&continue=" + URLEncoder.encode(next, StandardCharsets.UTF_8));
-            try (InputStream body = StreamedGet.open(client, path, LIST_TYPES)) {
-                MetadataReader.Page page = MetadataReader.readList(body, object -> {
-                    found.add(object.uid());
-                    knownUids.add(object.uid()); // in case the list fails before its end
-                    listener.present(resource, object);
-                });
-                resumeAt = page.resourceVersion();
-                next = page.next();
-            }
-        } while (!next.isEmpty());
-        knownUids.stream().filter(uid -> !found.contains(uid)).forEach(listener::gone);
-        knownUids.retainAll(found);
-    }
-
-    /** Follows events until the stream ends; false when history was lost and the list must be read again. */
-    private boolean watch() throws IOException {
-        boolean[] continuing = {true};
-        String path = resource.path() + "?watch=true&allowWatchBookmarks=true&resourceVersion=" + resumeAt;
-        try (InputStream body = StreamedGet.open(client, path, WATCH_TYPES)) {
-            open = body;
-            MetadataReader.readWatch(body, (type, object) -> {
-                switch (type) {
-                    case "ADDED", "MODIFIED" -> {
-                        knownUids.add(object.uid());
-                        listener.present(resource, object);
-                    }
-                    case "DELETED" -> {
-                        knownUids.remove(object.uid());
-                        listener.gone(object.uid());
-                    }
-                    case "BOOKMARK" -> {}
-                    default -> continuing[0] = false;
-                }
-                if (continuing[0] && !object.resourceVersion().isEmpty()) {
-                    resumeAt = object.resourceVersion();
-                }
-            });
-        } finally {
-            open = null;
+        @Override
+        public void present(byte[] json, int start) {
+            ObjectMetadata object = MetadataReader.read(json, start);
+            knownUids.add(object.uid());
+            unlisted.remove(object.uid());
+            listener.present(resource, object);
         }
-        return continuing[0];
+
+        @Override
+        public void listEnded() {
+            unlisted.forEach(this::gone);
+            unlisted = new HashSet<>();
+            listed.countDown();
+        }
+
+        @Override
+        public void deleted(byte[] json, int start) {
+            gone(MetadataReader.read(json, start).uid());
+        }
+
+        private void gone(String uid) {
+            knownUids.remove(uid);
+            listener.gone(uid);
+        }
     }
 }

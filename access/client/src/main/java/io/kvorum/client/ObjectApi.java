@@ -1,20 +1,24 @@
 package io.kvorum.client;
 
+import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.fabric8.kubernetes.client.dsl.Resource;
+import io.kvorum.model.JsonSpans;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /**
  * The few verbs our controllers write with, each against the exact object they looked at: updates carry its
- * resourceVersion, deletions its uid. Safe from any thread; a refusal is a {@link KubernetesClientException}.
+ * resourceVersion, deletions its uid. The result of an update or patch may lack the managed fields. Safe from any thread; a refusal is a {@link KubernetesClientException}.
  */
 public final class ObjectApi {
     /** What becomes of the objects that name the deleted one as their owner. */
@@ -31,11 +35,14 @@ public final class ObjectApi {
     }
 
     private static final int CONFLICT_TRIES = 5;
+    private static final String JSON = "application/json";
 
     private final KubernetesClient client;
+    private final @Nullable LocalRequest local;
 
     public ObjectApi(KubernetesClient client) {
         this.client = client;
+        this.local = LocalRequest.of(client);
     }
 
     public KubernetesClient client() {
@@ -44,16 +51,74 @@ public final class ObjectApi {
 
     /** Asks the server, not a cache. */
     public <T extends HasMetadata> Optional<T> find(Class<T> kind, ObjectKey key) {
-        return Optional.ofNullable(at(kind, key).get());
+        if (local == null || !isAddressable(kind, key)) {
+            return Optional.ofNullable(at(kind, key).get());
+        }
+        try {
+            return Optional.of(
+                    Json.read(local.send("GET", ApiResource.of(kind).path(key), JSON, new byte[0]), 0, kind));
+        } catch (KubernetesClientException e) {
+            return emptyIfMissing(e);
+        }
+    }
+
+    private static <T> Optional<T> emptyIfMissing(KubernetesClientException failure) {
+        if (failure.getCode() != 404) {
+            throw failure;
+        }
+        return Optional.empty();
+    }
+
+    /** False if the library has to find the object's resource or namespace, or to escape or reject its name. */
+    private static boolean isAddressable(Class<? extends HasMetadata> kind, ObjectKey key) {
+        return isAddressable(kind, key.namespace())
+                && !key.name().isEmpty()
+                && key.name().chars().allMatch(c -> c < 128 && (Character.isLetterOrDigit(c) || c == '-' || c == '.'));
+    }
+
+    private static boolean isAddressable(Class<? extends HasMetadata> kind, @Nullable String namespace) {
+        return kind != GenericKubernetesResource.class
+                && ApiResource.of(kind).namespaced() == (namespace != null && !namespace.isEmpty());
     }
 
     public <T extends HasMetadata> T create(T object) {
-        return client.resource(object).create();
+        return createLocally(object)
+                .map(created -> Json.read(created, 0, kindOf(object)))
+                .orElseGet(() -> client.resource(object).create());
+    }
+
+    /** Creates an object and returns its name, without decoding the rest of the response. */
+    public String createForName(HasMetadata object) {
+        return createLocally(object)
+                .map(created -> JsonSpans.rawString(
+                        created, JsonSpans.field(created, JsonSpans.field(created, 0, "metadata"), "name")))
+                .orElseGet(() -> client.resource(object).create().getMetadata().getName());
+    }
+
+    /** Empty if the library has to send the request. */
+    private Optional<byte[]> createLocally(HasMetadata object) {
+        String namespace = object.getMetadata().getNamespace();
+        if (local == null
+                || !isAddressable(object.getClass(), namespace)
+                || object.getMetadata().getResourceVersion() != null) {
+            return Optional.empty();
+        }
+        ApiResource resource = ApiResource.of(object.getClass());
+        String path = resource.namespaced() ? resource.pathIn(namespace) : resource.path();
+        return Optional.of(local.send("POST", path, JSON, Json.bytes(object)));
     }
 
     /** Creates an object at the path of a list or subresource, without decoding the response. */
     public void createAt(String path, Object body) {
-        client.raw(path, "POST", body);
+        send("POST", path, body);
+    }
+
+    private void send(String method, String path, Object body) {
+        if (local == null) {
+            client.raw(path, method, body);
+        } else {
+            local.send(method, path, JSON, Json.bytes(body));
+        }
     }
 
     /** Creates unless an object of that name exists; says whether it did. */
@@ -70,11 +135,24 @@ public final class ObjectApi {
     }
 
     public <T extends HasMetadata> T update(T object) {
-        return client.resource(object).update();
+        return updateLocally(object, "").orElseGet(() -> client.resource(object).update());
     }
 
     public <T extends HasMetadata> T updateStatus(T object) {
-        return client.resource(object).updateStatus();
+        return updateLocally(object, "/status")
+                .orElseGet(() -> client.resource(object).updateStatus());
+    }
+
+    /** Empty if the library has to send the request. */
+    private <T extends HasMetadata> Optional<T> updateLocally(T object, String subresource) {
+        if (local == null
+                || object.getMetadata().getResourceVersion() == null
+                || !isAddressable(kindOf(object), ObjectKey.of(object))) {
+            return Optional.empty();
+        }
+        String path = ApiResource.of(kindOf(object)).path(ObjectKey.of(object)) + subresource;
+        return Optional.of(
+                Json.readWithoutManagedFields(local.send("PUT", path, JSON, Json.bytes(object)), 0, kindOf(object)));
     }
 
     /** Reads, changes and writes back until nobody else wrote in between; empty when the object is gone. */
@@ -138,8 +216,19 @@ public final class ObjectApi {
     }
 
     private <T extends HasMetadata> Optional<T> patched(Class<T> kind, String path, String json) {
-        return RawRequest.mergePatch(client, path, json)
-                .map(text -> client.getKubernetesSerialization().unmarshal(text, kind));
+        return mergePatched(path, json).map(patched -> Json.readWithoutManagedFields(patched, 0, kind));
+    }
+
+    private Optional<byte[]> mergePatched(String path, String json) {
+        if (local == null) {
+            return RawRequest.mergePatch(client, path, json).map(text -> text.getBytes(StandardCharsets.UTF_8));
+        }
+        try {
+            return Optional.of(
+                    local.send("PATCH", path, "application/merge-patch+json", json.getBytes(StandardCharsets.UTF_8)));
+        } catch (KubernetesClientException e) {
+            return emptyIfMissing(e);
+        }
     }
 
     /** Deletes exactly this object; false when it is gone or another one has its name. */
@@ -166,7 +255,7 @@ public final class ObjectApi {
     /** Deletes what stands at a path with the given DeleteOptions; false when it is gone or a precondition fails. */
     public boolean deleteAt(String path, Map<String, Object> options) {
         try {
-            client.raw(path, "DELETE", options);
+            send("DELETE", path, options);
             return true;
         } catch (KubernetesClientException e) {
             if (e.getCode() == 404 || e.getCode() == 409) {
@@ -193,7 +282,7 @@ public final class ObjectApi {
 
     /** A JSON merge patch of what stands at a path; false when it is gone. */
     public boolean mergePatchAt(String path, String json) {
-        return RawRequest.mergePatch(client, path, json).isPresent();
+        return mergePatched(path, json).isPresent();
     }
 
     /** Reads the object or list at a path; empty if it or its resource does not exist. */

@@ -2,6 +2,7 @@ package io.kvorum.client;
 
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import java.util.Comparator;
+import org.jspecify.annotations.Nullable;
 
 /** Where an object of a known kind lives; the namespace is empty for cluster-scoped ones. */
 public record ObjectKey(String namespace, String name) implements Comparable<ObjectKey> {
@@ -27,5 +28,16 @@ public record ObjectKey(String namespace, String name) implements Comparable<Obj
     @Override
     public String toString() {
         return namespace.isEmpty() ? name : namespace + "/" + name;
+    }
+
+    // Written out, because the generated methods are slow until the JIT has fully optimized their callers.
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof ObjectKey that && name.equals(that.name) && namespace.equals(that.namespace);
+    }
+
+    @Override
+    public int hashCode() {
+        return namespace.hashCode() * 31 + name.hashCode();
     }
 }

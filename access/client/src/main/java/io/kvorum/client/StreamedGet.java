@@ -4,6 +4,7 @@ import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.fabric8.kubernetes.client.http.HttpRequest;
 import io.fabric8.kubernetes.client.http.HttpResponse;
+import io.kvorum.http.LocalCall;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -28,15 +29,40 @@ public final class StreamedGet {
 
     /** @throws KubernetesClientException if there is no response */
     static InputStream open(KubernetesClient client, String path, String accept) throws IOException {
+        LocalRequest local = LocalRequest.of(client);
+        if (local != null) {
+            LocalCall.Response response = local.open(path, accept);
+            return checked(path, response.status(), response.body());
+        }
         HttpRequest.Builder request = RawRequest.request(client)
                 .uri(RawRequest.uri(client, path))
                 .header("Accept", accept)
                 .forStreaming();
         HttpResponse<InputStream> response = RawRequest.send(client, "GET " + path, request, InputStream.class);
-        if (response.code() != 200) {
-            response.body().close();
-            throw new IOException("GET %s was answered %d".formatted(path, response.code()));
+        return checked(path, response.code(), response.body());
+    }
+
+    private static InputStream checked(String path, int code, InputStream body) throws IOException {
+        if (code != 200) {
+            body.close();
+            throw new Rejected(path, code);
         }
-        return response.body();
+        return body;
+    }
+
+    /** A response with another status than 200. */
+    static final class Rejected extends IOException {
+        private static final long serialVersionUID = 1L;
+
+        private final int code;
+
+        Rejected(String path, int code) {
+            super("GET %s was answered %d".formatted(path, code));
+            this.code = code;
+        }
+
+        int code() {
+            return code;
+        }
     }
 }

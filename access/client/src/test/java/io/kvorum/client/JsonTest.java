@@ -6,8 +6,7 @@ import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.api.model.KubernetesResource;
 import io.fabric8.kubernetes.api.model.Status;
-import java.time.InstantSource;
-import java.util.List;
+import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;
 
 class JsonTest {
@@ -17,18 +16,23 @@ class JsonTest {
     }
 
     @Test
-    void aWatchKnowsItsKindAndAFailureAndLoadsNoOtherClasses() {
-        var server = new MemoryApi(InstantSource.system());
-        try (var client = Clients.inProcess(server, List.of());
-                var informers = new Informers(client)) {
-            informers.of(ConfigMap.class);
+    void onlyStatusIsRegisteredSoThatNoOtherClassesAreLoaded() {
+        assertThat(readUntyped("v1", "Status")).isInstanceOf(Status.class);
+        assertThat(readUntyped("gateway.networking.k8s.io/v1", "Gateway"))
+                .isInstanceOf(GenericKubernetesResource.class);
+    }
 
-            assertThat(readUntyped("v1", "ConfigMap")).isInstanceOf(ConfigMap.class);
-            assertThat(readUntyped("v1", "Status")).isInstanceOf(Status.class);
-            assertThat(readUntyped("gateway.networking.k8s.io/v1", "Gateway"))
-                    .isInstanceOf(GenericKubernetesResource.class);
-        } finally {
-            server.shutDown();
-        }
+    @Test
+    void managedFieldsAreSkippedButTextThatLooksLikeThemIsKept() {
+        byte[] json = """
+                [{"data":{"managedFields":"[1]"},"metadata":{"annotations":{"a":"\\"managedFields\\":[}"},
+                  "managedFields":[{"manager":"]","fieldsV1":{"f:data":{}}}],"name":"a"}},{}]""".getBytes(StandardCharsets.UTF_8);
+
+        ConfigMap read = Json.readWithoutManagedFields(json, 1, ConfigMap.class);
+
+        assertThat(read.getMetadata().getManagedFields()).isEmpty();
+        assertThat(read.getMetadata().getName()).isEqualTo("a");
+        assertThat(read.getMetadata().getAnnotations()).containsEntry("a", "\"managedFields\":[}");
+        assertThat(read.getData()).containsEntry("managedFields", "[1]");
     }
 }

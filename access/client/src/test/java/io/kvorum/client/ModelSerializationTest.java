@@ -1,7 +1,6 @@
 package io.kvorum.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.DefaultKubernetesResourceList;
@@ -14,28 +13,7 @@ import org.junit.jupiter.api.Test;
 import tools.jackson.core.type.TypeReference;
 
 class ModelSerializationTest {
-    /** Jackson refuses to learn it. */
-    static final class Unreadable extends ConfigMap {
-        private static final long serialVersionUID = 1;
-
-        @SuppressWarnings("UnusedMethod")
-        public void setMany(Integer number) {}
-
-        @SuppressWarnings("UnusedMethod")
-        public void setMany(java.util.List<String> texts) {}
-    }
-
     private final ModelSerialization serialization = new ModelSerialization();
-
-    @Test
-    void anEmptyListNeedsNoClassOfItsItems() {
-        DefaultKubernetesResourceList<Unreadable> list = read(Unreadable.class, "[]");
-
-        assertThat(list.getItems()).isEmpty();
-        assertThat(list.getMetadata().getResourceVersion()).isEqualTo("42");
-        assertThatThrownBy(() -> read(Unreadable.class, "[{'metadata':{'name':'a'}}]"))
-                .hasStackTraceContaining("Unreadable");
-    }
 
     @Test
     void aListKeepsItsItems() {

@@ -22,7 +22,7 @@ public record PodControl(ControllerContext context, Expectations expectations) {
         ObjectKey key = ObjectKey.of(owner);
         expectations.expectCreation(key);
         try {
-            String name = context.api().create(pod).getMetadata().getName();
+            String name = context.api().createForName(pod);
             context.events().normal(owner, "SuccessfulCreate", "Created pod: " + name);
         } catch (RuntimeException e) {
             expectations.creationEnded(key);
