@@ -4,8 +4,11 @@ import static io.kvorum.registry.Cluster.configMap;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.kvorum.apimachinery.selector.Selection;
 import io.kvorum.apimachinery.status.ApiException;
+import io.kvorum.model.LazyTimer;
 import io.kvorum.registry.cache.ObjectWatch;
+import io.kvorum.registry.cache.StoredObject;
 import io.kvorum.registry.cache.WatchEvent;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -13,6 +16,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.node.ObjectNode;
@@ -33,6 +38,50 @@ class WatchingTest {
             cluster.delete(cluster.configMaps, "a");
             assertThat(cluster.events(cluster.configMaps, watch, 3))
                     .containsExactly("ADDED a", "MODIFIED a", "DELETED a");
+        }
+    }
+
+    @Test
+    void aWaitingWatcherOfOneNodeIsNotAffectedByMoreChangesThanTheHistoryHolds() throws Exception {
+        try (Cluster cluster = new Cluster(Cluster.withRing(20_000))) {
+            Selection ofNode = Selection.parse(
+                    cluster.registry.format(cluster.pods).kind().selectableFields(), "", "spec.nodeName=a");
+            ObjectWatch watch = cluster.watch(cluster.pods, "", ofNode);
+            FutureTask<List<WatchEvent>> events = new FutureTask<>(() -> watch.next(Duration.ofSeconds(30)));
+            Thread watcher = Thread.ofPlatform().start(events);
+            while (watcher.isAlive() && !(LockSupport.getBlocker(watcher) instanceof LazyTimer)) {
+                Thread.onSpinWait();
+            }
+
+            for (int i = 0; i <= 100; i++) {
+                ObjectNode pod = Cluster.pod("pod-" + i);
+                pod.withObjectProperty("spec").put("nodeName", i < 100 ? "b" : "a");
+                cluster.create(cluster.pods, pod);
+            }
+
+            assertThat(events.get())
+                    .extracting(event -> event.object().key().toString())
+                    .containsExactly("/registry/pods/default/pod-100");
+        }
+    }
+
+    @Test
+    void aReadNeverReturnsAnOlderValueFromTheCache(@TempDir Path directory) {
+        try (Cluster cluster = Cluster.onDisk(directory)) {
+            cluster.registry.list(cluster.configMaps, ListOptions.ALL);
+            cluster.create(cluster.configMaps, configMap("a", "0"));
+            for (int i = 1; i < 200; i++) {
+                String value = Integer.toString(i);
+                cluster.update(cluster.configMaps, "a", current -> configMap("a", value));
+                StoredObject read = cluster.registry
+                        .get(cluster.path(cluster.configMaps, "a"), "0")
+                        .object();
+                assertThat(cluster.registry
+                                .tree(cluster.configMaps, read)
+                                .at("/data/value")
+                                .asString())
+                        .isEqualTo(value);
+            }
         }
     }
 

@@ -15,18 +15,6 @@ public final class Names {
     private static final String QUALIFIED = "([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9]";
     private static final String LABEL_VALUE = "(" + QUALIFIED + ")?";
     private static final String CONFIG_KEY = "[-._a-zA-Z0-9]+";
-    private static final Predicate<String> IS_LABEL = Pattern.compile(LABEL).asMatchPredicate();
-    private static final Predicate<String> IS_1035_LABEL =
-            Pattern.compile(LABEL_1035).asMatchPredicate();
-    /** Matches label by label, because the stack of a repeated group grows with the input. */
-    private static final Predicate<String> IS_SUBDOMAIN =
-            name -> Stream.of(name.split("\\.", -1)).allMatch(IS_LABEL);
-
-    private static final Pattern IS_QUALIFIED = Pattern.compile(QUALIFIED);
-    private static final Predicate<String> IS_LABEL_VALUE =
-            Pattern.compile(LABEL_VALUE).asMatchPredicate();
-    private static final Predicate<String> IS_CONFIG_KEY =
-            Pattern.compile(CONFIG_KEY).asMatchPredicate();
     private static final Pattern IS_PORT_NAME = Pattern.compile("[-a-z0-9]*");
 
     private Names() {}
@@ -35,7 +23,7 @@ public final class Names {
         return check(
                 name,
                 63,
-                IS_LABEL,
+                NameSyntax::isLabel,
                 "a lowercase RFC 1123 label must consist of lower case alphanumeric characters or '-', and must start"
                         + " and end with an alphanumeric character (e.g. 'my-name',  or '123-abc', regex used for"
                         + " validation is '" + LABEL + "')");
@@ -45,7 +33,7 @@ public final class Names {
         return check(
                 name,
                 253,
-                IS_SUBDOMAIN,
+                NameSyntax::isSubdomain,
                 "a lowercase RFC 1123 subdomain must consist of lower case alphanumeric characters, '-' or '.', and"
                         + " must start and end with an alphanumeric character (e.g. 'example.com', regex used for"
                         + " validation is '" + SUBDOMAIN + "')");
@@ -70,7 +58,7 @@ public final class Names {
         return check(
                 name,
                 63,
-                IS_1035_LABEL,
+                NameSyntax::is1035Label,
                 "a DNS-1035 label must consist of lower case alphanumeric characters or '-', start with an alphabetic"
                         + " character, and end with an alphanumeric character (e.g. 'my-name',  or 'abc-123', regex"
                         + " used for validation is '" + LABEL_1035 + "')");
@@ -111,7 +99,7 @@ public final class Names {
         } else if (length(last) > 63) {
             complaints.add("name part must be no more than 63 bytes");
         }
-        if (!IS_QUALIFIED.matcher(last).matches()) {
+        if (!NameSyntax.isQualified(last)) {
             complaints.add("name part must " + text);
         }
         return complaints;
@@ -121,7 +109,7 @@ public final class Names {
         return check(
                 value,
                 63,
-                IS_LABEL_VALUE,
+                NameSyntax::isLabelValue,
                 "a valid label must be an empty string or consist of alphanumeric characters, '-', '_' or '.', and must"
                         + " start and end with an alphanumeric character (e.g. 'MyValue',  or 'my_value',  or '12345',"
                         + " regex used for validation is '" + LABEL_VALUE + "')");
@@ -132,7 +120,7 @@ public final class Names {
         List<String> complaints = new ArrayList<>(check(
                 key,
                 253,
-                IS_CONFIG_KEY,
+                NameSyntax::isConfigKey,
                 "a valid config key must consist of alphanumeric characters, '-', '_' or '.' (e.g. 'key.name',  or"
                         + " 'KEY_NAME',  or 'key-name', regex used for validation is '" + CONFIG_KEY + "')"));
         if (key.equals(".")) {

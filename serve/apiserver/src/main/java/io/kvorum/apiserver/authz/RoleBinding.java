@@ -4,6 +4,8 @@ import io.kvorum.apiserver.authn.Caller;
 import io.kvorum.apiserver.cluster.Fields;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /**
@@ -30,18 +32,24 @@ record RoleBinding(String namespace, String name, List<Subject> subjects, boolea
     }
 
     boolean holds(Caller caller) {
-        return subjects.stream().anyMatch(subject -> subject.is(caller, namespace));
+        return subjectOf(caller) != null;
+    }
+
+    private @Nullable Subject subjectOf(Caller caller) {
+        for (int i = 0; i < subjects.size(); i++) {
+            if (subjects.get(i).is(caller, namespace)) {
+                return subjects.get(i);
+            }
+        }
+        return null;
     }
 
     /** As upstream explains an access: which binding of which role did it. */
     String explanation(Caller caller) {
         String binding = namespace.isEmpty()
-                ? "ClusterRoleBinding \"%s\"".formatted(name)
-                : "RoleBinding \"%s/%s\"".formatted(name, namespace);
-        Subject subject = subjects.stream()
-                .filter(each -> each.is(caller, namespace))
-                .findFirst()
-                .orElseThrow();
+                ? "ClusterRoleBinding \"" + name + "\""
+                : "RoleBinding \"" + name + "/" + namespace + "\"";
+        Subject subject = Objects.requireNonNull(subjectOf(caller));
         String suffix = subject.kind().equals("ServiceAccount")
                 ? "/" + (subject.namespace().isEmpty() ? namespace : subject.namespace())
                 : "";
@@ -69,6 +77,7 @@ record RoleBinding(String namespace, String name, List<Subject> subjects, boolea
 
         private boolean isAccount(Caller caller, String accountNamespace) {
             return !accountNamespace.isEmpty()
+                    && caller.user().endsWith(name)
                     && caller.user().equals("system:serviceaccount:" + accountNamespace + ":" + name);
         }
     }
