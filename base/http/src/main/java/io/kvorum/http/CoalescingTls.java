@@ -9,6 +9,7 @@ import org.eclipse.jetty.io.EndPoint;
 import org.eclipse.jetty.io.ssl.SslConnection;
 import org.eclipse.jetty.server.Connector;
 import org.eclipse.jetty.server.SslConnectionFactory;
+import org.eclipse.jetty.util.BufferUtil;
 import org.eclipse.jetty.util.Callback;
 import org.eclipse.jetty.util.ssl.SslContextFactory;
 import org.eclipse.jetty.util.thread.Invocable.InvocationType;
@@ -21,6 +22,8 @@ import org.eclipse.jetty.util.thread.Invocable.InvocationType;
 final class CoalescingTls extends SslConnectionFactory {
     /** A connection is busy if its writes are closer together than this. */
     private static final long BUSY_NANOS = Duration.ofMillis(1).toNanos();
+
+    private static final int FULL_RECORD_BYTES = 16_000;
 
     CoalescingTls(SslContextFactory.Server factory, String nextProtocol) {
         super(factory, nextProtocol);
@@ -45,7 +48,9 @@ final class CoalescingTls extends SslConnectionFactory {
                     public void write(Callback callback, ByteBuffer... buffers) {
                         long now = System.nanoTime();
                         Connection protocol = getConnection();
-                        boolean isBusy = now - lastWriteNanos < BUSY_NANOS && protocol instanceof HTTP2Connection;
+                        boolean isBusy = now - lastWriteNanos < BUSY_NANOS
+                                && protocol instanceof HTTP2Connection
+                                && BufferUtil.remaining(buffers) < FULL_RECORD_BYTES;
                         lastWriteNanos = now;
                         super.write(isBusy ? new Deferred(callback) : callback, buffers);
                     }

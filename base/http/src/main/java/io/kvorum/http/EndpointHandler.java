@@ -1,6 +1,7 @@
 package io.kvorum.http;
 
 import java.io.IOException;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -17,9 +18,13 @@ import org.slf4j.LoggerFactory;
 final class EndpointHandler extends Handler.Abstract.NonBlocking {
     private static final Logger log = LoggerFactory.getLogger(EndpointHandler.class);
 
+    /** 8 MiB for all responses. */
+    private static final int LARGE_BUFFERS = 32;
+
     private final Endpoint endpoint;
     private final HttpConfig config;
     private final RunningRequests running;
+    private final Semaphore largeBuffers = new Semaphore(LARGE_BUFFERS);
     private final ThreadFactory threads =
             Thread.ofVirtual().name("http-request").factory();
 
@@ -79,7 +84,7 @@ final class EndpointHandler extends Handler.Abstract.NonBlocking {
     private void answer(Request request, Response response, Callback callback) {
         JettyExchange exchange;
         try {
-            exchange = new JettyExchange(request, response, callback, config);
+            exchange = new JettyExchange(request, response, callback, config, largeBuffers);
         } catch (IllegalArgumentException malformed) {
             Response.writeError(request, response, callback, HttpStatus.BAD_REQUEST_400, malformed.getMessage());
             return;
@@ -95,6 +100,8 @@ final class EndpointHandler extends Handler.Abstract.NonBlocking {
         } catch (RuntimeException | Error e) {
             log.atError().setCause(e).addKeyValue("request", exchange).log("endpoint failed");
             exchange.fail(HttpStatus.INTERNAL_SERVER_ERROR_500, e);
+        } finally {
+            exchange.release();
         }
     }
 }

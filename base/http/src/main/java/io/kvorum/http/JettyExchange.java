@@ -9,6 +9,7 @@ import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.concurrent.Semaphore;
 import java.util.zip.GZIPOutputStream;
 import org.eclipse.jetty.http.HttpStatus;
 import org.eclipse.jetty.http.HttpVersion;
@@ -27,6 +28,7 @@ final class JettyExchange implements Exchange {
     private final Response response;
     private final Callback callback;
     private final HttpConfig config;
+    private final Semaphore largeBuffers;
     private final String path;
     private final QueryParameters query;
     private final Headers requestHeaders = new Headers();
@@ -36,7 +38,8 @@ final class JettyExchange implements Exchange {
     private @Nullable OutputStream output;
     private boolean isUpgraded;
 
-    JettyExchange(Request request, Response response, Callback callback, HttpConfig config) {
+    JettyExchange(Request request, Response response, Callback callback, HttpConfig config, Semaphore largeBuffers) {
+        this.largeBuffers = largeBuffers;
         this.request = request;
         this.response = response;
         this.callback = callback;
@@ -120,7 +123,7 @@ final class JettyExchange implements Exchange {
             responseHeaders.add("Vary", "Accept-Encoding");
         }
         sendHeaders(status);
-        plain = new ResponseBody(response, callback);
+        plain = new ResponseBody(response, callback, largeBuffers);
         output = compresses ? new GZIPOutputStream(plain, GZIP_BUFFER_BYTES, true) : plain;
         return output;
     }
@@ -155,6 +158,13 @@ final class JettyExchange implements Exchange {
             fail(HttpStatus.INTERNAL_SERVER_ERROR_500, new IOException("the endpoint gave no answer"));
         } else {
             output.close();
+        }
+    }
+
+    /** Frees what the response still holds; the last call. */
+    void release() {
+        if (plain != null) {
+            plain.release();
         }
     }
 

@@ -14,7 +14,7 @@ import java.util.function.Supplier;
 /**
  * Calls an {@link Endpoint} of this process without sockets, as a caller with a fixed identity; any number of threads.
  *
- * <p>Each call runs on a virtual thread of its own. The response's body is a ring of 64 KiB: a slow reader makes the
+ * <p>Each call runs on a virtual thread of its own. The response's body is a ring of up to 512 KiB: a slow reader makes the
  * endpoint wait. Waiting has these ends: for the status, the answer deadline (90 s unless told); for a reader that takes
  * nothing, 60 s, after which the endpoint's write fails; a reader waits for as long as the endpoint runs, or until it is
  * interrupted. Closing the body before its end interrupts the endpoint's thread, and its writes fail from then on.

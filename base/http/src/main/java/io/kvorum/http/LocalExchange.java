@@ -13,7 +13,9 @@ import org.slf4j.LoggerFactory;
 /** The exchange of one {@link LocalCall}: handled on its own virtual thread, awaited by the caller's. */
 final class LocalExchange implements Exchange {
     private static final Logger log = LoggerFactory.getLogger(LocalExchange.class);
-    private static final int RING_BYTES = 64 * 1024;
+    /** On a busy server, a watch has to pass on all changes since its last turn at once, or it falls behind. */
+    private static final int RING_BYTES = 512 * 1024;
+
     private static final Duration STALL_LIMIT = Duration.ofSeconds(60);
 
     private final String method;

@@ -7,6 +7,7 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Objects;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Semaphore;
 import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.util.Callback;
 import org.eclipse.jetty.util.thread.Invocable.InvocationType;
@@ -19,15 +20,21 @@ import org.jspecify.annotations.Nullable;
 final class ResponseBody extends OutputStream {
     private static final int BUFFER_BYTES = 16 * 1024;
 
+    /** On a busy server a wait can be long, and a watch that sent one small buffer per wait would fall behind. */
+    private static final int LARGE_BUFFER_BYTES = 256 * 1024;
+
     private final Response response;
     private final Callback callback;
+    private final Semaphore largeBuffers;
     private byte[] buffer = new byte[512];
     private int filled;
     private boolean isClosed;
     private Callback.@Nullable Completable inFlight;
     private boolean isLastSent;
 
-    ResponseBody(Response response, Callback callback) {
+    /** @param largeBuffers shared by all responses; without a permit a response keeps to a small buffer */
+    ResponseBody(Response response, Callback callback, Semaphore largeBuffers) {
+        this.largeBuffers = largeBuffers;
         this.response = response;
         this.callback = callback;
     }
@@ -43,10 +50,10 @@ final class ResponseBody extends OutputStream {
         if (isClosed) {
             throw new IOException("the response has been closed");
         }
-        if (filled + length > BUFFER_BYTES) {
+        if (filled + length > capacity() && !tryEnlarge(filled + length)) {
             flush();
         }
-        if (length >= BUFFER_BYTES) {
+        if (length > capacity()) {
             send(ByteBuffer.wrap(source, offset, length));
             awaitSent(); // the caller may reuse its array
         } else {
@@ -61,9 +68,44 @@ final class ResponseBody extends OutputStream {
         if (isClosed || (filled == 0 && inFlight != null)) {
             return;
         }
-        ByteBuffer bytes = ByteBuffer.wrap(Arrays.copyOf(buffer, filled));
+        awaitSent();
+        boolean wasLarge = isLarge();
+        ByteBuffer bytes = ByteBuffer.wrap(wasLarge ? buffer : Arrays.copyOf(buffer, filled), 0, filled);
         filled = 0;
-        send(bytes);
+        if (wasLarge) {
+            buffer = new byte[BUFFER_BYTES];
+        }
+        Callback.Completable sent = send(bytes);
+        if (wasLarge) {
+            sent.whenComplete((_, _) -> largeBuffers.release());
+        }
+    }
+
+    private boolean isLarge() {
+        return buffer.length == LARGE_BUFFER_BYTES;
+    }
+
+    private int capacity() {
+        return isLarge() ? LARGE_BUFFER_BYTES : BUFFER_BYTES;
+    }
+
+    /** Takes a large buffer if a flush would have to wait. */
+    private boolean tryEnlarge(int wanted) {
+        boolean wouldWait = inFlight != null && !inFlight.isDone();
+        if (!wouldWait || isLarge() || wanted > LARGE_BUFFER_BYTES || !largeBuffers.tryAcquire()) {
+            return false;
+        }
+        buffer = Arrays.copyOf(buffer, LARGE_BUFFER_BYTES);
+        return true;
+    }
+
+    /** Returns a large buffer that a failure has left unsent. */
+    void release() {
+        if (isLarge()) {
+            buffer = new byte[0];
+            filled = 0;
+            largeBuffers.release();
+        }
     }
 
     @Override
@@ -71,7 +113,13 @@ final class ResponseBody extends OutputStream {
         if (isClosed) {
             return;
         }
-        isClosed = true;
+        try {
+            if (isLarge()) {
+                flush();
+            }
+        } finally {
+            isClosed = true;
+        }
         awaitSent();
         isLastSent = true;
         response.write(true, ByteBuffer.wrap(buffer, 0, filled), callback);
@@ -99,10 +147,12 @@ final class ResponseBody extends OutputStream {
         }
     }
 
-    private void send(ByteBuffer bytes) throws IOException {
+    private Callback.Completable send(ByteBuffer bytes) throws IOException {
         awaitSent();
-        inFlight = new Callback.Completable(InvocationType.NON_BLOCKING);
-        response.write(false, bytes, inFlight);
+        Callback.Completable sent = new Callback.Completable(InvocationType.NON_BLOCKING);
+        inFlight = sent;
+        response.write(false, bytes, sent);
+        return sent;
     }
 
     /** The connection's idle timeout ends the wait for a client that does not read. */

@@ -20,12 +20,15 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.Optional;
+import java.util.Random;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import java.util.zip.GZIPInputStream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
@@ -72,6 +75,35 @@ class HttpsServerTest {
         assertThat(response.statusCode()).isEqualTo(201);
         assertThat(response.headers().firstValue("X-Seen")).contains("/a b/c/d|x=1&y=%20");
         assertThat(response.body()).isEqualTo("hello");
+    }
+
+    @ParameterizedTest
+    @EnumSource(HttpClient.Version.class)
+    void concurrentStreamsWithWritesOfAnySizeArriveWhole(HttpClient.Version version) throws Exception {
+        byte[] content = new byte[2 << 20];
+        new Random(1).nextBytes(content);
+        start(exchange -> {
+            Random sizes = new Random(exchange.path().hashCode());
+            try (OutputStream out = exchange.respond(200)) {
+                for (int at = 0, length; at < content.length; at += length) {
+                    length = Math.min(content.length - at, 1 + sizes.nextInt(sizes.nextInt(50) == 0 ? 300_000 : 5000));
+                    byte[] piece = Arrays.copyOfRange(content, at, at + length);
+                    out.write(piece);
+                    Arrays.fill(piece, (byte) 0);
+                    if (sizes.nextInt(20) == 0) {
+                        out.flush();
+                    }
+                }
+            }
+        });
+        HttpClient client = client(version);
+
+        var responses = IntStream.range(0, 4)
+                .mapToObj(i -> client.sendAsync(request("/" + i).build(), BodyHandlers.ofByteArray()))
+                .toList();
+
+        responses.forEach(response ->
+                assertThat(Arrays.mismatch(response.join().body(), content)).isEqualTo(-1));
     }
 
     @Test

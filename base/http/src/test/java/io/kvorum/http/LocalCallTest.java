@@ -75,7 +75,7 @@ class LocalCallTest {
     @Test
     void aSlowReaderMakesTheEndpointWait() throws Exception {
         AtomicInteger blocks = new AtomicInteger();
-        CountDownLatch full = new CountDownLatch(6);
+        CountDownLatch full = new CountDownLatch(52);
         Endpoint flood = exchange -> {
             try (OutputStream out = exchange.respond(200)) {
                 for (int i = 0; i < 100; i++) {
@@ -87,7 +87,7 @@ class LocalCallTest {
         };
         try (var response = LocalCall.to(flood, List.of()).send("GET", "/", new Headers(), EMPTY)) {
             assertThat(full.await(10, TimeUnit.SECONDS)).isTrue();
-            assertThat(blocks.get()).isLessThan(8);
+            assertThat(blocks.get()).isLessThan(54);
             assertThat(response.body().readAllBytes()).hasSize(1_000_000);
         }
     }

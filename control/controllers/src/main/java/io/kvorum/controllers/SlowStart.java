@@ -13,7 +13,8 @@ import java.util.function.Consumer;
  * all requests, such as an exceeded quota, costs few of them.
  */
 final class SlowStart {
-    private static final int LARGEST_BATCH = 32;
+    /** More requests in flight add no throughput, and take CPU time from the watches that have to keep up with them. */
+    private static final int LARGEST_BATCH = 16;
 
     private SlowStart() {}
 
