@@ -7,7 +7,7 @@ import java.time.InstantSource;
 /**
  * Records core/v1 Events about objects: repeated ones raise a count, many similar ones are combined, and one object gets
  * at most a burst of 25 of each type from a component and then one per 5 minutes.
- * {@link #record} never blocks: when 1000 wait to be written, further ones are dropped. Any thread.
+ * {@link #record} never blocks: when 10,000 wait to be written, further ones are dropped. Any thread.
  */
 public final class EventRecorder implements AutoCloseable {
     public static final String NORMAL = "Normal";

@@ -14,17 +14,19 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Writes the events of all components of a program on a thread of its own; when 1000 wait, further ones are dropped. */
+/** Writes the events of all components of a program on a thread of its own; when 10,000 wait, further ones are dropped. */
 final class EventWriter implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(EventWriter.class);
-    private static final int WAITING = 1000;
+    /** On a busy server pods are scheduled faster than one thread writes their events. */
+    private static final int WAITING = 10_000;
+
     private static final int REMEMBERED = 1024;
     /** One object may be told of once in so long, and has saved up a burst of 25 when it begins. */
     private static final Duration PER_EVENT = Duration.ofMinutes(5);
@@ -65,7 +67,7 @@ final class EventWriter implements AutoCloseable {
     private final ObjectApi api;
     private final String host;
     private final InstantSource clock;
-    private final BlockingQueue<Happening> waiting = new ArrayBlockingQueue<>(WAITING);
+    private final BlockingQueue<Happening> waiting = new LinkedBlockingQueue<>(WAITING);
     private final Map<EventKey, Written> written = newest();
     private final Map<EventKey, Similar> similar = newest();
     private final Map<Source, Saved> saved = newest();
