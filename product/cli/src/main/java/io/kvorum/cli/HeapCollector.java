@@ -14,6 +14,7 @@ import java.util.concurrent.TimeUnit;
  */
 final class HeapCollector implements AutoCloseable {
     private static final Duration LOOK_EVERY = Duration.ofSeconds(10);
+    private static final Duration FIRST_LOOK = Duration.ofSeconds(4);
     /** A collection that frees less is not worth its pause. */
     private static final long LEAST_GROWTH_BYTES = 24L << 20;
     /** Growth at which a collection does not wait for the next look. */
@@ -30,6 +31,8 @@ final class HeapCollector implements AutoCloseable {
 
     /** The serial collector's heap. */
     interface Heap {
+        long limitBytes();
+
         long oldBytes();
 
         /** What was left of the old generation after the last full collection; 0 before the first. */
@@ -55,7 +58,7 @@ final class HeapCollector implements AutoCloseable {
     private int calmLooks;
     private boolean isBusy;
 
-    /** @param calm runs once after each minute with little to do */
+    /** @param calm runs after the start, and once after each minute with little to do */
     HeapCollector(Runnable calm) {
         this.calm = calm;
     }
@@ -86,14 +89,18 @@ final class HeapCollector implements AutoCloseable {
                 }
             }
             youngCollections = heap.youngCollections();
-            long nextLook = System.nanoTime() + LOOK_EVERY.toNanos();
+            long nextLook = System.nanoTime() + FIRST_LOOK.toNanos();
             while (!isClosed) {
                 heap.alertAt(alertBytes(heap));
                 if (wakeUps.tryAcquire(nextLook - System.nanoTime(), TimeUnit.NANOSECONDS)) {
                     alerted(heap);
                 }
                 if (System.nanoTime() - nextLook >= 0) {
+                    boolean isFirst = heap.survivedBytes() == 0;
                     look(heap);
+                    if (isFirst) {
+                        calm.run();
+                    }
                     nextLook = System.nanoTime() + LOOK_EVERY.toNanos();
                 }
             }
@@ -103,7 +110,10 @@ final class HeapCollector implements AutoCloseable {
     }
 
     private static long alertBytes(Heap heap) {
-        return heap.survivedBytes() + Math.max(heap.survivedBytes() / 4, ALERT_GROWTH_BYTES);
+        long survived = heap.survivedBytes();
+        // Far from the limit, fewer full collections are worth more garbage.
+        long growth = survived < heap.limitBytes() / 16 ? survived / 2 : survived / 4;
+        return survived == 0 ? START_BYTES : survived + Math.max(growth, ALERT_GROWTH_BYTES);
     }
 
     /** Large objects can fill the old generation up to the heap limit between two looks. */

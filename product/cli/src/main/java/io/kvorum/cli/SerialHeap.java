@@ -54,6 +54,11 @@ final class SerialHeap implements HeapCollector.Heap {
     }
 
     @Override
+    public long limitBytes() {
+        return Runtime.getRuntime().maxMemory();
+    }
+
+    @Override
     public long oldBytes() {
         return old.getUsage().getUsed();
     }

@@ -131,6 +131,11 @@ class HeapCollectorTest {
         }
 
         @Override
+        public long limitBytes() {
+            return 1L << 30;
+        }
+
+        @Override
         public long oldBytes() {
             return used;
         }
