@@ -64,9 +64,19 @@ public final class Cgroups {
     }
 
     private void createDirectories(Path hierarchy, Path directory) throws IOException {
+        boolean isCpuset = !unified && Files.exists(hierarchy.resolve("cpuset.cpus"));
+        if (!unified && !isCpuset) {
+            if (!Files.isDirectory(directory)) {
+                Files.createDirectories(directory);
+            }
+            return;
+        }
         Path parent = hierarchy;
         for (Path name : hierarchy.relativize(directory)) {
-            Path level = Files.createDirectories(parent.resolve(name));
+            Path level = parent.resolve(name);
+            if (!Files.isDirectory(level)) {
+                Files.createDirectories(level);
+            }
             if (unified) {
                 enableControllers(parent);
             } else {
@@ -178,7 +188,8 @@ public final class Cgroups {
     public void remove(String path) {
         for (Path hierarchy : hierarchies()) {
             Path folder = hierarchy.resolve(path.substring(1));
-            if (Files.isDirectory(folder)) {
+            // A cgroup without children is removed with its files, which saves listing them.
+            if (Files.isDirectory(folder) && !folder.toFile().delete()) {
                 try (Stream<Path> below = Files.walk(folder)) {
                     List<Path> folders = below.filter(Files::isDirectory)
                             .sorted(java.util.Comparator.reverseOrder())

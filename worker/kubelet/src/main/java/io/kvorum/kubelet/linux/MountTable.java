@@ -18,6 +18,7 @@ final class MountTable {
     /** Mount points at or below a folder, outer ones first. */
     static List<Path> below(String table, Path folder) {
         return table.lines()
+                .filter(line -> line.contains(folder.toString()) || line.indexOf('\\') >= 0)
                 .map(line -> line.split(" ", MOUNT_POINT + 2))
                 .filter(fields -> fields.length > MOUNT_POINT + 1)
                 .map(fields -> plain(fields[MOUNT_POINT]))

@@ -63,6 +63,7 @@ final class PodLife {
             new PodShutdown.Stopping(new CountDownLatch(1), new CountDownLatch(1));
     private volatile Pod desired;
     private volatile boolean stopped;
+    private PodObservation lastObserved = PodObservation.NOTHING;
     private Instant refreshed = Instant.EPOCH;
     private volatile boolean areVolumesOld;
     private int setupFailures;
@@ -217,7 +218,8 @@ final class PodLife {
             applyNews(inbox.poll());
             boolean isShuttingDown = intent.isShuttingDown();
             Pod pod = resize.allocate(desired);
-            PodObservation observed = runtime.observe(ref.uid());
+            PodObservation observed = runtime.observe(ref.uid(), lastObserved);
+            lastObserved = observed;
             adopt(pod, observed);
             PodPlan.Situation situation = situation(pod, observed);
             if (!admission.decide(situation)) {

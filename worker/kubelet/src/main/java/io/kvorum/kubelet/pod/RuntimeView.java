@@ -2,6 +2,7 @@ package io.kvorum.kubelet.pod;
 
 import io.kvorum.cri.CriClient;
 import io.kvorum.cri.runtime.Container;
+import io.kvorum.cri.runtime.ContainerState;
 import io.kvorum.cri.runtime.ContainerStats;
 import io.kvorum.cri.runtime.ContainerStatus;
 import io.kvorum.cri.runtime.Mount;
@@ -40,19 +41,32 @@ final class RuntimeView {
         this.cri = cri;
     }
 
-    PodObservation observe(String podUid) {
+    /** @param previous saves requests: a sandbox that stays ready and a container that keeps running have not changed */
+    PodObservation observe(String podUid, PodObservation previous) {
         Map<String, String> ofPod = Map.of(PodLabels.POD_UID, podUid);
         List<ObservedSandbox> sandboxes = new ArrayList<>();
         for (PodSandbox sandbox : cri.listPodSandboxes(ofPod)) {
-            sandboxes.add(new ObservedSandbox(
-                    sandbox.getId(),
-                    sandbox.getMetadata().getAttempt(),
-                    sandbox.getState() == PodSandboxState.SANDBOX_READY,
-                    sandbox.getState() == PodSandboxState.SANDBOX_READY ? addresses(sandbox.getId()) : List.of()));
+            boolean isReady = sandbox.getState() == PodSandboxState.SANDBOX_READY;
+            sandboxes.add(previous.sandboxes().stream()
+                    .filter(known -> isReady
+                            && known.id().equals(sandbox.getId())
+                            && !known.addresses().isEmpty())
+                    .findFirst()
+                    .orElseGet(() -> new ObservedSandbox(
+                            sandbox.getId(),
+                            sandbox.getMetadata().getAttempt(),
+                            isReady,
+                            isReady ? addresses(sandbox.getId()) : List.of())));
         }
         List<ObservedContainer> containers = new ArrayList<>();
         for (Container container : cri.listContainers(ofPod)) {
-            observe(container).ifPresent(containers::add);
+            boolean isRunning = container.getState() == ContainerState.CONTAINER_RUNNING;
+            previous.containers().stream()
+                    .filter(known ->
+                            isRunning && known.isRunning() && known.id().equals(container.getId()))
+                    .findFirst()
+                    .or(() -> observe(container))
+                    .ifPresent(containers::add);
         }
         return new PodObservation(sandboxes, containers);
     }

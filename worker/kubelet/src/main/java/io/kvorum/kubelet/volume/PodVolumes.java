@@ -334,8 +334,12 @@ public final class PodVolumes {
 
     /** Deleting through a mount would delete what the pod only borrowed, such as the data of a persistent volume. */
     private void unmountAll(Path folder) throws IOException {
+        List<Path> mounted = mounts.below(folder);
+        if (mounted.isEmpty()) {
+            return;
+        }
         try {
-            mounts.below(folder).forEach(mounts::unmount);
+            mounted.forEach(mounts::unmount);
         } catch (MountFailed failure) {
             throw new IOException(failure.getMessage(), failure);
         }
