@@ -51,8 +51,8 @@ sealed interface Rival {
      * @param cache what the JVM writes when the member ends
      */
     record Trainees(Path program, Path cache) implements Rival {
-        /** What the second compiler takes in training it takes at once after every start, when nobody can spare the time. */
-        private static final String FIRST_COMPILER = "-XX:TieredStopAtLevel=3";
+        /** As in dist/train: a method that C2 compiles here later skips the profiling tier. */
+        private static final String LOW_THRESHOLDS = "-XX:CompileThresholdScaling=0.3";
 
         @Override
         public String name() {
@@ -62,7 +62,7 @@ sealed interface Rival {
         @Override
         public List<String> command(Seat seat, List<Seat> all) {
             String options = seat.equals(all.getFirst())
-                    ? "-XX:AOTCacheOutput=" + cache + " -Xlog:aot=error -Xlog:cds=error " + FIRST_COMPILER
+                    ? "-XX:AOTCacheOutput=" + cache + " -Xlog:aot=error -Xlog:cds=error " + LOW_THRESHOLDS
                     : "-XX:TieredStopAtLevel=1";
             List<String> command = new ArrayList<>(List.of("/usr/bin/env", "KVORUM_JVM_OPTIONS=" + options));
             command.addAll(new Ours(program).command(seat, all));

@@ -36,6 +36,7 @@ final class TypedElsewhere {
                 "./dev bench",
                 "./dev bench ha",
                 "./dev bench etcd",
+                "./dev bench kubernetes",
                 "./dev bench datastores")) {
             why.put(command, whole);
         }
