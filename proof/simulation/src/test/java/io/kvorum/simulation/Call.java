@@ -1,5 +1,7 @@
 package io.kvorum.simulation;
 
+import io.kvorum.model.LazyTimer;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -33,7 +35,8 @@ final class Call<T> {
     /** Whether its thread waits for something that another one must do. */
     boolean isParked() {
         Thread its = thread;
-        return its != null && its.getState() == Thread.State.TIMED_WAITING;
+        return its != null
+                && (its.getState() == Thread.State.TIMED_WAITING || LockSupport.getBlocker(its) instanceof LazyTimer);
     }
 
     boolean isOver() {
