@@ -4,7 +4,6 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.kvorum.client.EventRecorder;
 import io.kvorum.client.Informers;
 import io.kvorum.client.ObjectApi;
-import io.kvorum.controllers.index.PodIndexes;
 import java.time.InstantSource;
 
 /** The dependencies of a controller: the API to write to, the shared informers and indexes to read from, events and the clock. */

@@ -8,8 +8,6 @@ import io.kvorum.client.Informer;
 import io.kvorum.client.ObjectKey;
 import io.kvorum.client.PodState;
 import io.kvorum.client.Result;
-import io.kvorum.controllers.index.Orphans;
-import io.kvorum.controllers.index.SelectorIndex;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Function;

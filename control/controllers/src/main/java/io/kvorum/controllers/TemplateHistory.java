@@ -13,7 +13,6 @@ import io.kvorum.client.Json;
 import io.kvorum.client.LabelSelectors;
 import io.kvorum.client.ObjectApi;
 import io.kvorum.client.ObjectKey;
-import io.kvorum.controllers.index.Orphans;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;

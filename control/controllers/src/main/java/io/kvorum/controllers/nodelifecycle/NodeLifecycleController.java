@@ -20,7 +20,6 @@ import io.kvorum.client.Scope;
 import io.kvorum.controllers.ControllerContext;
 import io.kvorum.controllers.KeyedController;
 import io.kvorum.controllers.Values;
-import io.kvorum.controllers.nodeipam.NodeIpam;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,4 +1,4 @@
-package io.kvorum.controllers.nodeipam;
+package io.kvorum.controllers.nodelifecycle;
 
 import io.kvorum.model.IpNetwork;
 import java.util.HashMap;

@@ -1,4 +1,4 @@
-package io.kvorum.controllers.nodeipam;
+package io.kvorum.controllers.nodelifecycle;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

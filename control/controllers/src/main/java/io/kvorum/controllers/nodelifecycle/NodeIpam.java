@@ -1,4 +1,4 @@
-package io.kvorum.controllers.nodeipam;
+package io.kvorum.controllers.nodelifecycle;
 
 import io.fabric8.kubernetes.api.model.Node;
 import io.kvorum.client.EventRecorder;

@@ -1,9 +1,8 @@
-package io.kvorum.controllers.index;
+package io.kvorum.controllers;
 
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.LabelSelector;
 import io.kvorum.client.Informer;
-import io.kvorum.controllers.Owners;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;

@@ -1,4 +1,4 @@
-package io.kvorum.controllers.index;
+package io.kvorum.controllers;
 
 import io.kvorum.client.ObjectKey;
 import java.util.ArrayList;

@@ -1,4 +1,4 @@
-package io.kvorum.controllers.index;
+package io.kvorum.controllers;
 
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.LabelSelector;

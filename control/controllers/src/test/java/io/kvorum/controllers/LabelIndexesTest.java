@@ -1,4 +1,4 @@
-package io.kvorum.controllers.index;
+package io.kvorum.controllers;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,9 +1,8 @@
-package io.kvorum.controllers.index;
+package io.kvorum.controllers;
 
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.LabelSelector;
 import io.fabric8.kubernetes.api.model.LabelSelectorRequirement;
-import io.kvorum.controllers.Values;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
