@@ -8,7 +8,6 @@ import java.io.InputStream;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,7 +27,7 @@ final class ListWatch implements AutoCloseable {
 
     private static final Duration PAGE_DEADLINE = Duration.ofMinutes(2);
 
-    /** A watch lasts up to twice as long, at random, so that clients do not all reconnect at once. */
+    /** A watch lasts up to twice as long, by the clock's microseconds, so that clients do not all reconnect at once. */
     private static final Duration SHORTEST_WATCH = Duration.ofMinutes(5);
 
     /** A connection is dead if the server has not ended the watch so long after its timeout. */
@@ -147,7 +146,7 @@ final class ListWatch implements AutoCloseable {
     }
 
     private void watch() throws IOException {
-        long seconds = SHORTEST_WATCH.toSeconds() + ThreadLocalRandom.current().nextLong(SHORTEST_WATCH.toSeconds());
+        long seconds = SHORTEST_WATCH.toSeconds() + Math.floorMod(System.nanoTime() / 1000, SHORTEST_WATCH.toSeconds());
         String query =
                 "watch=true&allowWatchBookmarks=true&timeoutSeconds=" + seconds + "&resourceVersion=" + resourceVersion;
         try (InputStream body = open(query, source.watchTypes())) {

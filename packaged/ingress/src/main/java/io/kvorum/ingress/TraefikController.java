@@ -37,7 +37,7 @@ public final class TraefikController implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(TraefikController.class);
     private static final String STALLED =
-            "Traefik is not ready on all nodes, and nginx does not apply route changes on the others; check the Traefik pods in kube-system";
+            "Traefik is not ready on all nodes, and nginx does not apply route changes on the others; check the Traefik pods and the events of its HelmChartConfig in kube-system";
     private static final Duration UNTIL_SERVED = Duration.ofMillis(200);
     private static final Duration DURING_UPGRADE = Duration.ofSeconds(2);
     /** Watching all Secrets would take much memory. */

@@ -114,8 +114,6 @@ public final class Logging {
         }
         root.setLevel(isVerbose ? Level.DEBUG : Level.INFO);
         QUIET.forEach(name -> context.getLogger(name).setLevel(isVerbose ? Level.INFO : Level.WARN));
-        // a stack trace a second while no server answers; the load balancer and the node say it in a line
-        context.getLogger("io.fabric8.kubernetes.client.informers").setLevel(Level.ERROR);
         // kinds of version v1alpha1, such as Traefik's, are served on purpose
         context.getLogger("io.fabric8.kubernetes.client.dsl.internal.VersionUsageUtils")
                 .setLevel(Level.ERROR);
