@@ -93,7 +93,8 @@ def updates(c):
     volumes.update({"downward": {"downwardAPI": {"items": items}}, "projected-downward": {"projected": {"sources": [{"downwardAPI": {"items": items}}]}}})
     spec, fields = mounting(volumes)
     fields["volumeMounts"].append({"name": "configmap-changed", "mountPath": "/part", "subPath": "a"})
-    done = ("[ $(cat /v/*/a /v/*/note /v/*/labels | grep -o two | wc -l) = 12 -a -z \"$(ls /v/*-deleted/* 2>/dev/null)\" ]")
+    # The pattern also matches a link whose file is already gone, which exists for a moment during an update.
+    done = "[ $(cat /v/*/a /v/*/note /v/*/labels | grep -o two | wc -l) = 12 -a \"$(echo /v/*-deleted/*)\" = '/v/*-deleted/*' ]"
     c.pod("p", f"until {done}; do sleep 1; done; {LISTING}; echo part $(cat /part)", {**spec, "restartPolicy": "Never"}, fields,
           "{labels: {a: one}, annotations: {note: one}}")
     c.ready("p")

@@ -8,24 +8,29 @@ import tools.jackson.databind.node.ObjectNode;
 
 class EquivalentValuesTest {
     @Test
-    void anEqualQuantityKeepsItsStoredForm() {
-        assertThat(updated("1Gi", "1073741824")).isEqualTo("1Gi");
+    void anEqualQuantityKeepsItsStoredFormInAPod() {
+        assertThat(updated("PodSpec", "1Gi", "1073741824")).isEqualTo("1Gi");
+    }
+
+    @Test
+    void anEqualQuantityTakesTheSentFormatElsewhere() {
+        assertThat(updated("PersistentVolumeClaimSpec", "1Gi", "1073741824")).isEqualTo("1073741824");
     }
 
     @Test
     void anotherQuantityReplacesTheStoredOne() {
-        assertThat(updated("1Gi", "1G")).isEqualTo("1G");
+        assertThat(updated("PodSpec", "1Gi", "1G")).isEqualTo("1G");
     }
 
-    private static String updated(String stored, String sent) {
+    private static String updated(String type, String stored, String sent) {
         ObjectNode next = limits(sent);
-        EquivalentValues.keep("io.k8s.api.core.v1.ResourceRequirements", next, limits(stored));
-        return Tree.text(next, "limits", "memory");
+        EquivalentValues.keep("io.k8s.api.core.v1." + type, next, limits(stored));
+        return Tree.text(next, "resources", "limits", "memory");
     }
 
     private static ObjectNode limits(String memory) {
-        ObjectNode resources = Tree.object();
-        resources.putObject("limits").put("memory", memory);
-        return resources;
+        ObjectNode spec = Tree.object();
+        spec.putObject("resources").putObject("limits").put("memory", memory);
+        return spec;
     }
 }
