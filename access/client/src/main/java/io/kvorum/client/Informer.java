@@ -3,7 +3,6 @@ package io.kvorum.client;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.fabric8.kubernetes.client.KubernetesClient;
-import io.kvorum.model.LazyTimer;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -44,7 +43,7 @@ public final class Informer<T extends HasMetadata> {
 
     private boolean isStarted;
 
-    Informer(KubernetesClient client, Class<T> kind, Scope scope, LazyTimer timer) {
+    Informer(KubernetesClient client, Class<T> kind, Scope scope) {
         this.kind = kind;
         ApiResource resource = ApiResource.of(kind);
         String path = scope.namespace()
@@ -55,7 +54,7 @@ public final class Informer<T extends HasMetadata> {
                         .map(field -> "?fieldSelector=" + ListWatch.encode(field.path() + "=" + field.value()))
                         .orElse("");
         this.watch = new ListWatch(
-                client, new ListWatch.Source(path, "application/json", "application/json"), timer, new Changes());
+                client, new ListWatch.Source(path, "application/json", "application/json"), new Changes());
         objects.addIndex(BY_OWNER, Informer::controllerUid);
         objects.addIndex(BY_NAMESPACE, object -> List.of(ObjectKey.of(object).namespace()));
     }

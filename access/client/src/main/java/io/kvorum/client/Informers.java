@@ -2,7 +2,6 @@ package io.kvorum.client;
 
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.client.KubernetesClient;
-import io.kvorum.model.LazyTimer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -18,7 +17,6 @@ public final class Informers implements AutoCloseable {
     private record Key(Class<?> kind, Scope scope) {}
 
     private final KubernetesClient client;
-    private final LazyTimer timer = new LazyTimer();
     private final Map<Key, Informer<?>> informers = new LinkedHashMap<>();
 
     public Informers(KubernetesClient client) {
@@ -32,7 +30,7 @@ public final class Informers implements AutoCloseable {
     @SuppressWarnings("unchecked") // the map's key names the kind of its value
     public synchronized <T extends HasMetadata> Informer<T> of(Class<T> kind, Scope scope) {
         return (Informer<T>)
-                informers.computeIfAbsent(new Key(kind, scope), key -> new Informer<>(client, kind, scope, timer));
+                informers.computeIfAbsent(new Key(kind, scope), key -> new Informer<>(client, kind, scope));
     }
 
     /** Starts those not yet running and waits for their first lists; false when the time was too short. */

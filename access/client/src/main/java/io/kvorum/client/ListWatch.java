@@ -2,12 +2,13 @@ package io.kvorum.client;
 
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.kvorum.model.JsonSpans;
-import io.kvorum.model.LazyTimer;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -58,7 +59,6 @@ final class ListWatch implements AutoCloseable {
     private final KubernetesClient client;
     private final Source source;
     private final Sink sink;
-    private final LazyTimer timer;
     private final Thread thread;
     private volatile boolean isClosed;
     private volatile @Nullable InputStream open;
@@ -66,10 +66,9 @@ final class ListWatch implements AutoCloseable {
     /** Null while the collection has to be listed. */
     private @Nullable String resourceVersion;
 
-    ListWatch(KubernetesClient client, Source source, LazyTimer timer, Sink sink) {
+    ListWatch(KubernetesClient client, Source source, Sink sink) {
         this.client = client;
         this.source = source;
-        this.timer = timer;
         this.sink = sink;
         this.thread = Thread.ofVirtual().name("watch " + source.path()).unstarted(this::run);
     }
@@ -100,7 +99,7 @@ final class ListWatch implements AutoCloseable {
             }
             failures = resourceVersion == null || System.nanoTime() - startedNanos < BRIEF.toNanos() ? failures + 1 : 0;
             try {
-                Thread.sleep(failures == 0 ? Duration.ZERO : BACKOFF.after(failures));
+                Thread.sleep(BACKOFF.after(failures));
             } catch (InterruptedException e) {
                 LOG.atDebug().addKeyValue("path", source.path()).log("interrupted; the watch ends if it is closed");
             }
@@ -132,7 +131,7 @@ final class ListWatch implements AutoCloseable {
 
     private byte[] page(String query) throws IOException {
         try (InputStream body = open(query, source.listTypes())) {
-            LazyTimer.Timeout timeout = abortAfter(PAGE_DEADLINE, body);
+            CompletableFuture<Boolean> timeout = abortAfter(PAGE_DEADLINE, body);
             try {
                 byte[] page = body.readNBytes(MAX_PAGE_BYTES);
                 if (!JsonSpans.isComplete(page)) {
@@ -140,7 +139,7 @@ final class ListWatch implements AutoCloseable {
                 }
                 return page;
             } finally {
-                timeout.cancel();
+                timeout.complete(false);
             }
         }
     }
@@ -150,15 +149,18 @@ final class ListWatch implements AutoCloseable {
         String query =
                 "watch=true&allowWatchBookmarks=true&timeoutSeconds=" + seconds + "&resourceVersion=" + resourceVersion;
         try (InputStream body = open(query, source.watchTypes())) {
-            LazyTimer.Timeout timeout = abortAfter(GRACE.plusSeconds(seconds), body);
+            CompletableFuture<Boolean> timeout = abortAfter(GRACE.plusSeconds(seconds), body);
             try {
                 Lines lines = new Lines(body);
-                for (byte[] line = lines.next(); line != null && resourceVersion != null && !isClosed; ) {
+                while (resourceVersion != null) {
+                    byte[] line = lines.next();
+                    if (line == null || isClosed) {
+                        return;
+                    }
                     handle(line);
-                    line = resourceVersion == null ? null : lines.next();
                 }
             } finally {
-                timeout.cancel();
+                timeout.complete(false);
             }
         } catch (StreamedGet.Rejected e) {
             if (e.code() == 410) {
@@ -180,8 +182,7 @@ final class ListWatch implements AutoCloseable {
                 return;
             }
         }
-        String reached = JsonSpans.rawString(
-                event, JsonSpans.field(event, JsonSpans.field(event, object, "metadata"), "resourceVersion"));
+        String reached = JsonSpans.rawString(event, JsonSpans.field(event, object, "metadata", "resourceVersion"));
         resourceVersion = reached.isEmpty() ? before : reached;
     }
 
@@ -195,8 +196,16 @@ final class ListWatch implements AutoCloseable {
         return body;
     }
 
-    private LazyTimer.Timeout abortAfter(Duration deadline, InputStream body) {
-        return timer.schedule(deadline.toNanos(), () -> Thread.startVirtualThread(() -> abort(body)));
+    /** Completing the result with false cancels the timeout. */
+    private static CompletableFuture<Boolean> abortAfter(Duration deadline, InputStream body) {
+        CompletableFuture<Boolean> timeout =
+                new CompletableFuture<Boolean>().completeOnTimeout(true, deadline.toNanos(), TimeUnit.NANOSECONDS);
+        var _ = timeout.thenAccept(isExpired -> {
+            if (isExpired) {
+                Thread.startVirtualThread(() -> abort(body));
+            }
+        });
+        return timeout;
     }
 
     private static void abort(@Nullable InputStream body) {

@@ -1,7 +1,6 @@
 package io.kvorum.client;
 
 import io.fabric8.kubernetes.client.KubernetesClient;
-import io.kvorum.model.LazyTimer;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Set;
@@ -35,8 +34,8 @@ public final class MetadataWatch implements AutoCloseable {
     public MetadataWatch(KubernetesClient client, ApiResource resource, Listener listener) {
         this.resource = resource;
         this.listener = listener;
-        this.watch = new ListWatch(
-                client, new ListWatch.Source(resource.path(), LIST_TYPES, WATCH_TYPES), new LazyTimer(), new Changes());
+        this.watch =
+                new ListWatch(client, new ListWatch.Source(resource.path(), LIST_TYPES, WATCH_TYPES), new Changes());
     }
 
     public ApiResource resource() {

@@ -90,8 +90,7 @@ public final class ObjectApi {
     /** Creates an object and returns its name, without decoding the rest of the response. */
     public String createForName(HasMetadata object) {
         return createLocally(object)
-                .map(created -> JsonSpans.rawString(
-                        created, JsonSpans.field(created, JsonSpans.field(created, 0, "metadata"), "name")))
+                .map(created -> JsonSpans.rawString(created, JsonSpans.field(created, 0, "metadata", "name")))
                 .orElseGet(() -> client.resource(object).create().getMetadata().getName());
     }
 

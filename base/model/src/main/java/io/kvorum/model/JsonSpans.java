@@ -35,6 +35,11 @@ public final class JsonSpans {
         return NONE;
     }
 
+    /** As {@link #field(byte[], int, String)}, for a field of the object in the field {@code parent}. */
+    public static int field(byte[] json, int object, String parent, String name) {
+        return field(json, field(json, object, parent), name);
+    }
+
     /** The start of the first element of an array, or of the first field of an object; NONE if it is empty. */
     public static int first(byte[] json, int container) {
         if (!is(json, container, '{') && !is(json, container, '[')) {
@@ -52,6 +57,12 @@ public final class JsonSpans {
 
     /** The position after the value that starts here. */
     public static int end(byte[] json, int value) {
+        int end = findEnd(json, value);
+        return end == NONE ? json.length : end;
+    }
+
+    /** NONE if no closing bracket or delimiter ends the value. */
+    private static int findEnd(byte[] json, int value) {
         int depth = 0;
         int at = value;
         while (at < json.length) {
@@ -66,12 +77,12 @@ public final class JsonSpans {
                 return at;
             }
         }
-        return json.length;
+        return NONE;
     }
 
     /** Whether the text starts with an object that also ends in it. */
     public static boolean isComplete(byte[] json) {
-        return is(json, 0, '{') && end(Arrays.copyOf(json, json.length + 1), 0) <= json.length;
+        return is(json, 0, '{') && findEnd(json, 0) != NONE;
     }
 
     /** The content of the string that starts here, with its escapes; empty for any other value and for NONE. */

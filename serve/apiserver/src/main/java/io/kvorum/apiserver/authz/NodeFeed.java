@@ -38,7 +38,7 @@ final class NodeFeed implements ClusterObjects.Listener, AutoCloseable {
     @Override
     public boolean needs(Bytes json) {
         byte[] pod = json.toByteArray();
-        return JsonSpans.field(pod, JsonSpans.field(pod, 0, "spec"), "nodeName") != JsonSpans.NONE;
+        return JsonSpans.field(pod, 0, "spec", "nodeName") != JsonSpans.NONE;
     }
 
     @Override
