@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Whether a node satisfies a node selector, such as that of a volume's affinity. Pure functions. */
 public final class NodeSelectors {
@@ -25,12 +26,14 @@ public final class NodeSelectors {
         boolean isEmpty =
                 term.getMatchExpressions().isEmpty() && term.getMatchFields().isEmpty();
         return !isEmpty
-                && term.getMatchExpressions().stream().allMatch(requirement -> matches(requirement, labels))
-                && term.getMatchFields().stream().allMatch(requirement -> matches(requirement, fields));
+                && term.getMatchExpressions().stream()
+                        .allMatch(requirement -> matches(requirement, labels.get(requirement.getKey())))
+                && term.getMatchFields().stream()
+                        .allMatch(requirement -> matches(requirement, fields.get(requirement.getKey())));
     }
 
-    private static boolean matches(NodeSelectorRequirement requirement, Map<String, String> values) {
-        String value = values.get(requirement.getKey());
+    /** @param value of the label or field that the requirement names; null if the node has none */
+    public static boolean matches(NodeSelectorRequirement requirement, @Nullable String value) {
         return switch (requirement.getOperator()) {
             case "In" -> value != null && requirement.getValues().contains(value);
             case "NotIn" -> value == null || !requirement.getValues().contains(value);

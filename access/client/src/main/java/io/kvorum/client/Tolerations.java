@@ -9,7 +9,12 @@ public final class Tolerations {
     private Tolerations() {}
 
     public static boolean tolerate(List<Toleration> tolerations, Taint taint) {
-        return tolerations.stream().anyMatch(toleration -> tolerates(toleration, taint));
+        for (Toleration toleration : tolerations) { // no stream: the scheduler calls this per pod and node
+            if (tolerates(toleration, taint)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** An empty effect means every effect; an empty key with {@code Exists} every taint. */

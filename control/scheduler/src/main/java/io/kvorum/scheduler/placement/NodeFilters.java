@@ -5,6 +5,7 @@ import io.fabric8.kubernetes.api.model.NodeSelectorRequirement;
 import io.fabric8.kubernetes.api.model.NodeSelectorTerm;
 import io.fabric8.kubernetes.api.model.Taint;
 import io.fabric8.kubernetes.api.model.Toleration;
+import io.kvorum.client.Tolerations;
 import io.kvorum.scheduler.state.NodeInfo;
 import io.kvorum.scheduler.state.NodeScope;
 import io.kvorum.scheduler.state.NodeTerms;
@@ -39,7 +40,7 @@ final class NodeFilters {
         if (required != null && namesOtherNodes(required, node)) {
             return NOT_NAMED;
         }
-        if (node.isUnschedulable() && !NodeTerms.tolerate(tolerations, CORDON)) {
+        if (node.isUnschedulable() && !Tolerations.tolerate(tolerations, CORDON)) {
             return UNSCHEDULABLE;
         }
         if (!node.taints().isEmpty() && NodeTerms.untolerated(tolerations, node, false) > 0) {

@@ -5,6 +5,7 @@ import io.fabric8.kubernetes.api.model.NodeSelectorRequirement;
 import io.fabric8.kubernetes.api.model.NodeSelectorTerm;
 import io.fabric8.kubernetes.api.model.Taint;
 import io.fabric8.kubernetes.api.model.Toleration;
+import io.kvorum.client.NodeSelectors;
 import io.kvorum.client.Tolerations;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -31,37 +32,16 @@ public final class NodeTerms {
     /** An empty term matches no node. */
     public static boolean matches(NodeSelectorTerm term, NodeInfo node) {
         for (NodeSelectorRequirement requirement : term.getMatchExpressions()) {
-            if (!matches(requirement, node.labels().get(requirement.getKey()))) {
+            if (!NodeSelectors.matches(requirement, node.labels().get(requirement.getKey()))) {
                 return false;
             }
         }
         for (NodeSelectorRequirement requirement : term.getMatchFields()) {
-            if (!matches(requirement, NAME_FIELD.equals(requirement.getKey()) ? node.name() : null)) {
+            if (!NodeSelectors.matches(requirement, NAME_FIELD.equals(requirement.getKey()) ? node.name() : null)) {
                 return false;
             }
         }
         return !term.getMatchExpressions().isEmpty() || !term.getMatchFields().isEmpty();
-    }
-
-    private static boolean matches(NodeSelectorRequirement requirement, @Nullable String value) {
-        return switch (requirement.getOperator()) {
-            case "In" -> value != null && requirement.getValues().contains(value);
-            case "NotIn" -> value == null || !requirement.getValues().contains(value);
-            case "Exists" -> value != null;
-            case "DoesNotExist" -> value == null;
-            case "Gt" -> value != null && compares(value, requirement, 1);
-            case "Lt" -> value != null && compares(value, requirement, -1);
-            default -> false;
-        };
-    }
-
-    private static boolean compares(String value, NodeSelectorRequirement requirement, int sign) {
-        try {
-            long bound = Long.parseLong(requirement.getValues().getFirst());
-            return Integer.signum(Long.compare(Long.parseLong(value), bound)) == sign;
-        } catch (NumberFormatException e) {
-            return false;
-        }
     }
 
     /** Returns the first requirement with the operator In, by which an index can find the matching nodes. */
@@ -80,19 +60,10 @@ public final class NodeTerms {
         int count = 0;
         for (int index = 0; index < taints.size(); index++) {
             Taint taint = taints.get(index);
-            if ("PreferNoSchedule".equals(taint.getEffect()) == soft && !tolerate(tolerations, taint)) {
+            if ("PreferNoSchedule".equals(taint.getEffect()) == soft && !Tolerations.tolerate(tolerations, taint)) {
                 count++;
             }
         }
         return count;
-    }
-
-    public static boolean tolerate(List<Toleration> tolerations, Taint taint) {
-        for (Toleration toleration : tolerations) {
-            if (Tolerations.tolerates(toleration, taint)) {
-                return true;
-            }
-        }
-        return false;
     }
 }
