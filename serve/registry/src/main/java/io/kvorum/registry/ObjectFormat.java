@@ -266,18 +266,13 @@ public final class ObjectFormat {
         throw ApiException.internal("a stored value is not a JSON object");
     }
 
-    /**
-     * Whether two stored forms are equal but for the order of their fields. Parses them only if that is likely.
-     *
-     * @param mayBeSame false if the objects differed before they were normalized for storage
-     */
-    static boolean isSame(Bytes one, Bytes other, boolean mayBeSame) {
-        return one.equals(other)
-                || ((mayBeSame || isPermutation(one, other)) && parse(one).equals(parse(other)));
+    /** Whether two stored forms are equal but for the order of their fields. */
+    static boolean isSame(Bytes one, Bytes other) {
+        return one.equals(other) || parse(one).equals(parse(other));
     }
 
-    /** May also be true for bytes that are no permutation. */
-    private static boolean isPermutation(Bytes one, Bytes other) {
+    /** True if the forms differ at most in the order of their fields, and rarely otherwise. Does not parse them. */
+    static boolean mayBeReordered(Bytes one, Bytes other) {
         if (one.length() != other.length()) {
             return false;
         }

@@ -290,7 +290,10 @@ final class ObjectWriter {
         }
         Reservation reservation = part == Part.OBJECT ? reserve(kind, next, old) : Reservation.NONE;
         Bytes value = format.encode(next);
-        if (reservation.isNone() && ObjectFormat.isSame(value, current.value(), SameValue.of(next, old))) {
+        // isSame parses both forms, so it runs only if a cheaper comparison finds no difference
+        if (reservation.isNone()
+                && (ObjectFormat.mayBeReordered(value, current.value()) || SameValue.of(next, old))
+                && ObjectFormat.isSame(value, current.value())) {
             return new Step(next, old, current, null);
         }
         options.gate().checkSize(value.length(), current.value().length());

@@ -293,7 +293,7 @@ final class ResourceQuotas {
     void recount(String namespace) {
         for (StoredObject stored : quotas(namespace, "")) {
             Charge charge = charge(stored, recounted(stored, namespace).used());
-            if (!ObjectFormat.isSame(charge.value(), stored.value(), true)) {
+            if (!ObjectFormat.isSame(charge.value(), stored.value())) {
                 transactions.write(new Write(stored.key(), stored.revision(), charge.value(), Reservation.NONE), null);
             }
         }
