@@ -7,15 +7,12 @@ import io.kvorum.model.Revision;
 import io.kvorum.mvcc.Answer;
 import io.kvorum.mvcc.Applied;
 import io.kvorum.mvcc.Command;
-import io.kvorum.mvcc.HistoryReader;
 import io.kvorum.mvcc.KeyPage;
 import io.kvorum.mvcc.Lease;
 import io.kvorum.mvcc.LeaseId;
 import io.kvorum.mvcc.Operation;
 import io.kvorum.mvcc.Outcome;
 import io.kvorum.mvcc.ReadBudget;
-import io.kvorum.mvcc.RecordMissing;
-import io.kvorum.mvcc.StoredState;
 import io.kvorum.mvcc.TxnRules;
 import io.kvorum.raft.Durations;
 import io.kvorum.raft.Leadership;
@@ -60,6 +57,7 @@ public final class EmbeddedStore implements Store {
     private final Applier applier;
     private final Proposer proposer;
     private final Quota quota;
+    private final Reads reads;
     private final LeaseClock leaseClock;
     private final AutoCompactor autoCompactor;
     private final Leases leases;
@@ -90,6 +88,8 @@ public final class EmbeddedStore implements Store {
                 this::raiseClusterVersion);
         proposer = new Proposer(config, log, clock, new Proposer.Parts(health, waiters, quorum, clusterVersion));
         quota = new Quota(config.quotaBytes(), currentReplica, proposer, log.self());
+        reads = new Reads(
+                new Reads.Parts(currentReplica, health, quota, readRounds), config.requestDeadline(), this::damaged);
         leaseClock = new LeaseClock(
                 nanoTime, log.electionTimeout(), new LeaseClock.Parts(this::leasesNow, this::expire, this::checkpoint));
         AuthTokens tokens = new AuthTokens(nanoTime);
@@ -239,12 +239,12 @@ public final class EmbeddedStore implements Store {
 
     @Override
     public Answered<Answer.OfRange> range(Operation.Range range, Consistency consistency) {
-        return answer(read(range.at(), consistency, (at, reader, state) -> reader.range(range, at, state)));
+        return answer(reads.read(range.at(), consistency, (at, reader, state) -> reader.range(range, at, state)));
     }
 
     @Override
     public KeyPage page(KeyRange range, Revision at, KeyPage.Limit limit) {
-        return read(
+        return reads.read(
                         at,
                         Consistency.SERIALIZABLE,
                         (revision, reader, state) -> reader.page(range, revision, limit, state))
@@ -259,75 +259,8 @@ public final class EmbeddedStore implements Store {
         return replica.reader().isModifiedAt(key, modified, replica.newest());
     }
 
-    /** Reads at one revision. */
-    private interface Look<A> {
-        A at(Revision revision, HistoryReader reader, StoredState state);
-    }
-
-    private record Read<A>(Revision newest, A result) {}
-
-    private static <A extends Answer> Answered<A> answer(Read<A> read) {
+    private static <A extends Answer> Answered<A> answer(Reads.Read<A> read) {
         return new Answered<>(read.newest(), read.result());
-    }
-
-    /** @param asked the revision to look at; {@link Revision#ZERO} means the newest */
-    private <A> Read<A> read(Revision asked, Consistency consistency, Look<A> look) {
-        health.refuseReadsIfStopped();
-        quota.refuseWhenCorrupt();
-        switch (consistency) {
-            case LINEARIZABLE -> readRounds.await();
-            case SERIALIZABLE -> {}
-        }
-        long deadline = System.nanoTime() + config.requestDeadline().toNanos();
-        while (true) {
-            Optional<Read<A>> answered = tryToRead(asked, look);
-            if (answered.isPresent()) {
-                return answered.get();
-            }
-            if (System.nanoTime() > deadline) {
-                throw new StoreException.TimedOut("a read", config.requestDeadline());
-            }
-        }
-    }
-
-    /** Empty when the state moved on under the reader's feet: look again. */
-    private <A> Optional<Read<A>> tryToRead(Revision asked, Look<A> look) {
-        health.refuseReadsIfStopped();
-        Replica replica = currentReplica.get();
-        Revision newest = replica.newest();
-        boolean isNewest = asked.equals(Revision.ZERO);
-        Revision at = isNewest ? newest : asked;
-        if (newest.isBefore(at)) {
-            throw new StoreException.FutureRevision(at, newest);
-        }
-        refuseCompacted(at, isNewest, replica);
-        try (LayeredState state = replica.state(config.requestDeadline())) {
-            A answer = look.at(at, replica.reader(), state);
-            refuseCompacted(at, isNewest, replica);
-            return at.isBefore(replica.compacted()) ? Optional.empty() : Optional.of(new Read<>(newest, answer));
-        } catch (ReadBudget.Exceeded e) {
-            throw new StoreException.ResponseTooLarge(String.valueOf(e.getMessage()));
-        } catch (RecordMissing e) {
-            refuseCompacted(at, isNewest, replica);
-            if (at.isBefore(replica.compacted())) {
-                return Optional.empty();
-            }
-            damaged(new BackendException.Corrupt(replica.folder(), String.valueOf(e.getMessage())));
-            throw new StoreException.Stopped(String.valueOf(e.getMessage()));
-        } catch (BackendException.Closed e) {
-            return Optional.empty();
-        } catch (BackendException.TooManyViews e) {
-            throw new StoreException.Busy();
-        } catch (BackendException e) {
-            throw new StoreException.Stopped(String.valueOf(e.getMessage()));
-        }
-    }
-
-    private static void refuseCompacted(Revision at, boolean isNewest, Replica replica) {
-        Revision compacted = replica.compacted();
-        if (!isNewest && at.isBefore(compacted)) {
-            throw new StoreException.Compacted(compacted);
-        }
     }
 
     @Override
@@ -342,8 +275,8 @@ public final class EmbeddedStore implements Store {
 
     private Answered<Answer.OfTxn> transact(Operation.Txn txn, @Nullable Fence fence, Allowance allowance) {
         if (fence == null && Writes.areNone(txn)) {
-            return answer(
-                    read(Revision.ZERO, Consistency.LINEARIZABLE, (at, reader, state) -> reader.txn(txn, at, state)));
+            return answer(reads.read(
+                    Revision.ZERO, Consistency.LINEARIZABLE, (at, reader, state) -> reader.txn(txn, at, state)));
         }
         if (txn.puts()) {
             quota.refuseWhenFull();
