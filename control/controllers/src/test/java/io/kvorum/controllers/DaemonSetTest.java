@@ -19,18 +19,7 @@ class DaemonSetTest {
     @Test
     void aDaemonHasOnePodPerNodeAndFollowsItsTemplate() {
         cluster.readyNode(PretendNode.NAME);
-        api.create(new DaemonSetBuilder()
-                .withNewMetadata()
-                .withNamespace("default")
-                .withName("agent")
-                .endMetadata()
-                .withNewSpec()
-                .withNewSelector()
-                .addToMatchLabels("app", "agent")
-                .endSelector()
-                .withTemplate(cluster.template("agent", "image:1"))
-                .endSpec()
-                .build());
+        api.create(cluster.daemonSet("agent", "image:1"));
         eventually(() -> {
             assertThat(cluster.pods()).hasSize(1);
             DaemonSet set = api.find(DaemonSet.class, key("agent")).orElseThrow();

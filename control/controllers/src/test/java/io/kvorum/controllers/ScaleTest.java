@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.NodeBuilder;
 import io.fabric8.kubernetes.api.model.apps.DaemonSet;
-import io.fabric8.kubernetes.api.model.apps.DaemonSetBuilder;
 import io.fabric8.kubernetes.api.model.apps.Deployment;
 import io.fabric8.kubernetes.api.model.apps.DeploymentStatus;
 import io.kvorum.client.ObjectApi;
@@ -74,18 +73,7 @@ class ScaleTest {
     @Test
     void daemonSetFollowsNodesThatJoinChangeAndLeave() {
         cluster.node.close();
-        api.create(new DaemonSetBuilder()
-                .withNewMetadata()
-                .withNamespace("default")
-                .withName("agent")
-                .endMetadata()
-                .withNewSpec()
-                .withNewSelector()
-                .addToMatchLabels("app", "agent")
-                .endSelector()
-                .withTemplate(cluster.template("agent", "image:1"))
-                .endSpec()
-                .build());
+        api.create(cluster.daemonSet("agent", "image:1"));
         cluster.readyNode("a");
         awaitDaemons(1);
         Node leaving = cluster.readyNode("b");

@@ -12,6 +12,8 @@ import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.PodSpecBuilder;
 import io.fabric8.kubernetes.api.model.PodTemplateSpec;
 import io.fabric8.kubernetes.api.model.PodTemplateSpecBuilder;
+import io.fabric8.kubernetes.api.model.apps.DaemonSet;
+import io.fabric8.kubernetes.api.model.apps.DaemonSetBuilder;
 import io.fabric8.kubernetes.api.model.apps.Deployment;
 import io.fabric8.kubernetes.api.model.apps.DeploymentBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
@@ -107,6 +109,21 @@ final class TestCluster implements AutoCloseable {
                 .addToMatchLabels("app", name)
                 .endSelector()
                 .withTemplate(template(name, image))
+                .endSpec()
+                .build();
+    }
+
+    DaemonSet daemonSet(String app, String image) {
+        return new DaemonSetBuilder()
+                .withNewMetadata()
+                .withNamespace("default")
+                .withName(app)
+                .endMetadata()
+                .withNewSpec()
+                .withNewSelector()
+                .addToMatchLabels("app", app)
+                .endSelector()
+                .withTemplate(template(app, image))
                 .endSpec()
                 .build();
     }
