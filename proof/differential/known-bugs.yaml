@@ -6,8 +6,6 @@
 - {case: 'HorizontalPodAutoscaler: spec\.behavior\.scaleUp\.policies( empty|\[0\] missing)$', effect: The empty list gets the default policies.}
 - {case: '^create .*openAPIV3Schema\.(allOf|anyOf|oneOf|enum|definitions|dependencies|patternProperties) added empty$',
   effect: The empty value is accepted as absent.}
-- {case: '^update .*EndpointSlice.*deprecatedTopology added value$', effect: 'Both drop the field, but only upstream raises the generation.'}
-- {case: '^status autoscaling/v2 HorizontalPodAutoscaler: unchanged$', effect: The manager owns each condition but not the list.}
 - {case: "^evaluate \\{'a': 1, 'a': 2\\}", effect: The CEL library rejects a map literal with a duplicate key.}
 - {case: '^configmaps kube-system/kube-apiserver-legacy-service-account-token-tracking$',
   effect: 'The ConfigMap is missing, because the use of legacy tokens is not tracked.'}

@@ -114,6 +114,7 @@ variants:
 - of: v1 Node
   base: {spec: {unschedulable: null}}
   create:
+  - {spec: {taints: [{key: one, effect: NoExecute, timeAdded: "0001-01-01T00:00:00Z"}]}}
   - {spec: {podCIDRs: [10.42.200.0/24, "fd00::/64"]}}
   - {spec: {podCIDRs: [10.42.200.0/24, "FD00::/64"]}}
   - {spec: {podCIDRs: [10.42.200.0/24, "fd00::/64", "fd01::/64"]}}
@@ -228,3 +229,21 @@ variants:
   - {status: {conditions: [{type: Failed, status: "False"}]}}
   - {status: {conditions: [{type: Approved, status: "True"}, {type: Denied, status: "True"}]}}
   approval: *decisions
+- of: v1 Pod
+  base: {spec: {containers: [{name: main, image: "example.invalid/main:1", resources: {limits: {memory: 1Gi}}}]}}
+  update:
+  - {spec: {containers: [{name: main, image: "example.invalid/main:1", resources: {limits: {memory: "1073741824"}, requests: {memory: 1Gi}}}]}}
+  status:
+  - {status: {startTime: &zeroTime "0001-01-01T00:00:00Z"}}
+- of: apps/v1 Deployment
+  base: &binaryLimit {spec: {template: {spec: {containers: [{name: main, image: "example.invalid/main:1", resources: {limits: {memory: 1Gi}}}]}}}}
+  update:
+  - &decimalLimit {spec: {template: {spec: {containers: [{name: main, image: "example.invalid/main:1", resources: {limits: {memory: "1073741824"}}}]}}}}
+- of: batch/v1 Job
+  base: *binaryLimit
+  update: [*decimalLimit]
+- of: batch/v1 CronJob
+  create:
+  - {metadata: {creationTimestamp: *zeroTime, deletionTimestamp: *zeroTime}, spec: {jobTemplate: {metadata: {creationTimestamp: *zeroTime}}}}
+  status:
+  - {status: {lastScheduleTime: *zeroTime}}

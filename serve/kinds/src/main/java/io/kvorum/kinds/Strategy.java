@@ -13,6 +13,9 @@ public interface Strategy {
     /** Puts back what clients may not change; status and metadata have been put back already. */
     default void prepareUpdate(ObjectNode next, ObjectNode old) {}
 
+    /** Drops fields after the generation has been set, so that sending them counts as a change. */
+    default void finishUpdate(ObjectNode next, ObjectNode old) {}
+
     /** Puts back what a write of the status alone may not change. */
     default void prepareStatus(ObjectNode next, ObjectNode old) {}
 

@@ -261,25 +261,27 @@ final class ObjectWriter {
         checkIdentity(kind, path, wanted, old);
         ObjectNode admitted = part.merged(wanted, old, type.hasStatus());
         ObjectRules.fill(format, admitted);
-        if (part != Part.STATUS) {
-            EquivalentValues.keep(type.schema(), admitted, old);
-        }
+        boolean isReformatted = part != Part.STATUS && EquivalentValues.keep(type.schema(), admitted, old);
+        ObjectNode compared = isReformatted ? EquivalentValues.reformatted(type.schema(), old, admitted) : old;
         OwnerReferences.removeDuplicates(admitted, options.gate());
         ArrayNode owners = tracker.track(type, admitted, old, options.tracking());
-        prepare(format, part, admitted, old);
+        prepare(format, part, admitted, compared);
         options.gate().change(admitted, old);
         FieldTracker.undoInvalidChange(admitted, owners);
         // Admission may change no more of it than the caller could.
         ObjectNode next = part.merged(admitted, old, type.hasStatus());
         ObjectRules.fill(format, next);
         OwnerReferences.removeDuplicates(next, options.gate());
-        prepare(format, part, next, old);
+        prepare(format, part, next, compared);
         if (part == Part.STATUS || part == Part.APPROVAL) {
             kind.stampStatus(next, old, clock.instant());
         }
-        restoreMetadata(format, part, next, old);
+        restoreMetadata(format, part, next, compared);
+        if (part == Part.OBJECT) {
+            kind.finishUpdate(next, compared);
+        }
         FieldTracker.undoTimeChange(next, old);
-        rules.checkChanged(format, part, next, old);
+        rules.checkChanged(format, part, next, compared);
         options.gate().check(next, old);
         if (DeletionPlan.isOver(next, kind)) {
             return new Step(

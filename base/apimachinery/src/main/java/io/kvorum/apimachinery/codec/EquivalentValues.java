@@ -9,67 +9,85 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * Keeps an update from replacing a value with an equivalent one: the quantity {@code 1.125} with {@code 1125m}, or a null list with
- * an empty one. Objects are compared as trees, so that would raise the generation or replace pods. Thread-safe.
+ * Makes equivalent values of two versions of an object equal, because objects are compared as trees. Otherwise an update that changes
+ * nothing would raise the generation or be rejected for an immutable field. One instance serves one comparison.
  */
 public final class EquivalentValues {
-    private static final String POD_SPEC = "io.k8s.api.core.v1.PodSpec";
+    private final boolean ignoresFormat;
+    private boolean hasOtherFormat;
 
-    private EquivalentValues() {}
-
-    /** Gives each value of {@code next} the form that it has in {@code old}, if the two are equivalent. */
-    public static void keep(String schema, ObjectNode next, JsonNode old) {
-        keep(schema, next, old, false);
+    private EquivalentValues(boolean ignoresFormat) {
+        this.ignoresFormat = ignoresFormat;
     }
 
-    private static void keep(String schema, ObjectNode next, JsonNode old, boolean isInPod) {
+    /**
+     * Keeps the stored form of each value that upstream would not tell from the new one: {@code 1.125} for {@code 1125m}, or a null
+     * list for an empty one.
+     *
+     * @return whether a quantity has the same amount in another format, such as 1073741824 for 1Gi; upstream stores the new format
+     */
+    public static boolean keep(String schema, ObjectNode next, JsonNode old) {
+        EquivalentValues values = new EquivalentValues(false);
+        values.align(schema, next, old);
+        return values.hasOtherFormat;
+    }
+
+    /** A copy of {@code old} in which each quantity of the same amount has the format that it has in {@code next}. */
+    public static ObjectNode reformatted(String schema, ObjectNode old, ObjectNode next) {
+        ObjectNode copy = old.deepCopy();
+        new EquivalentValues(true).align(schema, copy, next);
+        return copy;
+    }
+
+    private void align(String schema, ObjectNode changed, JsonNode model) {
         GoFields.Struct struct = GoFields.BUILT_IN.struct(schema);
         if (struct == null) {
             return;
         }
-        for (Map.Entry<String, JsonNode> entry : next.properties()) {
+        for (Map.Entry<String, JsonNode> entry : changed.properties()) {
             GoFields.Field field = struct.fields().get(entry.getKey());
             if (field != null) {
-                entry.setValue(kept(
-                        field.type(), entry.getValue(), old.path(entry.getKey()), isInPod || schema.equals(POD_SPEC)));
+                entry.setValue(aligned(field.type(), entry.getValue(), model.path(entry.getKey())));
             }
         }
     }
 
-    private static JsonNode kept(FieldType type, JsonNode next, JsonNode old, boolean isInPod) {
-        if (old.isMissingNode()) {
-            return next;
+    private JsonNode aligned(FieldType type, JsonNode value, JsonNode model) {
+        if (model.isMissingNode()) {
+            return value;
         }
-        if (type instanceof FieldType.ListOf && next.isEmpty() && old.isEmpty()) {
-            return old;
+        if (type instanceof FieldType.ListOf && value.isEmpty() && model.isEmpty()) {
+            return model;
         }
-        if (type instanceof FieldType.Reference reference && next instanceof ObjectNode object) {
-            keep(reference.schema(), object, old, isInPod);
-        } else if (type instanceof FieldType.ListOf list && next instanceof ArrayNode items) {
+        if (type instanceof FieldType.Reference reference && value instanceof ObjectNode object) {
+            align(reference.schema(), object, model);
+        } else if (type instanceof FieldType.ListOf list && value instanceof ArrayNode items) {
             for (int i = 0; i < items.size(); i++) {
-                items.set(i, kept(list.item(), items.get(i), old.path(i), isInPod));
+                items.set(i, aligned(list.item(), items.get(i), model.path(i)));
             }
-        } else if (type instanceof FieldType.MapOf map && next instanceof ObjectNode entries) {
+        } else if (type instanceof FieldType.MapOf map && value instanceof ObjectNode entries) {
             for (Map.Entry<String, JsonNode> entry : entries.properties()) {
-                entry.setValue(kept(map.value(), entry.getValue(), old.path(entry.getKey()), isInPod));
+                entry.setValue(aligned(map.value(), entry.getValue(), model.path(entry.getKey())));
             }
-        } else if (type instanceof FieldType.Scalar scalar
-                && scalar.form() == Form.QUANTITY
-                && isRespelled(next, old, isInPod)) {
-            return old;
+        } else if (type instanceof FieldType.Scalar scalar && scalar.form() == Form.QUANTITY) {
+            return alignedQuantity(value, model);
         }
-        return next;
+        return value;
     }
 
-    /** Upstream stores a quantity in another format, such as 1073741824 for 1Gi. In a pod spec that would replace the pods here. */
-    private static boolean isRespelled(JsonNode next, JsonNode old, boolean isInPod) {
-        if (next.equals(old) || !next.isString() || !old.isString()) {
-            return false;
+    private JsonNode alignedQuantity(JsonNode value, JsonNode model) {
+        if (value.equals(model) || !value.isString() || !model.isString()) {
+            return value;
         }
-        Quantity sent = Quantity.parse(next.stringValue());
-        Quantity stored = Quantity.parse(old.stringValue());
-        return isInPod
-                ? sent.amount().compareTo(stored.amount()) == 0
-                : sent.toString().equals(stored.toString());
+        Quantity one = Quantity.parse(value.stringValue());
+        Quantity other = Quantity.parse(model.stringValue());
+        if (one.amount().compareTo(other.amount()) != 0) {
+            return value;
+        }
+        if (ignoresFormat || one.toString().equals(other.toString())) {
+            return model;
+        }
+        hasOtherFormat = true;
+        return value;
     }
 }

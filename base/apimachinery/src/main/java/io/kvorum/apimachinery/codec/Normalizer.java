@@ -21,14 +21,15 @@ import tools.jackson.databind.node.ObjectNode;
 public final class Normalizer {
     private static final String CORE_TYPES = "io.k8s.api.core.v1.";
 
+    private static final String METADATA_TYPES = "io.k8s.apimachinery.";
     private static final String DEFINITION_TYPES = "io.k8s.apiextensions-apiserver.";
     private static final Normalizer FOR_STORAGE = new Normalizer(false);
     private static final Normalizer FOR_REQUESTS = new Normalizer(true);
 
-    private final boolean keepsEmptyLists;
+    private final boolean isForRequest;
 
-    private Normalizer(boolean keepsEmptyLists) {
-        this.keepsEmptyLists = keepsEmptyLists;
+    private Normalizer(boolean isForRequest) {
+        this.isForRequest = isForRequest;
     }
 
     /** Gives the object the form in which it is stored and served; one of a custom type stays as it is. */
@@ -73,8 +74,12 @@ public final class Normalizer {
             return !isSchema; // earlier releases stored unknown keys in nested schemas
         }
         JsonNode value = entry.getValue();
+        if (isPointerToZeroTime(struct, field, value)) {
+            entry.setValue(isForRequest ? value : NullNode.getInstance());
+            return true;
+        }
         if (value.isNull() || (!field.isPointer() && isEmpty(field.type(), value))) {
-            if (field.isAlwaysWritten() && !(keepsEmptyLists && value.isArray())) {
+            if (field.isAlwaysWritten() && !(isForRequest && value.isArray())) {
                 entry.setValue(absent(field));
             }
             return field.isAlwaysWritten();
@@ -84,6 +89,15 @@ public final class Normalizer {
             NestedSchemas.forEach(field.name(), value, nested -> object(NestedSchemas.SCHEMA, nested));
         }
         return true;
+    }
+
+    /** Such a field counts as set while its request is processed, and is then written as null. Object metadata omits it. */
+    private static boolean isPointerToZeroTime(Struct struct, Field field, JsonNode value) {
+        return field.type() instanceof Scalar scalar
+                && (scalar.form() == Form.TIME || scalar.form() == Form.MICRO_TIME)
+                && !field.isAlwaysWritten()
+                && ScalarForm.isZero(value, scalar.form())
+                && !struct.name().startsWith(METADATA_TYPES);
     }
 
     private static boolean isEmpty(FieldType type, JsonNode value) {

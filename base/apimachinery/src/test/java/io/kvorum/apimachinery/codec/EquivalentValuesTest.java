@@ -8,13 +8,23 @@ import tools.jackson.databind.node.ObjectNode;
 
 class EquivalentValuesTest {
     @Test
-    void anEqualQuantityKeepsItsStoredFormInAPod() {
-        assertThat(updated("PodSpec", "1Gi", "1073741824")).isEqualTo("1Gi");
+    void theSameCanonicalQuantityKeepsItsStoredForm() {
+        assertThat(updated("PodSpec", "1.125", "1125m")).isEqualTo("1.125");
     }
 
     @Test
-    void anEqualQuantityTakesTheSentFormatElsewhere() {
-        assertThat(updated("PersistentVolumeClaimSpec", "1Gi", "1073741824")).isEqualTo("1073741824");
+    void anEqualQuantityTakesTheSentFormat() {
+        assertThat(updated("PodSpec", "1Gi", "1073741824")).isEqualTo("1073741824");
+    }
+
+    @Test
+    void aReformattedObjectEqualsItsUpdate() {
+        String schema = "io.k8s.api.core.v1.PodSpec";
+        ObjectNode next = limits("1073741824");
+
+        assertThat(EquivalentValues.keep(schema, next, limits("1Gi"))).isTrue();
+        assertThat(EquivalentValues.reformatted(schema, limits("1Gi"), next)).isEqualTo(next);
+        assertThat(EquivalentValues.reformatted(schema, limits("1G"), next)).isEqualTo(limits("1G"));
     }
 
     @Test

@@ -35,6 +35,8 @@ final class NormalizerTest {
                 "TypedLocalObjectReference|{}|{'apiGroup':null,'kind':'','name':''}",
                 "TypedLocalObjectReference|{'apiGroup':''}|{'apiGroup':'','kind':'','name':''}",
                 "ContainerStateRunning|{'startedAt':'0001-01-01T00:00:00Z'}|{'startedAt':null}",
+                "Taint|{'timeAdded':'0001-01-01T00:00:00Z'}|{'effect':'','key':'','timeAdded':null}",
+                "Taint|{'timeAdded':null}|{'effect':'','key':''}",
                 "ResourceRequirements|{'limits':{'a':'100u','b':'1.125','c':null}}|{'limits':{'a':'1m','b':'1.125','c':'0'}}"
             })
     void anObjectTakesTheFormOfItsGoType(String type, String given, String expected) {

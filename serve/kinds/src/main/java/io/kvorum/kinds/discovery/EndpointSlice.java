@@ -38,7 +38,7 @@ public final class EndpointSlice implements Kind {
     }
 
     @Override
-    public void prepareUpdate(ObjectNode next, ObjectNode old) {
+    public void finishUpdate(ObjectNode next, ObjectNode old) {
         if (!Tree.at(next, "endpoints").equals(Tree.at(old, "endpoints"))) {
             prepareCreate(next);
         }
