@@ -151,7 +151,7 @@ final class RunningMember implements Applier.Listener {
         var options = new com.alipay.sofa.jraft.option.RaftOptions();
         SnapshotFolder.newest(config.folder().resolve("snapshot"), options).ifPresent(this::noteMembers);
         PeerId advertised = PeerName.of(config.self(), config.advertised());
-        for (Member member : memberships.latest().orElse(List.of())) {
+        for (Member member : newestMembers()) {
             PeerId known = PeerName.of(member);
             if (member.id().equals(config.self()) && !known.equals(advertised)) {
                 LOG.atInfo()

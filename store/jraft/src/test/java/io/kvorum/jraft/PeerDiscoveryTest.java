@@ -18,8 +18,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Members that move, that are removed, that belong elsewhere. */
-class AcquaintanceTest {
+/** Members that change their address, are removed, or belong to another cluster. */
+class PeerDiscoveryTest {
     private static final Duration SOON = Duration.ofSeconds(20);
 
     @TempDir
@@ -114,6 +114,15 @@ class AcquaintanceTest {
         TestMember moved = startElsewhere(self, TestMember.freeAddress());
         writeByWhoeverLeads("after");
         moved.awaitEntry("after");
+    }
+
+    @Test
+    void aMemberThatMovedBeforeItsFirstEntryIsFound() {
+        stop(start(config(three.get(2), three)));
+        three.subList(0, 2).forEach(member -> start(config(member, three)));
+        leader().write("before");
+
+        startElsewhere(three.get(2), TestMember.freeAddress()).awaitEntry("before");
     }
 
     @Test
