@@ -1,5 +1,6 @@
 package io.kvorum.controllers;
 
+import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.ContainerStatus;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.kvorum.client.PodState;
@@ -30,6 +31,7 @@ public final class PodRank {
                 .thenComparingInt(pod -> -readyCrowd.getOrDefault(pod.getSpec().getNodeName(), 0))
                 .thenComparing(pod -> PodState.readySince(pod).orElse(Instant.MAX), Comparator.reverseOrder())
                 .thenComparingInt(pod -> -restarts(pod))
+                .thenComparingInt(pod -> -sidecarRestarts(pod))
                 .thenComparing(pod -> Values.time(pod.getMetadata().getCreationTimestamp()), Comparator.reverseOrder())
                 .thenComparing(pod -> pod.getMetadata().getName()));
         return sorted;
@@ -59,6 +61,20 @@ public final class PodRank {
         } catch (NumberFormatException e) {
             return 0; // the API refuses such text; an old object may still hold it
         }
+    }
+
+    private static int sidecarRestarts(Pod pod) {
+        List<String> sidecars = pod.getSpec().getInitContainers().stream()
+                .filter(container -> "Always".equals(container.getRestartPolicy()))
+                .map(Container::getName)
+                .toList();
+        return pod.getStatus() == null
+                ? 0
+                : pod.getStatus().getInitContainerStatuses().stream()
+                        .filter(status -> sidecars.contains(status.getName()))
+                        .mapToInt(status -> Values.or(status.getRestartCount(), 0))
+                        .max()
+                        .orElse(0);
     }
 
     private static int restarts(Pod pod) {

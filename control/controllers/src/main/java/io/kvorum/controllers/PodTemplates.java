@@ -18,6 +18,7 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** From a pod template to a pod, and to the short hash that tells templates apart. Pure functions. */
 public final class PodTemplates {
+    private static final int NAME_CHARS = 253;
     private static final String SAFE = "bcdfghjklmnpqrstvwxz2456789";
 
     private PodTemplates() {}
@@ -38,10 +39,9 @@ public final class PodTemplates {
         return pod;
     }
 
-    /** A generated name's prefix, cut so that a long owner still gives a valid pod name. */
-    static String prefix(String ownerName) {
-        String cut = ownerName.length() > 57 ? ownerName.substring(0, 57) : ownerName;
-        return cut + "-";
+    /** The server shortens the prefix when it generates a name, but the prefix must be a valid name itself. */
+    private static String prefix(String ownerName) {
+        return ownerName.length() < NAME_CHARS ? ownerName + "-" : ownerName;
     }
 
     /** The same for equal templates, whatever the order of their fields; the collision count changes it. */

@@ -1,5 +1,6 @@
 package io.kvorum.controllers;
 
+import io.fabric8.kubernetes.api.model.APIGroup;
 import io.fabric8.kubernetes.api.model.APIResourceList;
 import io.fabric8.kubernetes.api.model.autoscaling.v1.Scale;
 import io.fabric8.kubernetes.api.model.autoscaling.v1.ScaleBuilder;
@@ -37,7 +38,8 @@ public final class ScaleTarget {
     }
 
     /** Empty when there is no such object, or it cannot be scaled. */
-    public Optional<Scaled> find(String namespace, CrossVersionObjectReference reference) {
+    public Optional<Scaled> find(String namespace, CrossVersionObjectReference given) {
+        CrossVersionObjectReference reference = served(given);
         return plural(reference).flatMap(plural -> {
             String version = version(reference);
             String path = (version.contains("/") ? "/apis/" : "/api/") + version + "/namespaces/" + namespace + "/"
@@ -52,10 +54,18 @@ public final class ScaleTarget {
     }
 
     /** The resource's name with its group, as custom metrics have it. */
-    public Optional<String> groupResource(CrossVersionObjectReference reference) {
+    public Optional<String> groupResource(CrossVersionObjectReference given) {
+        CrossVersionObjectReference reference = served(given);
         String version = version(reference);
         int slash = version.indexOf('/');
         return plural(reference).map(plural -> slash < 0 ? plural : plural + "." + version.substring(0, slash));
+    }
+
+    /** The message for a reference to a kind that is not served. */
+    public static String unknownKind(CrossVersionObjectReference reference) {
+        String version = version(reference);
+        return "no matches for kind \"%s\" in group \"%s\""
+                .formatted(reference.getKind(), version.substring(0, Math.max(0, version.indexOf('/'))));
     }
 
     /** True if discovery lists a scale subresource for the kind. */
@@ -66,6 +76,19 @@ public final class ScaleTarget {
                         .filter(plural -> served.getResources().stream()
                                 .anyMatch(each -> each.getName().equals(plural + "/scale")))
                         .isPresent();
+    }
+
+    /** Replaces a version that is no longer served with the preferred version of its group. */
+    private CrossVersionObjectReference served(CrossVersionObjectReference reference) {
+        int slash = version(reference).indexOf('/');
+        if (slash < 1 || plural(reference).isPresent()) {
+            return reference;
+        }
+        return Optional.ofNullable(client.getApiGroup(version(reference).substring(0, slash)))
+                .map(APIGroup::getPreferredVersion)
+                .map(preferred -> new CrossVersionObjectReference(
+                        preferred.getGroupVersion(), reference.getKind(), reference.getName()))
+                .orElse(reference);
     }
 
     private static String version(CrossVersionObjectReference reference) {

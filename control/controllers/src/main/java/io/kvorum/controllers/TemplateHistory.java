@@ -6,7 +6,9 @@ import io.fabric8.kubernetes.api.model.PodTemplateSpec;
 import io.fabric8.kubernetes.api.model.apps.ControllerRevision;
 import io.fabric8.kubernetes.api.model.apps.ControllerRevisionBuilder;
 import io.fabric8.kubernetes.api.model.apps.DaemonSet;
+import io.fabric8.kubernetes.api.model.apps.DaemonSetStatus;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
+import io.fabric8.kubernetes.api.model.apps.StatefulSetStatus;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.kvorum.client.Informer;
 import io.kvorum.client.Json;
@@ -24,6 +26,8 @@ import tools.jackson.databind.node.ObjectNode;
 /** The templates a DaemonSet or StatefulSet has had, as ControllerRevisions. One thread per owner. */
 public final class TemplateHistory {
     public static final String HASH_LABEL = "controller-revision-hash";
+
+    private static final String STATEFUL_SET_HASH_LABEL = "controller.kubernetes.io/hash";
 
     private final ObjectApi api;
     private final Claims claims;
@@ -46,7 +50,8 @@ public final class TemplateHistory {
      * Revisions are found by their template and not by their name, because other releases compute other hashes.
      */
     public ControllerRevision current(HasMetadata owner, PodTemplateSpec template) {
-        String hash = PodTemplates.hash(template, null);
+        int collisions = collisionCount(owner);
+        String hash = PodTemplates.hash(template, collisions == 0 ? null : collisions);
         String name = owner.getMetadata().getName() + "-" + hash;
         ObjectKey key = new ObjectKey(owner.getMetadata().getNamespace(), name);
         List<ControllerRevision> known = claims.settle(
@@ -58,6 +63,13 @@ public final class TemplateHistory {
                 known.stream().mapToLong(ControllerRevision::getRevision).max().orElse(0);
         Optional<ControllerRevision> found =
                 recorded(known, template).or(() -> api.find(ControllerRevision.class, key));
+        if (found.isPresent() && recorded(List.of(found.get()), template).isEmpty()) {
+            api.mergePatchStatus(
+                    owner.getClass(),
+                    ObjectKey.of(owner),
+                    "{\"status\":{\"collisionCount\":%d}}".formatted(collisions + 1));
+            throw new IllegalStateException("the name " + name + " is taken by another template; trying the next hash");
+        }
         if (found.isPresent()) {
             return found.get().getRevision() >= newest ? found.get() : renumbered(found.get(), newest + 1);
         }
@@ -69,7 +81,7 @@ public final class TemplateHistory {
                         template.getMetadata() == null
                                 ? null
                                 : template.getMetadata().getLabels()))
-                .addToLabels(HASH_LABEL, hash)
+                .addToLabels(owner instanceof StatefulSet ? STATEFUL_SET_HASH_LABEL : HASH_LABEL, hash)
                 .withAnnotations(PodTemplates.copy(owner.getMetadata().getAnnotations()))
                 .withOwnerReferences(Owners.controllerReference(owner))
                 .endMetadata()
@@ -77,6 +89,13 @@ public final class TemplateHistory {
                 .withData(data(template))
                 .build();
         return api.create(revision);
+    }
+
+    private static int collisionCount(HasMetadata owner) {
+        Optional<Integer> count = owner instanceof StatefulSet set
+                ? Optional.ofNullable(set.getStatus()).map(StatefulSetStatus::getCollisionCount)
+                : Optional.ofNullable(((DaemonSet) owner).getStatus()).map(DaemonSetStatus::getCollisionCount);
+        return count.orElse(0);
     }
 
     private static LabelSelector selector(HasMetadata owner) {
@@ -108,6 +127,7 @@ public final class TemplateHistory {
         return Json.read(data.toString(), Map.class);
     }
 
+    /** The hash of a DaemonSet's revision. The pods of a StatefulSet carry the revision's name instead. */
     public static String hash(ControllerRevision revision) {
         return Values.or(revision.getMetadata().getLabels()).getOrDefault(HASH_LABEL, "");
     }

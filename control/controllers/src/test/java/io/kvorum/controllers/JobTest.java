@@ -66,6 +66,24 @@ class JobTest {
     }
 
     @Test
+    void jobThatIsBeingDeletedReportsItsPods() {
+        Job job = job("work", 1, 1, "image:1");
+        job.getMetadata().setFinalizers(List.of("a.example/b"));
+        Job created = api.create(job);
+        eventually(() -> assertThat(api.find(Job.class, key("work")))
+                .map(Job::getStatus)
+                .map(status -> status.getReady())
+                .contains(1));
+        api.delete(created, ObjectApi.Dependents.BACKGROUND);
+        api.deleteNow(cluster.pods().getFirst());
+        eventually(() -> assertThat(api.find(Job.class, key("work")))
+                .map(Job::getStatus)
+                .map(status -> status.getReady())
+                .contains(0));
+        assertThat(cluster.pods()).noneMatch(PodState::isActive);
+    }
+
+    @Test
     void anIndexedJobRunsEachIndex() {
         Job job = job("work", 5, 3, "ends:1");
         job.getSpec().setCompletionMode("Indexed");

@@ -13,6 +13,7 @@ import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.apps.StatefulSetBuilder;
 import io.fabric8.kubernetes.api.model.apps.StatefulSetStatus;
 import io.kvorum.client.ObjectApi;
+import io.kvorum.client.ObjectKey;
 import io.kvorum.client.PodState;
 import java.time.Instant;
 import java.util.List;
@@ -84,6 +85,21 @@ class StatefulSetTest {
                 .extracting(pod -> pod.getMetadata().getName())
                 .containsExactly("db-0"));
         assertThat(cluster.server.count("persistentvolumeclaims")).isEqualTo(3);
+    }
+
+    @Test
+    void setThatIsBeingDeletedReportsItsPodsAndCreatesNone() {
+        StatefulSet set = set(1);
+        set.getMetadata().setFinalizers(List.of("a.example/b"));
+        StatefulSet created = api.create(set);
+        awaitRollout(1);
+        api.delete(created, ObjectApi.Dependents.BACKGROUND);
+        eventually(() -> assertThat(cluster.known(StatefulSet.class).find(ObjectKey.of(created)))
+                .map(known -> known.getMetadata().getDeletionTimestamp())
+                .isPresent());
+        api.deleteNow(cluster.pods().getFirst());
+        eventually(() -> assertThat(status().getReplicas()).isZero());
+        assertThat(cluster.pods()).isEmpty();
     }
 
     private List<String> createdPods() {

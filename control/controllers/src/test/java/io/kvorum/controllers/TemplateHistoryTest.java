@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fabric8.kubernetes.api.model.PodTemplateSpec;
 import io.fabric8.kubernetes.api.model.apps.ControllerRevision;
 import io.fabric8.kubernetes.api.model.apps.ControllerRevisionBuilder;
+import io.fabric8.kubernetes.api.model.apps.DaemonSet;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.apps.StatefulSetBuilder;
 import java.util.Map;
@@ -65,5 +66,18 @@ class TemplateHistoryTest {
                         .getItems())
                 .hasSize(3)
                 .allMatch(revision -> Owners.isControlledBy(revision, set));
+    }
+
+    @Test
+    void revisionNameTakenByOtherDataCountsAsACollision() {
+        DaemonSet set = cluster.daemonSet("db", "image:1");
+        orphan("db-" + PodTemplates.hash(set.getSpec().getTemplate(), null), 1, cluster.template("db", "image:2"));
+        cluster.api.create(set);
+        eventually(() -> assertThat(cluster.api.find(DaemonSet.class, key("db")))
+                .map(DaemonSet::getStatus)
+                .map(status -> status.getCollisionCount())
+                .contains(1));
+        eventually(
+                () -> assertThat(cluster.known(ControllerRevision.class).all()).hasSize(2));
     }
 }

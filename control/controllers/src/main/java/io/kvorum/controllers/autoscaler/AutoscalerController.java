@@ -1,15 +1,20 @@
 package io.kvorum.controllers.autoscaler;
 
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.autoscaling.v2.CrossVersionObjectReference;
 import io.fabric8.kubernetes.api.model.autoscaling.v2.HorizontalPodAutoscaler;
 import io.fabric8.kubernetes.api.model.autoscaling.v2.HorizontalPodAutoscalerBehavior;
 import io.fabric8.kubernetes.api.model.autoscaling.v2.HorizontalPodAutoscalerBuilder;
 import io.fabric8.kubernetes.api.model.autoscaling.v2.HorizontalPodAutoscalerSpec;
 import io.fabric8.kubernetes.api.model.autoscaling.v2.HorizontalPodAutoscalerStatus;
 import io.fabric8.kubernetes.api.model.autoscaling.v2.MetricSpec;
+import io.fabric8.kubernetes.api.model.autoscaling.v2.MetricStatus;
+import io.fabric8.kubernetes.api.model.autoscaling.v2.MetricStatusBuilder;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.kvorum.client.ApiErrors;
 import io.kvorum.client.Informer;
 import io.kvorum.client.ObjectKey;
+import io.kvorum.client.PodState;
 import io.kvorum.client.Result;
 import io.kvorum.controllers.ControllerContext;
 import io.kvorum.controllers.KeyedController;
@@ -38,6 +43,7 @@ public final class AutoscalerController extends KeyedController {
     private final Informer<HorizontalPodAutoscaler> autoscalers;
     private final ScaleTarget targets;
     private final Metrics metrics;
+    private final ScaledPods scaledPods = new ScaledPods();
     private final Map<ObjectKey, ScalingHistory> histories = new ConcurrentHashMap<>();
 
     public AutoscalerController(ControllerContext context) {
@@ -58,17 +64,14 @@ public final class AutoscalerController extends KeyedController {
         Optional<HorizontalPodAutoscaler> found = autoscalers.find(key);
         if (found.isEmpty() || found.get().getMetadata().getDeletionTimestamp() != null) {
             histories.remove(key);
+            scaledPods.forget(key);
             return Result.done();
         }
         HorizontalPodAutoscaler autoscaler = found.get();
         ScalingReport report =
                 new ScalingReport(autoscaler.getStatus(), context.clock().instant());
         try {
-            Scaled scaled = targets.find(key.namespace(), autoscaler.getSpec().getScaleTargetRef())
-                    .orElseThrow(() -> new MetricUnavailable("%s \"%s\" not found or not scalable"
-                            .formatted(
-                                    autoscaler.getSpec().getScaleTargetRef().getKind(),
-                                    autoscaler.getSpec().getScaleTargetRef().getName())));
+            Scaled scaled = target(key.namespace(), autoscaler.getSpec().getScaleTargetRef());
             report.condition(
                     "AbleToScale",
                     true,
@@ -84,6 +87,13 @@ public final class AutoscalerController extends KeyedController {
         return Result.again(PERIOD);
     }
 
+    private Scaled target(String namespace, CrossVersionObjectReference reference) {
+        return targets.find(namespace, reference)
+                .orElseThrow(() -> new MetricUnavailable(targets.groupResource(reference)
+                        .map(resource -> "%s \"%s\" not found".formatted(resource, reference.getName()))
+                        .orElseGet(() -> ScaleTarget.unknownKind(reference))));
+    }
+
     private void scale(ObjectKey key, HorizontalPodAutoscaler autoscaler, Scaled scaled, ScalingReport report) {
         HorizontalPodAutoscalerSpec spec = autoscaler.getSpec();
         int least = Values.or(spec.getMinReplicas(), 1);
@@ -91,6 +101,8 @@ public final class AutoscalerController extends KeyedController {
         int current = scaled.wanted();
         int wanted = current;
         String reason = "";
+        report.currentReplicas(current);
+        report.metrics(List.of());
         if (current == 0 && least > 0) {
             report.condition(
                     "ScalingActive",
@@ -104,100 +116,162 @@ public final class AutoscalerController extends KeyedController {
             wanted = least;
             reason = "Current number of replicas below Spec.MinReplicas";
         } else {
-            Optional<Proposal> proposal = propose(key, autoscaler, scaled, report);
-            if (proposal.isPresent()) {
-                wanted = bounded(key, spec, current, proposal.get().replicas(), report);
-                reason = wanted > current ? proposal.get().name() + " above target" : "All metrics below target";
+            Proposal proposal;
+            try {
+                proposal = propose(autoscaler, workload(autoscaler, scaled, report), report);
+            } catch (MetricUnavailable e) {
+                context.events().warning(autoscaler, "FailedComputeMetricsReplicas", e.why());
+                return;
             }
+            wanted = bounded(key, spec, current, proposal.replicas(), report);
+            reason = wanted > current ? proposal.name() + " above target" : "All metrics below target";
         }
-        report.replicas(scaled.present(), wanted);
-        if (wanted != current) {
-            rescale(key, autoscaler, scaled, wanted, reason, report);
+        if (wanted == current || rescale(autoscaler, scaled, wanted, reason, report)) {
+            report.desiredReplicas(wanted);
         }
     }
 
-    /** The largest number that any metric asks for; none when one of them is silent that might have kept it from shrinking. */
-    private Optional<Proposal> propose(
-            ObjectKey key, HorizontalPodAutoscaler autoscaler, Scaled scaled, ScalingReport report) {
+    /** @throws MetricUnavailable if the target has no selector, or another autoscaler selects its pods */
+    private Metrics.Workload workload(HorizontalPodAutoscaler autoscaler, Scaled scaled, ScalingReport report) {
+        ObjectKey key = ObjectKey.of(autoscaler);
+        if (scaled.selector().isEmpty()) {
+            report.condition("ScalingActive", false, "InvalidSelector", "the HPA target's scale is missing a selector");
+            context.events().warning(autoscaler, "SelectorRequired", "selector is required");
+            throw new MetricUnavailable("selector is required");
+        }
+        List<Pod> pods = context.api()
+                .client()
+                .pods()
+                .inNamespace(key.namespace())
+                .withLabelSelector(scaled.selector())
+                .list()
+                .getItems();
+        List<String> selecting =
+                scaledPods.select(key, pods.stream().map(ObjectKey::of).toList());
+        if (selecting.size() > 1) {
+            String message = "pods by selector %s are controlled by multiple HPAs: [%s]"
+                    .formatted(scaled.selector(), String.join(" ", selecting));
+            report.condition("ScalingActive", false, "AmbiguousSelector", message);
+            context.events().warning(autoscaler, "AmbiguousSelector", message);
+            throw new MetricUnavailable(message);
+        }
+        return new Metrics.Workload(
+                key.namespace(),
+                scaled,
+                pods.stream()
+                        .filter(pod -> !PodState.isDeleting(pod)
+                                && !PodState.phase(pod).equals("Failed"))
+                        .toList(),
+                Tolerance.of(autoscaler.getSpec().getBehavior()),
+                context.clock().instant());
+    }
+
+    private record Failure(MetricSpec metric, String cause) {
+        String reason() {
+            return "FailedGet" + metric.getType() + "Metric";
+        }
+    }
+
+    /**
+     * The largest number that any metric proposes.
+     *
+     * @throws MetricUnavailable if a metric is unavailable and the others propose fewer replicas
+     */
+    private Proposal propose(HorizontalPodAutoscaler autoscaler, Metrics.Workload workload, ScalingReport report) {
         List<Proposal> proposals = new ArrayList<>();
-        String trouble = "";
-        String source = "";
+        List<Failure> failures = new ArrayList<>();
+        List<MetricStatus> statuses = new ArrayList<>();
         for (MetricSpec metric : autoscaler.getSpec().getMetrics()) {
             try {
-                proposals.add(metrics.propose(
-                        key.namespace(), metric, scaled, context.clock().instant()));
+                proposals.add(metrics.propose(metric, workload));
+                statuses.add(proposals.getLast().status());
             } catch (MetricUnavailable e) {
-                trouble = trouble.isEmpty() ? e.why() : trouble;
-                source = source.isEmpty() ? metric.getType() : source;
+                failures.add(new Failure(metric, e.why()));
+                statuses.add(
+                        new MetricStatusBuilder().withType("").build()); // kubectl pairs specs and statuses by position
+                context.events().warning(autoscaler, failures.getLast().reason(), e.why());
             }
         }
-        report.metrics(proposals.stream().map(Proposal::status).toList());
+        report.metrics(statuses);
         Optional<Proposal> largest = proposals.stream().max(Comparator.comparingInt(Proposal::replicas));
-        boolean isShrinking =
-                largest.filter(each -> each.replicas() >= scaled.wanted()).isEmpty();
-        if (!trouble.isEmpty() && isShrinking) {
-            String what = "FailedGet" + source + "Metric";
+        if (!failures.isEmpty()
+                && largest.filter(each -> each.replicas() >= workload.scaled().wanted())
+                        .isEmpty()) {
+            Failure first = failures.getFirst();
             report.condition(
-                    "ScalingActive", false, what, "the HPA was unable to compute the replica count: " + trouble);
-            context.events().warning(autoscaler, what, trouble);
-            return Optional.empty();
+                    "ScalingActive",
+                    false,
+                    first.reason(),
+                    "the HPA was unable to compute the replica count: " + first.cause);
+            throw new MetricUnavailable("invalid metrics (%d invalid out of %d), first error is: %s%s"
+                    .formatted(failures.size(), statuses.size(), Metrics.failurePrefix(first.metric), first.cause));
         }
-        largest.ifPresent(each -> report.condition(
+        Proposal proposal = largest.orElseThrow(() -> new MetricUnavailable("the autoscaler has no metrics"));
+        report.condition(
                 "ScalingActive",
                 true,
                 "ValidMetricFound",
-                "the HPA was able to successfully calculate a replica count from " + each.name()));
-        return largest;
+                "the HPA was able to successfully calculate a replica count from " + proposal.name());
+        return proposal;
     }
 
     private int bounded(
             ObjectKey key, HorizontalPodAutoscalerSpec spec, int current, int proposed, ScalingReport report) {
         HorizontalPodAutoscalerBehavior behavior = spec.getBehavior();
-        ScalingHistory history = histories.computeIfAbsent(key, fresh -> new ScalingHistory());
-        int allowed = history.allowed(
-                current,
-                proposed,
-                behavior == null ? null : behavior.getScaleUp(),
-                behavior == null ? null : behavior.getScaleDown(),
-                context.clock().instant());
-        int least = Values.or(spec.getMinReplicas(), 1);
-        int wanted = Math.min(Math.max(allowed, least), spec.getMaxReplicas());
-        if (proposed > spec.getMaxReplicas()) {
+        ScalingHistory history = histories.computeIfAbsent(key, _ -> new ScalingHistory());
+        Instant now = context.clock().instant();
+        ScalingHistory.Step step = behavior == null
+                ? history.nextWithoutBehavior(current, proposed, now)
+                : history.next(current, proposed, behavior.getScaleUp(), behavior.getScaleDown(), now);
+        if (step.stabilized() > proposed) {
             report.condition(
-                    "ScalingLimited",
+                    "AbleToScale",
                     true,
-                    "TooManyReplicas",
-                    "the desired replica count is more than the maximum replica count");
-        } else if (proposed < least) {
+                    "ScaleDownStabilized",
+                    "recent recommendations were higher than current one, applying the highest recent recommendation");
+        } else if (step.stabilized() < proposed) {
             report.condition(
-                    "ScalingLimited",
+                    "AbleToScale",
                     true,
-                    "TooFewReplicas",
-                    "the desired replica count is less than the minimum replica count");
+                    "ScaleUpStabilized",
+                    "recent recommendations were lower than current one, applying the lowest recent recommendation");
         } else {
-            report.condition(
-                    "ScalingLimited", false, "DesiredWithinRange", "the desired count is within the acceptable range");
+            report.condition("AbleToScale", true, "ReadyForNewScale", "recommended size matches current size");
         }
+        int least = Values.or(spec.getMinReplicas(), 1);
+        int wanted = Math.min(Math.max(step.allowed(), least), spec.getMaxReplicas());
+        ScalingLimit limit = ScalingLimit.of(step.stabilized(), wanted, least, spec.getMaxReplicas());
+        report.condition("ScalingLimited", limit != ScalingLimit.NONE, limit.reason, limit.message);
         return wanted;
     }
 
-    private void rescale(
-            ObjectKey key,
-            HorizontalPodAutoscaler autoscaler,
-            Scaled scaled,
-            int wanted,
-            String reason,
-            ScalingReport report) {
-        targets.write(scaled, wanted);
+    /** False if the server rejects the new scale. */
+    private boolean rescale(
+            HorizontalPodAutoscaler autoscaler, Scaled scaled, int wanted, String reason, ScalingReport report) {
+        String change = "New size: %d; reason: %s".formatted(wanted, reason);
+        try {
+            targets.write(scaled, wanted);
+        } catch (KubernetesClientException e) {
+            report.condition(
+                    "AbleToScale",
+                    false,
+                    "FailedUpdateScale",
+                    "the HPA controller was unable to update the target scale: " + ApiErrors.message(e));
+            context.events().warning(autoscaler, "FailedRescale", change + "; error: " + ApiErrors.message(e));
+            return false;
+        }
         Instant now = context.clock().instant();
-        histories.computeIfAbsent(key, fresh -> new ScalingHistory()).changed(scaled.wanted(), wanted, now);
+        histories
+                .computeIfAbsent(ObjectKey.of(autoscaler), _ -> new ScalingHistory())
+                .changed(scaled.wanted(), wanted, now);
         report.scaled(now);
         report.condition(
                 "AbleToScale",
                 true,
                 "SucceededRescale",
                 "the HPA controller was able to update the target scale to " + wanted);
-        context.events().normal(autoscaler, "SuccessfulRescale", "New size: %d; reason: %s".formatted(wanted, reason));
+        context.events().normal(autoscaler, "SuccessfulRescale", change);
+        return true;
     }
 
     private void write(HorizontalPodAutoscaler autoscaler, ScalingReport report) {

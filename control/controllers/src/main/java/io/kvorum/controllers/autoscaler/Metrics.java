@@ -5,20 +5,22 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodCondition;
 import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.autoscaling.v2.ContainerResourceMetricStatus;
+import io.fabric8.kubernetes.api.model.autoscaling.v2.ExternalMetricSource;
 import io.fabric8.kubernetes.api.model.autoscaling.v2.MetricSpec;
 import io.fabric8.kubernetes.api.model.autoscaling.v2.MetricStatus;
 import io.fabric8.kubernetes.api.model.autoscaling.v2.MetricStatusBuilder;
 import io.fabric8.kubernetes.api.model.autoscaling.v2.MetricTarget;
 import io.fabric8.kubernetes.api.model.autoscaling.v2.MetricValueStatus;
 import io.fabric8.kubernetes.api.model.autoscaling.v2.MetricValueStatusBuilder;
+import io.fabric8.kubernetes.api.model.autoscaling.v2.ObjectMetricSource;
+import io.fabric8.kubernetes.api.model.autoscaling.v2.PodsMetricSource;
 import io.fabric8.kubernetes.api.model.autoscaling.v2.ResourceMetricStatus;
 import io.kvorum.client.PodState;
 import io.kvorum.controllers.ScaleTarget;
 import io.kvorum.controllers.ScaleTarget.Scaled;
+import io.kvorum.controllers.SelectorText;
 import io.kvorum.controllers.Values;
 import io.kvorum.controllers.autoscaler.MetricsApi.Sample;
-import java.math.BigDecimal;
-import java.math.RoundingMode;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -30,7 +32,7 @@ import java.util.stream.Stream;
 
 /** How many replicas each metric of an autoscaler asks for. Safe from any thread. */
 final class Metrics {
-    private static final double TOLERANCE = 0.1;
+
     /** While a container starts it may need more than it ever will again. */
     private static final Duration START = Duration.ofMinutes(5);
 
@@ -38,6 +40,9 @@ final class Metrics {
 
     /** What a metric asks for, how it stands, and its name for people. */
     record Proposal(int replicas, MetricStatus status, String name) {}
+
+    /** A scale target at one instant. {@code pods} leaves out those that are terminating or have failed. */
+    record Workload(String namespace, Scaled scaled, List<Pod> pods, Tolerance tolerance, Instant now) {}
 
     private final MetricsApi api;
     private final ScaleTarget targets;
@@ -48,97 +53,107 @@ final class Metrics {
     }
 
     /** @throws MetricUnavailable when the metric says nothing now */
-    Proposal propose(String namespace, MetricSpec metric, Scaled scaled, Instant now) {
+    Proposal propose(MetricSpec metric, Workload workload) {
         return switch (metric.getType()) {
             case "Resource" ->
                 ofResource(
-                        namespace,
-                        metric.getResource().getName(),
-                        "",
-                        metric.getResource().getTarget(),
-                        scaled,
-                        now);
+                        metric.getResource().getName(), "", metric.getResource().getTarget(), workload);
             case "ContainerResource" ->
                 ofResource(
-                        namespace,
                         metric.getContainerResource().getName(),
                         metric.getContainerResource().getContainer(),
                         metric.getContainerResource().getTarget(),
-                        scaled,
-                        now);
-            case "Pods" -> ofPods(namespace, metric, scaled);
-            case "Object" -> {
-                var source = metric.getObject();
-                String resource = targets.groupResource(source.getDescribedObject())
-                        .orElseThrow(() -> new MetricUnavailable("no resource of kind "
-                                + source.getDescribedObject().getKind()));
-                double value = api.ofObject(
-                        namespace, resource, source.getDescribedObject().getName(), source.getMetric());
-                MetricStatus status = new MetricStatusBuilder()
-                        .withType("Object")
-                        .withNewObject()
-                        .withMetric(source.getMetric())
-                        .withDescribedObject(source.getDescribedObject())
-                        .withCurrent(total(source.getTarget(), value, scaled))
-                        .endObject()
-                        .build();
-                yield new Proposal(
-                        replicas(source.getTarget(), value, namespace, scaled),
-                        status,
-                        source.getDescribedObject().getKind() + " metric "
-                                + source.getMetric().getName());
-            }
-            case "External" -> {
-                var source = metric.getExternal();
-                double value = api.external(namespace, source.getMetric());
-                MetricStatus status = new MetricStatusBuilder()
-                        .withType("External")
-                        .withNewExternal()
-                        .withMetric(source.getMetric())
-                        .withCurrent(total(source.getTarget(), value, scaled))
-                        .endExternal()
-                        .build();
-                yield new Proposal(
-                        replicas(source.getTarget(), value, namespace, scaled),
-                        status,
-                        "external metric " + source.getMetric().getName());
-            }
+                        workload);
+            case "Pods" -> ofPods(metric.getPods(), workload);
+            case "Object" -> ofObject(metric.getObject(), workload);
+            case "External" -> external(metric.getExternal(), workload);
             default -> throw new MetricUnavailable("unknown metric source type \"%s\"".formatted(metric.getType()));
         };
     }
 
-    private List<Pod> pods(String namespace, Scaled scaled) {
-        if (scaled.selector().isEmpty()) {
-            throw new MetricUnavailable("selector is required: the target's scale names none");
-        }
-        return api
-                .client()
-                .pods()
-                .inNamespace(namespace)
-                .withLabelSelector(scaled.selector())
-                .list()
-                .getItems()
-                .stream()
-                .filter(pod -> !PodState.isDeleting(pod) && !PodState.phase(pod).equals("Failed"))
-                .toList();
+    /** The words before the cause in the event FailedComputeMetricsReplicas. */
+    static String failurePrefix(MetricSpec metric) {
+        return switch (metric.getType()) {
+            case "Resource" ->
+                "failed to get %s resource metric value: "
+                        .formatted(metric.getResource().getName());
+            case "ContainerResource" ->
+                "failed to get %s container metric value: "
+                        .formatted(metric.getContainerResource().getContainer());
+            case "Pods" -> "failed to get pods metric value: ";
+            case "Object" -> "failed to get object metric value: ";
+            case "External" ->
+                "failed to get %1$s external metric value: failed to get external metric %1$s: "
+                        .formatted(metric.getExternal().getMetric().getName());
+            default -> "";
+        };
     }
 
-    private Proposal ofResource(
-            String namespace, String resource, String container, MetricTarget target, Scaled scaled, Instant now) {
-        List<Pod> pods = pods(namespace, scaled);
-        Map<String, Sample> samples = api.ofResource(namespace, scaled.selector(), resource, container);
+    private Proposal ofObject(ObjectMetricSource source, Workload workload) {
+        var object = source.getDescribedObject();
+        String resource =
+                targets.groupResource(object).orElseThrow(() -> new MetricUnavailable(ScaleTarget.unknownKind(object)));
+        double value = api.ofObject(workload.namespace, resource, object, source.getMetric());
+        MetricStatus status = new MetricStatusBuilder()
+                .withType("Object")
+                .withNewObject()
+                .withMetric(source.getMetric())
+                .withDescribedObject(object)
+                .withCurrent(total(source.getTarget(), value, workload.scaled))
+                .endObject()
+                .build();
+        return new Proposal(
+                replicas(source.getTarget(), value, workload),
+                status,
+                object.getKind() + " metric " + source.getMetric().getName());
+    }
+
+    private Proposal external(ExternalMetricSource source, Workload workload) {
+        double value = api.external(workload.namespace, source.getMetric());
+        MetricStatus status = new MetricStatusBuilder()
+                .withType("External")
+                .withNewExternal()
+                .withMetric(source.getMetric())
+                .withCurrent(total(source.getTarget(), value, workload.scaled))
+                .endExternal()
+                .build();
+        return new Proposal(
+                replicas(source.getTarget(), value, workload),
+                status,
+                "external metric %s(%s)"
+                        .formatted(
+                                source.getMetric().getName(),
+                                SelectorText.of(source.getMetric().getSelector())));
+    }
+
+    private Proposal ofResource(String resource, String container, MetricTarget target, Workload workload) {
+        try {
+            return ofSamples(
+                    api.ofResource(workload.namespace, workload.scaled.selector(), resource, container),
+                    resource,
+                    container,
+                    target,
+                    workload);
+        } catch (MetricUnavailable e) {
+            throw new MetricUnavailable("failed to get %s %s: %s"
+                    .formatted(resource, target.getAverageUtilization() == null ? "usage" : "utilization", e.why()));
+        }
+    }
+
+    private static Proposal ofSamples(
+            Map<String, Sample> samples, String resource, String container, MetricTarget target, Workload workload) {
         boolean isUtilization = target.getAverageUtilization() != null;
         List<PodUse> uses = new ArrayList<>();
         double used = 0;
         double requested = 0;
         int known = 0;
-        for (Pod pod : pods) {
+        for (Pod pod : workload.pods) {
             Optional<Sample> sample =
                     Optional.ofNullable(samples.get(pod.getMetadata().getName()));
             double request = isUtilization ? request(pod, resource, container) : 0;
             double wanted =
                     isUtilization ? request * target.getAverageUtilization() / 100 : amount(target.getAverageValue());
-            PodUse use = use(pod, sample, wanted, !resource.equals("cpu") || isSettled(pod, sample, now));
+            PodUse use = use(pod, sample, wanted, !resource.equals("cpu") || isSettled(pod, sample, workload.now));
             uses.add(use);
             if (use.isSettled() && use.used().isPresent()) {
                 used += use.used().getAsDouble();
@@ -146,10 +161,11 @@ final class Metrics {
                 known++;
             }
         }
-        int replicas = PodUse.replicas(uses, scaled.wanted(), TOLERANCE);
+        int replicas = PodUse.replicas(
+                uses, workload.scaled.wanted(), workload.tolerance, Values.or(target.getAverageUtilization(), 0));
         MetricValueStatus current = new MetricValueStatusBuilder()
                 .withAverageValue(quantity(used / known))
-                .withAverageUtilization(isUtilization ? (int) (used * 100 / requested) : null)
+                .withAverageUtilization(isUtilization ? (int) PodUse.floor(used * 100 / requested) : null)
                 .build();
         MetricStatusBuilder status = new MetricStatusBuilder();
         if (container.isEmpty()) {
@@ -188,6 +204,11 @@ final class Metrics {
     }
 
     private static double request(Pod pod, String resource, String only) {
+        var own = pod.getSpec().getResources();
+        Quantity podRequest = own == null ? null : Values.or(own.getRequests()).get(resource);
+        if (podRequest != null && only.isEmpty()) {
+            return amount(podRequest);
+        }
         double sum = 0;
         List<Container> running = Stream.concat(
                         pod.getSpec().getContainers().stream(),
@@ -209,15 +230,14 @@ final class Metrics {
         return sum;
     }
 
-    private Proposal ofPods(String namespace, MetricSpec metric, Scaled scaled) {
-        var source = metric.getPods();
-        Map<String, Sample> samples = api.ofPods(namespace, scaled.selector(), source.getMetric());
+    private Proposal ofPods(PodsMetricSource source, Workload workload) {
+        Map<String, Sample> samples = api.ofPods(workload.namespace, workload.scaled.selector(), source.getMetric());
         double wanted = amount(source.getTarget().getAverageValue());
-        List<PodUse> uses = pods(namespace, scaled).stream()
+        List<PodUse> uses = workload.pods.stream()
                 .map(pod -> use(
                         pod, Optional.ofNullable(samples.get(pod.getMetadata().getName())), wanted, true))
                 .toList();
-        int replicas = PodUse.replicas(uses, scaled.wanted(), TOLERANCE);
+        int replicas = PodUse.replicas(uses, workload.scaled.wanted(), workload.tolerance, 0);
         double average =
                 samples.values().stream().mapToDouble(Sample::value).average().orElse(0);
         MetricStatus status = new MetricStatusBuilder()
@@ -234,22 +254,24 @@ final class Metrics {
     }
 
     /** Of a number that belongs to all pods together. */
-    private int replicas(MetricTarget target, double value, String namespace, Scaled scaled) {
+    private static int replicas(MetricTarget target, double value, Workload workload) {
+        Scaled scaled = workload.scaled;
         if (target.getAverageValue() != null) {
             double each = amount(target.getAverageValue());
-            boolean isNear = scaled.present() > 0 && PodUse.isNear(value / (each * scaled.present()), TOLERANCE);
+            boolean isNear = scaled.present() > 0 && workload.tolerance.covers(value / (each * scaled.present()));
             return isNear ? scaled.wanted() : PodUse.ceil(value / each);
         }
         double ratio = value / amount(target.getValue());
-        long ready = pods(namespace, scaled).stream().filter(PodState::isReady).count();
-        return PodUse.isNear(ratio, TOLERANCE) ? scaled.wanted() : PodUse.ceil(ratio * ready);
+        long ready = workload.pods.stream().filter(PodState::isReady).count();
+        return workload.tolerance.covers(ratio) ? scaled.wanted() : PodUse.ceil(ratio * ready);
     }
 
     private static MetricValueStatus total(MetricTarget target, double value, Scaled scaled) {
         return target.getAverageValue() == null
                 ? new MetricValueStatusBuilder().withValue(quantity(value)).build()
                 : new MetricValueStatusBuilder()
-                        .withAverageValue(quantity(value / Math.max(1, scaled.present())))
+                        .withAverageValue(
+                                thousandths((long) Math.ceil(Math.rint(value * 1000) / Math.max(1, scaled.present()))))
                         .build();
     }
 
@@ -257,12 +279,12 @@ final class Metrics {
         return quantity.getNumericalAmount().doubleValue();
     }
 
-    /** In thousandths where it is no whole number, as upstream writes it. */
+    /** Rounded down to thousandths. */
     private static Quantity quantity(double value) {
-        long thousandths = BigDecimal.valueOf(value)
-                .movePointRight(3)
-                .setScale(0, RoundingMode.HALF_UP)
-                .longValue();
+        return thousandths(PodUse.floor(value * 1000));
+    }
+
+    private static Quantity thousandths(long thousandths) {
         return thousandths % 1000 == 0
                 ? new Quantity(Long.toString(thousandths / 1000))
                 : new Quantity(Long.toString(thousandths), "m");

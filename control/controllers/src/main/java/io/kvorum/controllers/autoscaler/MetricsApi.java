@@ -3,13 +3,16 @@ package io.kvorum.controllers.autoscaler;
 import io.fabric8.kubernetes.api.model.LabelSelector;
 import io.fabric8.kubernetes.api.model.LabelSelectorRequirement;
 import io.fabric8.kubernetes.api.model.Quantity;
+import io.fabric8.kubernetes.api.model.autoscaling.v2.CrossVersionObjectReference;
 import io.fabric8.kubernetes.api.model.autoscaling.v2.MetricIdentifier;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.kvorum.client.ApiErrors;
 import io.kvorum.client.Json;
+import io.kvorum.controllers.SelectorText;
 import io.kvorum.controllers.Values;
 import io.kvorum.model.GoDuration;
+import java.math.RoundingMode;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -35,7 +38,8 @@ record MetricsApi(KubernetesClient client) {
         String path = "/apis/metrics.k8s.io/v1beta1/namespaces/%s/pods?labelSelector=%s"
                 .formatted(namespace, encoded(selector));
         Map<String, Sample> samples = new TreeMap<>();
-        for (JsonNode pod : items(path, "resource metrics API (metrics.k8s.io)")) {
+        for (JsonNode pod : items(
+                path, "resource", "pods.metrics.k8s.io", "unable to get metrics for resource " + resource + ": ")) {
             double sum = 0;
             boolean isWhole = !pod.path("containers").isEmpty();
             boolean isFound = false;
@@ -69,7 +73,8 @@ record MetricsApi(KubernetesClient client) {
                         encoded(selector),
                         metricSelector("&metricLabelSelector=", metric));
         Map<String, Sample> samples = new TreeMap<>();
-        for (JsonNode item : items(path, "custom metrics API (custom.metrics.k8s.io)")) {
+        for (JsonNode item : items(
+                path, "custom", "pods.custom.metrics.k8s.io *", "unable to get metric " + metric.getName() + ": ")) {
             samples.put(
                     item.path("describedObject").path("name").asString(""),
                     new Sample(
@@ -80,39 +85,53 @@ record MetricsApi(KubernetesClient client) {
     }
 
     /** @param resource of the object, such as {@code ingresses.networking.k8s.io} */
-    double ofObject(String namespace, String resource, String name, MetricIdentifier metric) {
+    double ofObject(String namespace, String resource, CrossVersionObjectReference object, MetricIdentifier metric) {
+        String name = object.getName();
         String path = "/apis/custom.metrics.k8s.io/v1beta2/namespaces/%s/%s/%s/%s%s"
                 .formatted(
                         namespace, resource, name, metric.getName(), metricSelector("?metricLabelSelector=", metric));
-        return sum(items(path, "custom metrics API (custom.metrics.k8s.io)"), metric);
+        return sum(items(
+                path,
+                "custom",
+                resource + ".custom.metrics.k8s.io " + name,
+                "unable to get metric %s: %s on %s %s/"
+                        .formatted(metric.getName(), object.getKind(), namespace, name)));
     }
 
     double external(String namespace, MetricIdentifier metric) {
         String path = "/apis/external.metrics.k8s.io/v1beta1/namespaces/%s/%s%s"
                 .formatted(namespace, metric.getName(), metricSelector("?labelSelector=", metric));
-        return sum(items(path, "external metrics API (external.metrics.k8s.io)"), metric);
+        return sum(items(
+                path,
+                "external",
+                metric.getName() + ".external.metrics.k8s.io",
+                "unable to get external metric %s/%s/%s: "
+                        .formatted(namespace, metric.getName(), SelectorText.of(metric.getSelector()))));
     }
 
-    private static double sum(List<JsonNode> items, MetricIdentifier metric) {
-        if (items.isEmpty()) {
-            throw new MetricUnavailable("no metrics returned for " + metric.getName());
-        }
+    private static double sum(List<JsonNode> items) {
         return items.stream()
                 .mapToDouble(item -> amount(item.path("value").asString("0")))
                 .sum();
     }
 
-    private List<JsonNode> items(String path, String what) {
+    /** Never empty. The message of a failure begins with {@code prefix}. */
+    private List<JsonNode> items(String path, String api, String resource, String prefix) {
+        String failure = prefix + "unable to fetch metrics from " + api + " metrics API: ";
         try {
             String answer = client.raw(path);
             if (answer == null) {
-                throw new MetricUnavailable("no metrics returned from " + what + "; is a server for it installed?");
+                throw new MetricUnavailable(
+                        failure + "the server could not find the requested resource (get " + resource + ")");
             }
-            List<JsonNode> items = new ArrayList<>();
-            Json.parse(answer).path("items").forEach(items::add);
+            List<JsonNode> items =
+                    Json.parse(answer).path("items").valueStream().toList();
+            if (items.isEmpty()) {
+                throw new MetricUnavailable(prefix + "no metrics returned from " + api + " metrics API");
+            }
             return items;
         } catch (KubernetesClientException e) {
-            throw new MetricUnavailable("unable to fetch metrics from %s: %s".formatted(what, ApiErrors.message(e)));
+            throw new MetricUnavailable(failure + ApiErrors.message(e));
         }
     }
 
@@ -120,8 +139,12 @@ record MetricsApi(KubernetesClient client) {
         return object.path("metadata").path("name").asString("");
     }
 
-    static double amount(String quantity) {
-        return Quantity.parse(quantity).getNumericalAmount().doubleValue();
+    /** Rounded up to thousandths. */
+    private static double amount(String quantity) {
+        return Quantity.parse(quantity)
+                .getNumericalAmount()
+                .setScale(3, RoundingMode.CEILING)
+                .doubleValue();
     }
 
     private static String metricSelector(String parameter, MetricIdentifier metric) {

@@ -15,10 +15,10 @@ record PodUse(OptionalDouble used, double wanted, boolean isSettled) {
      * How many pods would each use what is wanted. Pods that cannot be judged yet are taken to speak against the change, so that it
      * is smaller, or does not happen.
      *
-     * @param tolerance the share by which the use may be off without consequences
+     * @param percent the target utilization, or 0 if the target is an absolute value
      * @throws MetricUnavailable when no pod can be judged
      */
-    static int replicas(List<PodUse> pods, int current, double tolerance) {
+    static int replicas(List<PodUse> pods, int current, Tolerance tolerance, int percent) {
         List<PodUse> known = pods.stream()
                 .filter(pod -> pod.isSettled && pod.used.isPresent())
                 .toList();
@@ -28,29 +28,34 @@ record PodUse(OptionalDouble used, double wanted, boolean isSettled) {
         if (known.stream().allMatch(pod -> pod.wanted == 0)) {
             throw new MetricUnavailable("the pods request none of it, so that their use is no share of a request");
         }
-        double ratio = ratio(known, pod -> pod.used.orElse(0));
+        double ratio = ratio(known, pod -> pod.used.orElse(0), percent);
         if (known.size() == pods.size()) {
-            return isNear(ratio, tolerance) ? current : ceil(ratio * known.size());
+            return tolerance.covers(ratio) ? current : ceil(ratio * known.size());
         }
         boolean grows = ratio > 1;
         List<PodUse> counted = pods.stream()
                 .filter(pod -> grows || pod.isSettled || pod.used.isEmpty())
                 .toList();
+        // Before a scale-down, a pod without metrics counts as using at least its whole request.
+        double assumed = grows ? 0 : percent == 0 ? 1 : Math.max(1, 100.0 / percent);
         double cautious = ratio(
                 counted,
-                pod -> pod.isSettled && pod.used.isPresent() ? pod.used.getAsDouble() : grows ? 0 : pod.wanted);
+                pod -> pod.isSettled && pod.used.isPresent() ? pod.used.getAsDouble() : assumed * pod.wanted,
+                percent);
         int replicas = ceil(cautious * counted.size());
         boolean hasTurned = (cautious > 1) != grows || (replicas > current) != grows;
-        return isNear(cautious, tolerance) || hasTurned ? current : replicas;
+        return tolerance.covers(cautious) || hasTurned ? current : replicas;
     }
 
-    private static double ratio(List<PodUse> pods, ToDoubleFunction<PodUse> used) {
-        return pods.stream().mapToDouble(used).sum()
+    /** A utilization counts in whole percent, as the status shows it. */
+    private static double ratio(List<PodUse> pods, ToDoubleFunction<PodUse> used, int percent) {
+        double exact = pods.stream().mapToDouble(used).sum()
                 / pods.stream().mapToDouble(PodUse::wanted).sum();
+        return percent == 0 ? exact : (double) floor(exact * percent) / percent;
     }
 
-    static boolean isNear(double ratio, double tolerance) {
-        return Math.abs(1 - ratio) <= tolerance;
+    static long floor(double value) {
+        return (long) Math.floor(value + 1e-9);
     }
 
     /** Forgives what adding up many numbers leaves behind the point. */

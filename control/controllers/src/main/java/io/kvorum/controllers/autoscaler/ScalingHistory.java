@@ -30,26 +30,33 @@ final class ScalingHistory {
     /** By how many replicas it grew, or with a minus sign shrank. */
     private final Deque<Entry> changes = new ArrayDeque<>();
 
-    /** The number to scale to now, when the metrics recommend {@code wanted}. */
-    int allowed(int current, int wanted, @Nullable HPAScalingRules up, @Nullable HPAScalingRules down, Instant now) {
+    /** A recommendation after the stabilization window, and after the rate limit as well. */
+    record Step(int stabilized, int allowed) {}
+
+    /** Applies the rules of an autoscaler that has a {@code behavior} to the recommendation {@code wanted}. */
+    Step next(int current, int wanted, @Nullable HPAScalingRules up, @Nullable HPAScalingRules down, Instant now) {
+        recommend(current, wanted, now);
+        int least = within(recommended, window(up, 0), now).reduce(wanted, Math::min);
+        int most =
+                within(recommended, window(down, CALM_BEFORE_LESS_SECONDS), now).reduce(wanted, Math::max);
+        int stabilized = Math.clamp(current, least, most);
+        return new Step(stabilized, Math.clamp(stabilized, lowest(current, down, now), highest(current, up, now)));
+    }
+
+    /** Without a {@code behavior}, the highest recent recommendation applies, and one step at most doubles the replicas or raises them to 4. */
+    Step nextWithoutBehavior(int current, int wanted, Instant now) {
+        recommend(current, wanted, now);
+        int stabilized = within(recommended, CALM_BEFORE_LESS_SECONDS, now).reduce(wanted, Math::max);
+        return new Step(stabilized, (int) Math.min(stabilized, Math.max(2L * current, 4)));
+    }
+
+    private void recommend(int current, int wanted, Instant now) {
         if (recommended.isEmpty()) {
             recommended.add(new Entry(now, current));
         }
         forget(recommended, now);
         forget(changes, now);
-        int least =
-                Math.min(wanted, within(recommended, window(up, 0), now).min().orElse(wanted));
-        int most = Math.max(
-                wanted,
-                within(recommended, window(down, CALM_BEFORE_LESS_SECONDS), now)
-                        .max()
-                        .orElse(wanted));
         recommended.add(new Entry(now, wanted));
-        int calm = Math.min(Math.max(current, least), most);
-        if (calm > current) {
-            return Math.min(calm, highest(current, up, now));
-        }
-        return calm < current ? Math.max(calm, lowest(current, down, now)) : current;
     }
 
     void changed(int before, int after, Instant now) {

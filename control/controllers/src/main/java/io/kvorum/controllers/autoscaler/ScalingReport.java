@@ -28,18 +28,30 @@ final class ScalingReport {
                 .map(each -> each.getLastTransitionTime())
                 .findFirst()
                 .orElse(now);
-        status.removeMatchingFromConditions(each -> type.equals(each.getType()))
-                .addToConditions(new HorizontalPodAutoscalerConditionBuilder()
-                        .withType(type)
-                        .withStatus(value)
-                        .withReason(reason)
-                        .withMessage(message)
-                        .withLastTransitionTime(since)
-                        .build());
+        var condition = new HorizontalPodAutoscalerConditionBuilder()
+                .withType(type)
+                .withStatus(value)
+                .withReason(reason)
+                .withMessage(message)
+                .withLastTransitionTime(since)
+                .build();
+        int position = status.buildConditions().stream()
+                .map(each -> each.getType())
+                .toList()
+                .indexOf(type);
+        if (position < 0) {
+            status.addToConditions(condition);
+        } else {
+            status.setToConditions(position, condition);
+        }
     }
 
-    void replicas(int current, int desired) {
-        status.withCurrentReplicas(Values.omitZero(current)).withDesiredReplicas(desired);
+    void currentReplicas(int current) {
+        status.withCurrentReplicas(Values.omitZero(current));
+    }
+
+    void desiredReplicas(int desired) {
+        status.withDesiredReplicas(desired);
     }
 
     void metrics(List<MetricStatus> metrics) {

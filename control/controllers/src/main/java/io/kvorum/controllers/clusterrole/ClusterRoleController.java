@@ -1,23 +1,32 @@
 package io.kvorum.controllers.clusterrole;
 
+import io.fabric8.kubernetes.api.model.LabelSelector;
 import io.fabric8.kubernetes.api.model.rbac.ClusterRole;
 import io.fabric8.kubernetes.api.model.rbac.ClusterRoleBuilder;
 import io.fabric8.kubernetes.api.model.rbac.PolicyRule;
 import io.kvorum.client.Informer;
+import io.kvorum.client.Json;
 import io.kvorum.client.LabelSelectors;
 import io.kvorum.client.ObjectKey;
 import io.kvorum.client.Result;
 import io.kvorum.controllers.ControllerContext;
 import io.kvorum.controllers.KeyedController;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Fills roles that have an aggregation rule with the rules of those they select. Reads and writes ClusterRoles. */
 public final class ClusterRoleController extends KeyedController {
+    private static final String AGGREGATED = "aggregated";
+    /** GitOps tools ignore the rules of an aggregated role by this field manager. */
+    private static final String MANAGER = "clusterrole-aggregation-controller";
+
     private final ControllerContext context;
     private final Informer<ClusterRole> roles;
 
@@ -25,9 +34,8 @@ public final class ClusterRoleController extends KeyedController {
         super("clusterrole-aggregation", 1);
         this.context = context;
         this.roles = context.informers().of(ClusterRole.class);
-        roles.onChange((before, after) -> roles.all().stream()
-                .filter(role -> role.getAggregationRule() != null)
-                .forEach(role -> enqueue(ObjectKey.of(role))));
+        roles.addIndex(AGGREGATED, role -> role.getAggregationRule() == null ? List.of() : List.of(AGGREGATED));
+        roles.onChange((_, _) -> roles.byIndex(AGGREGATED, AGGREGATED).forEach(role -> enqueue(ObjectKey.of(role))));
     }
 
     @Override
@@ -38,16 +46,35 @@ public final class ClusterRoleController extends KeyedController {
         }
         ClusterRole role = found.get();
         Set<PolicyRule> rules = new LinkedHashSet<>();
-        roles.all().stream()
+        List<ClusterRole> others = roles.all().stream()
                 .filter(other -> !other.getMetadata().getName().equals(key.name()))
-                .filter(other -> role.getAggregationRule().getClusterRoleSelectors().stream()
-                        .anyMatch(selector -> LabelSelectors.matches(
-                                selector, other.getMetadata().getLabels())))
                 .sorted(Comparator.comparing(other -> other.getMetadata().getName()))
-                .forEach(other -> rules.addAll(other.getRules()));
+                .toList();
+        for (LabelSelector selector : role.getAggregationRule().getClusterRoleSelectors()) {
+            others.stream()
+                    .filter(other ->
+                            LabelSelectors.matches(selector, other.getMetadata().getLabels()))
+                    .forEach(other -> rules.addAll(other.getRules()));
+        }
         List<PolicyRule> wanted = new ArrayList<>(rules);
         if (!wanted.equals(role.getRules())) {
-            context.api().update(new ClusterRoleBuilder(role).withRules(wanted).build());
+            // With the UID, the request cannot create a role again that was just deleted.
+            ObjectNode applied = Json.of(new ClusterRoleBuilder()
+                    .withNewMetadata()
+                    .withName(key.name())
+                    .withUid(role.getMetadata().getUid())
+                    .endMetadata()
+                    .withRules(wanted)
+                    .build());
+            applied.withArrayProperty("rules");
+            context.api()
+                    .applyAt(
+                            "/apis/rbac.authorization.k8s.io/v1/clusterroles/"
+                                    + URLEncoder.encode(key.name(), StandardCharsets.UTF_8)
+                                            .replace("+", "%20"),
+                            applied,
+                            MANAGER,
+                            false);
         }
         return Result.done();
     }

@@ -99,12 +99,22 @@ public final class CronJobController extends KeyedController {
                 .orElse(Result.done());
     }
 
-    /** Empty for one that an earlier version let in: an event says what to change. */
+    /** Empty, with an event, for a schedule that is invalid or never due. */
     private Optional<Schedule> schedule(CronJob cronJob) {
         String text = cronJob.getSpec().getSchedule();
         String zone = cronJob.getSpec().getTimeZone();
         try {
-            return Optional.of(Schedule.parse(text, zone == null ? serverZone : Schedule.zone(zone)));
+            Schedule schedule = Schedule.parse(text, zone == null ? serverZone : Schedule.zone(zone));
+            if (schedule.next(lastTime(cronJob), context.clock().instant()).isPresent()) {
+                return Optional.of(schedule);
+            }
+            // Upstream's message for a date that never comes.
+            context.events()
+                    .warning(
+                            cronJob,
+                            "InvalidSchedule",
+                            "invalid schedule: " + text
+                                    + " : time difference between two schedules is less than 1 second");
         } catch (DateTimeException e) {
             String message = "invalid timeZone: \"" + zone + "\": use a name such as Europe/Berlin, or none";
             context.events().warning(cronJob, "UnknownTimeZone", message);
@@ -159,7 +169,11 @@ public final class CronJobController extends KeyedController {
             active.forEach(listed -> fetch(cronJob, listed).ifPresent(job -> delete(cronJob, job)));
             active.clear();
         }
-        create(cronJob, wanted).map(EventRecorder::reference).ifPresent(active::add);
+        Optional<Job> started = create(cronJob, wanted);
+        if (started.isEmpty()) {
+            return cronJob;
+        }
+        started.filter(job -> !isFinished(job)).map(EventRecorder::reference).ifPresent(active::add);
         // Without this write the Job would be unknown to the concurrency policy, so it must not fail on a conflict.
         return context.api()
                 .changeStatus(
@@ -191,7 +205,7 @@ public final class CronJobController extends KeyedController {
         return time.isPresent();
     }
 
-    /** Returns the new Job, or an unfinished one that an earlier attempt created. */
+    /** Returns the new Job, or the one that an earlier attempt created. Empty if another owner's Job has the name. */
     private Optional<Job> create(CronJob cronJob, Job wanted) {
         try {
             Job created = context.api().create(wanted);
@@ -205,7 +219,7 @@ public final class CronJobController extends KeyedController {
             if (e.getCode() == 409) {
                 return context.api()
                         .find(Job.class, ObjectKey.of(wanted))
-                        .filter(job -> Owners.isControlledBy(job, cronJob) && !isFinished(job));
+                        .filter(job -> Owners.isControlledBy(job, cronJob));
             }
             if (!ApiErrors.isNamespaceTerminating(e)) {
                 context.events().warning(cronJob, "FailedCreate", "Error creating job: " + ApiErrors.message(e));

@@ -31,7 +31,7 @@ record CronSchedule(ExecutionTime times, ZoneId zone) implements Schedule {
     private static final int CLOCK_CHANGES = 40;
 
     static CronSchedule parse(String text, ZoneId zone) {
-        String fields = NAMED.getOrDefault(text, text).replace('?', '*');
+        String fields = CronFields.expand(NAMED.getOrDefault(text, text));
         var parser = new CronParser(CronDefinitionBuilder.instanceDefinitionFor(CronType.UNIX));
         return new CronSchedule(ExecutionTime.forCron(parser.parse(fields)), zone);
     }

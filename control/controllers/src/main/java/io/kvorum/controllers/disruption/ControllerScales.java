@@ -98,11 +98,8 @@ final class ControllerScales {
 
     private Optional<Scale> subresource(String namespace, OwnerReference owner) {
         var reference = new CrossVersionObjectReference(owner.getApiVersion(), owner.getKind(), owner.getName());
-        String group = owner.getApiVersion()
-                .substring(0, Math.max(0, owner.getApiVersion().indexOf('/')));
         String resource = targets.groupResource(reference)
-                .orElseThrow(() -> new UnknownScale(
-                        "no matches for kind \"%s\" in group \"%s\"".formatted(owner.getKind(), group)));
+                .orElseThrow(() -> new UnknownScale(ScaleTarget.unknownKind(reference)));
         Optional<ScaleTarget.Scaled> found = targets.find(namespace, reference);
         if (found.isEmpty() && !targets.isScalable(reference)) {
             throw new UnknownScale(resource + " does not implement the scale subresource");

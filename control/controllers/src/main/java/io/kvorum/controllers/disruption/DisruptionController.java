@@ -3,7 +3,6 @@ package io.kvorum.controllers.disruption;
 import io.fabric8.kubernetes.api.model.Condition;
 import io.fabric8.kubernetes.api.model.ConditionBuilder;
 import io.fabric8.kubernetes.api.model.IntOrString;
-import io.fabric8.kubernetes.api.model.LabelSelector;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudgetBuilder;
@@ -18,6 +17,7 @@ import io.kvorum.controllers.IntOrPercent;
 import io.kvorum.controllers.KeyedController;
 import io.kvorum.controllers.Owners;
 import io.kvorum.controllers.SelectorIndex;
+import io.kvorum.controllers.SelectorText;
 import io.kvorum.controllers.Values;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -25,8 +25,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
-import java.util.stream.Collectors;
 
 /** Maintains the status of PodDisruptionBudgets. Reads budgets, pods and their controllers; writes the budgets' status. */
 public final class DisruptionController extends KeyedController {
@@ -106,25 +104,11 @@ public final class DisruptionController extends KeyedController {
                             budget,
                             "UnmanagedPods",
                             "Pods selected by this PodDisruptionBudget (selector: "
-                                    + describe(budget.getSpec().getSelector())
+                                    + SelectorText.of(budget.getSpec().getSelector())
                                     + ") were found to be unmanaged. As a result, the status of the PDB cannot be calculated correctly, which may result in undefined behavior."
                                     + " To account for these pods please set \".spec.minAvailable\" field of the PDB to an integer value.");
         }
         return total;
-    }
-
-    /** In the format of upstream's event. */
-    private static String describe(LabelSelector selector) {
-        String labels = new TreeMap<>(Values.or(selector.getMatchLabels()))
-                .entrySet().stream()
-                        .map(label -> label.getKey() + ": " + label.getValue() + ",")
-                        .collect(Collectors.joining());
-        String expressions = selector.getMatchExpressions().stream()
-                .map(each -> "LabelSelectorRequirement{Key:%s,Operator:%s,Values:[%s],},"
-                        .formatted(each.getKey(), each.getOperator(), String.join(" ", each.getValues())))
-                .collect(Collectors.joining());
-        return "&LabelSelector{MatchLabels:map[string]string{%s},MatchExpressions:[]LabelSelectorRequirement{%s},}"
-                .formatted(labels, expressions);
     }
 
     private PodDisruptionBudgetStatus counted(PodDisruptionBudget budget, List<Pod> mine, int expected) {

@@ -351,7 +351,7 @@ public final class GarbageCollector implements Controller {
         String group = slash < 0 ? "" : apiVersion.substring(0, slash);
         ApiResource resource =
                 resourcesByKind.get(group + "/" + reference.path("kind").asString());
-        if (resource == null) {
+        if (resource == null || !isServedAs(resource, apiVersion)) {
             throw new KindNotServed("%s %s names an owner of kind %s %s, which is not served"
                     .formatted(
                             dependent.resource().groupResource(),
@@ -365,6 +365,14 @@ public final class GarbageCollector implements Controller {
         }
         var key = new ObjectKey(namespace, reference.path("name").asString());
         return standingAt(resource.path(key), uid);
+    }
+
+    /** Discovery found only the preferred version of the kind. */
+    private boolean isServedAs(ApiResource resource, String apiVersion) {
+        return resource.apiVersion().equals(apiVersion)
+                || readAt((resource.group().isEmpty() ? "/api/" : "/apis/") + apiVersion).stream()
+                        .flatMap(list -> list.path("resources").valueStream())
+                        .anyMatch(each -> each.path("kind").asString("").equals(resource.kind()));
     }
 
     private Standing standingAt(String path, String uid) {

@@ -45,7 +45,8 @@ public final class JobController extends KeyedController {
 
     @Override
     protected Result reconcile(ObjectKey key) {
-        Optional<Job> found = jobs.find(key).filter(Jobs::isRunning).filter(Jobs::isManagedHere);
+        Optional<Job> found =
+                jobs.find(key).filter(job -> !Jobs.isFinished(job)).filter(Jobs::isManagedHere);
         if (found.isEmpty()) {
             expectations.forget(key);
             memories.remove(key);

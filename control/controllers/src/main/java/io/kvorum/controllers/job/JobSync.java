@@ -60,6 +60,10 @@ final class JobSync {
     }
 
     Result run() {
+        if (job.getMetadata().getDeletionTimestamp() != null) {
+            report(PodCounts.of(job)); // its pods lose their finalizers, so those that end are not counted
+            return Result.done();
+        }
         if (status.getStartTime() == null && !Jobs.isSuspended(job)) {
             setStartTime(Values.text(now));
         }

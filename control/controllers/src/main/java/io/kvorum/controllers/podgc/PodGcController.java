@@ -161,6 +161,8 @@ public final class PodGcController extends KeyedController {
                                     : new PodBuilder(explain.apply(live))
                                             .editOrNewStatus()
                                             .withPhase("Failed")
+                                            .withObservedGeneration(
+                                                    live.getMetadata().getGeneration())
                                             .endStatus()
                                             .build());
         }

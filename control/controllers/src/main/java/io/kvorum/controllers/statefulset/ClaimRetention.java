@@ -50,6 +50,13 @@ final class ClaimRetention {
         return owners;
     }
 
+    /** True if the policy would delete the claim, but another controller owns it. */
+    static boolean isOverruled(StatefulSet set, PersistentVolumeClaim claim) {
+        return (isDelete(set, true) || isDelete(set, false))
+                && claim.getMetadata().getOwnerReferences().stream()
+                        .anyMatch(owner -> Boolean.TRUE.equals(owner.getController()) && !isOurs(owner, set, claim));
+    }
+
     private static boolean isOurs(OwnerReference owner, StatefulSet set, PersistentVolumeClaim claim) {
         return owner.getUid().equals(set.getMetadata().getUid())
                 || (owner.getKind().equals("Pod")

@@ -21,7 +21,7 @@ record StatefulPods(ControllerContext context, Expectations expectations, Inform
     void create(StatefulSet set, Pod pod) {
         expectations.expectCreation(ObjectKey.of(set));
         try {
-            perform(set, "create", describe(set, pod), "successful", () -> {
+            perform(set, "create", describe(set, pod), () -> {
                 createClaims(set, pod);
                 context.api().create(pod);
                 return true;
@@ -37,17 +37,36 @@ record StatefulPods(ControllerContext context, Expectations expectations, Inform
             String name = claim.getMetadata().getName();
             Optional<PersistentVolumeClaim> known = claims.find(ObjectKey.of(claim));
             if (known.isEmpty()) {
-                perform(
-                        set,
-                        "create",
-                        "Claim " + name + " " + describe(set, pod),
-                        "success",
-                        () -> context.api().createIfAbsent(claim));
+                createClaim(set, pod, claim);
             } else if (known.get().getMetadata().getDeletionTimestamp() != null
                     && pod.getMetadata().getUid() == null) {
                 throw new IllegalStateException(
                         "pvc " + name + " is being deleted"); // a new pod could never start with it
             }
+        }
+    }
+
+    private void createClaim(StatefulSet set, Pod pod, PersistentVolumeClaim claim) {
+        String name = claim.getMetadata().getName();
+        try {
+            if (context.api().createIfAbsent(claim)) {
+                context.events()
+                        .normal(
+                                set,
+                                "SuccessfulCreate",
+                                "create Claim %s %s success".formatted(name, describe(set, pod)));
+            }
+        } catch (KubernetesClientException e) {
+            if (ApiErrors.isNamespaceTerminating(e)) {
+                throw e;
+            }
+            context.events()
+                    .warning(
+                            set,
+                            "FailedCreate",
+                            "create Claim %s for %s failed error: %s"
+                                    .formatted(name, describe(set, pod), ApiErrors.message(e)));
+            throw new IllegalStateException("failed to create PVC " + name + ": " + ApiErrors.message(e), e);
         }
     }
 
@@ -59,7 +78,6 @@ record StatefulPods(ControllerContext context, Expectations expectations, Inform
                     set,
                     "update",
                     describe(set, pod),
-                    "successful",
                     () -> MetadataPatch.replace(context.api(), pod, "labels", labels));
         }
     }
@@ -70,7 +88,6 @@ record StatefulPods(ControllerContext context, Expectations expectations, Inform
                     set,
                     "delete",
                     describe(set, pod),
-                    "successful",
                     () -> expectations.delete(ObjectKey.of(set), pod, context.api()));
         }
     }
@@ -81,11 +98,11 @@ record StatefulPods(ControllerContext context, Expectations expectations, Inform
     }
 
     /** @param request returns false if there was nothing to do */
-    private void perform(StatefulSet set, String verb, String object, String success, BooleanSupplier request) {
+    private void perform(StatefulSet set, String verb, String object, BooleanSupplier request) {
         String reason = Character.toUpperCase(verb.charAt(0)) + verb.substring(1);
         try {
             if (request.getAsBoolean()) {
-                context.events().normal(set, "Successful" + reason, verb + " " + object + " " + success);
+                context.events().normal(set, "Successful" + reason, verb + " " + object + " successful");
             }
         } catch (RuntimeException e) {
             boolean isConflict = e instanceof KubernetesClientException rejection && rejection.getCode() == 409;

@@ -104,9 +104,6 @@ public final class StatefulSetController extends KeyedController {
             return Result.done();
         }
         StatefulSet set = found.get();
-        if (set.getMetadata().getDeletionTimestamp() != null) {
-            return Result.done();
-        }
         boolean isUpToDate = expectations.areMet(key);
         NavigableMap<Integer, Pod> mine = new TreeMap<>();
         claims.settle(
@@ -118,6 +115,13 @@ public final class StatefulSetController extends KeyedController {
                                         .claimableBy(set, set.getSpec().getSelector())),
                         pod -> Identity.ordinal(set, pod) >= 0 && selects(set, pod))
                 .forEach(pod -> mine.put(Identity.ordinal(set, pod), pod));
+        if (set.getMetadata().getDeletionTimestamp() != null) {
+            // No new revision, which the garbage collector may just have deleted.
+            Optional.ofNullable(set.getStatus())
+                    .map(StatefulSetStatus::getUpdateRevision)
+                    .ifPresent(revision -> new Round(key, set, mine, revision).report());
+            return Result.done();
+        }
         ControllerRevision update = history.current(set, set.getSpec().getTemplate());
         Round round = new Round(key, set, mine, update.getMetadata().getName());
         round.settleClaims();
@@ -170,6 +174,15 @@ public final class StatefulSetController extends KeyedController {
                     continue;
                 }
 
+                if (ClaimRetention.isOverruled(set, claim)) {
+                    context.events()
+                            .warning(
+                                    set,
+                                    "ConflictingController",
+                                    "PersistentVolumeClaim "
+                                            + claim.getMetadata().getName()
+                                            + " has a conflicting OwnerReference that acts as a manging controller, the retention policy is ignored for this claim"); // upstream's spelling
+                }
                 List<OwnerReference> owners =
                         ClaimRetention.owners(set, claim, isWanted(ordinal), Optional.ofNullable(mine.get(ordinal)));
                 if (!owners.equals(claim.getMetadata().getOwnerReferences()) && claims.isStillWanted(set)) {

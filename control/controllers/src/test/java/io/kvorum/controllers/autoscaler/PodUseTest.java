@@ -16,7 +16,28 @@ class PodUseTest {
     private static final PodUse STARTING = new PodUse(OptionalDouble.of(100), 50, false);
 
     private static int replicas(PodUse... pods) {
-        return PodUse.replicas(List.of(pods), pods.length, 0.1);
+        return PodUse.replicas(List.of(pods), pods.length, Tolerance.DEFAULT, 0);
+    }
+
+    @Test
+    void utilizationCountsInWholePercent() {
+        assertThat(PodUse.replicas(List.of(uses(75), uses(75.9)), 2, Tolerance.DEFAULT, 50))
+                .isEqualTo(3);
+    }
+
+    @Test
+    void podWithoutMetricsUsesItsWholeRequestBeforeAScaleDown() {
+        assertThat(PodUse.replicas(List.of(uses(10), uses(10), MISSING), 3, Tolerance.DEFAULT, 50))
+                .isEqualTo(3);
+    }
+
+    @Test
+    void toleranceAppliesPerDirection() {
+        Tolerance tolerance = new Tolerance(0.6, 0.01);
+        assertThat(PodUse.replicas(List.of(uses(52), uses(52)), 2, tolerance, 50))
+                .isEqualTo(3);
+        assertThat(PodUse.replicas(List.of(uses(24), uses(24)), 2, tolerance, 50))
+                .isEqualTo(2);
     }
 
     @Test

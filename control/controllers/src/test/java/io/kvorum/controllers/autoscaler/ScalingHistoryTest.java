@@ -16,7 +16,7 @@ class ScalingHistoryTest {
     private int allowed(
             int second, int current, int wanted, @Nullable HPAScalingRules up, @Nullable HPAScalingRules down) {
         Instant now = START.plusSeconds(second);
-        int next = history.allowed(current, wanted, up, down, now);
+        int next = history.next(current, wanted, up, down, now).allowed();
         if (next != current) {
             history.changed(current, next, now);
         }
@@ -28,6 +28,12 @@ class ScalingHistoryTest {
         assertThat(allowed(0, 1, 100, null, null)).isEqualTo(5);
         assertThat(allowed(5, 5, 100, null, null)).isEqualTo(5);
         assertThat(allowed(20, 5, 100, null, null)).isEqualTo(10);
+    }
+
+    @Test
+    void withoutBehaviorOneStepDoublesOrRaisesToFour() {
+        assertThat(history.nextWithoutBehavior(1, 100, START)).isEqualTo(new ScalingHistory.Step(100, 4));
+        assertThat(history.nextWithoutBehavior(4, 1, START.plusSeconds(15))).isEqualTo(new ScalingHistory.Step(100, 8));
     }
 
     @Test

@@ -32,6 +32,23 @@ class ScheduleTest {
         assertThat(schedule.latest(from, first.minusSeconds(1))).isEmpty();
     }
 
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "*/60 * * * * | 2026-01-01T01:00:00Z",
+                "0 */24 * * * | 2026-01-02T00:00:00Z",
+                "5/20 * * * * | 2026-01-01T00:05:00Z",
+                "0 0 13 * Mon | 2026-01-05T00:00:00Z",
+                "0 0 ? feb-3 */7 | 2026-02-01T00:00:00Z",
+                "0 0 * * 7 | 2026-01-04T00:00:00Z",
+                "0 0 3,* * 2 | 2026-01-06T00:00:00Z"
+            })
+    void everyFormOfAFieldIsAccepted(String text, Instant next) {
+        Instant now = Instant.parse("2026-01-01T00:00:00Z");
+        assertThat(Schedule.parse(text, ZoneId.of("UTC")).next(now, now)).hasValue(next);
+    }
+
     @Test
     void aDateThatNeverComesHasNoTime() {
         Instant now = Instant.parse("2026-01-01T00:00:00Z");
