@@ -1,7 +1,19 @@
 """Updates and adoption of DaemonSet pods, and the effect of node taints on pods."""
 from workloads.cluster import at, condition
 from workloads.controllers import (
-    active, ago, await_events, await_pods, bare_pod, image_of, name_of, owners, remove, set_image, set_ready, template, workload,
+    active,
+    ago,
+    await_events,
+    await_pods,
+    bare_pod,
+    image_of,
+    name_of,
+    owners,
+    remove,
+    set_image,
+    set_ready,
+    template,
+    workload,
 )
 from workloads.runner import scenario
 from workloads.scenarios.daemon_sets import pods_of, replacement, revisions, status, target

@@ -1,8 +1,22 @@
 """Revisions, adoption and manual changes of a Deployment's ReplicaSets, and the pods that a ReplicaSet counts and deletes."""
 from workloads.cluster import at, condition
 from workloads.controllers import (
-    APP, ago, await_events, await_pods, await_status, bare_pod, bind_to_absent_node, finish, generic, image_of, name_of, owners, set_image, set_ready,
-    template, workload,
+    APP,
+    ago,
+    await_events,
+    await_pods,
+    await_status,
+    bare_pod,
+    bind_to_absent_node,
+    finish,
+    generic,
+    image_of,
+    name_of,
+    owners,
+    set_image,
+    set_ready,
+    template,
+    workload,
 )
 from workloads.runner import scenario
 from workloads.scenarios.deployments import CAUSE, pods_of, progress, rolled_out, sizes

@@ -164,7 +164,7 @@ final class Metrics {
         int replicas = PodUse.replicas(
                 uses, workload.scaled.wanted(), workload.tolerance, Values.or(target.getAverageUtilization(), 0));
         MetricValueStatus current = new MetricValueStatusBuilder()
-                .withAverageValue(quantity(used / known))
+                .withAverageValue(resource.equals("memory") ? bytes(used / known) : quantity(used / known))
                 .withAverageUtilization(isUtilization ? (int) PodUse.floor(used * 100 / requested) : null)
                 .build();
         MetricStatusBuilder status = new MetricStatusBuilder();
@@ -277,6 +277,12 @@ final class Metrics {
 
     private static double amount(Quantity quantity) {
         return quantity.getNumericalAmount().doubleValue();
+    }
+
+    /** With a binary suffix, such as Mi. */
+    private static Quantity bytes(double value) {
+        return new Quantity(
+                io.kvorum.model.Quantity.ofBytes(PodUse.floor(value)).toString());
     }
 
     /** Rounded down to thousandths. */
