@@ -7,5 +7,3 @@
 - {case: '^create .*openAPIV3Schema\.(allOf|anyOf|oneOf|enum|definitions|dependencies|patternProperties) added empty$',
   effect: The empty value is accepted as absent.}
 - {case: "^evaluate \\{'a': 1, 'a': 2\\}", effect: The CEL library rejects a map literal with a duplicate key.}
-- {case: '^configmaps kube-system/kube-apiserver-legacy-service-account-token-tracking$',
-  effect: 'The ConfigMap is missing, because the use of legacy tokens is not tracked.'}

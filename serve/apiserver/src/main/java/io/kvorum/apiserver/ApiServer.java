@@ -9,8 +9,10 @@ import io.kvorum.apiserver.admission.policy.PolicyTypeChecks;
 import io.kvorum.apiserver.admission.webhook.AdmissionWebhooks;
 import io.kvorum.apiserver.aggregation.AggregatedApis;
 import io.kvorum.apiserver.authn.Authenticator;
+import io.kvorum.apiserver.authn.BearerTokens;
 import io.kvorum.apiserver.authn.IdentityReviews;
 import io.kvorum.apiserver.authn.TokenRequests;
+import io.kvorum.apiserver.authn.TokenSecretUsage;
 import io.kvorum.apiserver.authz.Access.ToResource;
 import io.kvorum.apiserver.authz.AccessReviews;
 import io.kvorum.apiserver.authz.Authorized;
@@ -73,9 +75,11 @@ public final class ApiServer implements Endpoint, AutoCloseable {
         this.parts = parts;
         ClusterObjects objects = new RegistryObjects(parts.registry());
         this.authorizer = new Authorizer(objects, DefaultPolicy.nodeRules());
+        TokenSecretUsage usage = new TokenSecretUsage(parts.registry(), parts.clock());
+        BearerTokens serviceAccounts = new BearerTokens(parts.tokens(), objects, parts.clock(), usage::record);
         this.authenticator = new Authenticator(
-                config.authentication(), parts.tokens(), objects, new ImpersonationRights(authorizer), parts.clock());
-        this.bootstrap = new Bootstrap(parts.registry(), config.cluster());
+                config.authentication(), serviceAccounts, objects, new ImpersonationRights(authorizer), parts.clock());
+        this.bootstrap = new Bootstrap(parts.registry(), config.cluster(), parts.clock());
         this.services = new ServiceBackends(objects, parts.chance());
         this.customResources = new CustomResources(
                 parts.registry(), objects, parts.clock(), new WebhookCalls(services, parts.chance()));

@@ -206,7 +206,8 @@ class AdmissionPoliciesTest {
         assertThat(ofCondition.headers().allValues("Warning"))
                 .singleElement()
                 .asString()
-                .contains("with binding 'unclear-binding': no such key: none");
+                .contains(
+                        "with binding 'unclear-binding': expression 'object.data.none == 1 || size(object.data) == 2' resulted in error: no such key: none");
         assertThat(ofValidation.code()).isEqualTo(201);
         assertThat(ofValidation.headers().allValues("Warning"))
                 .singleElement()

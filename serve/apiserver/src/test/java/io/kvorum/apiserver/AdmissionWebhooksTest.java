@@ -307,7 +307,8 @@ class AdmissionWebhooksTest {
         Answer refused = await("it fails", () -> admin.post(MAPS, MAP.formatted("conditional")), 403);
 
         assertThat(refused.at("/message").asString())
-                .contains("webhook \"conditional.example.com\": no such key: none")
+                .contains(
+                        "webhook \"conditional.example.com\": expression '!request.dryRun && object.none == 1' resulted in error: no such key: none")
                 .contains("kubectl delete validatingwebhookconfiguration conditional");
         assertThat(admin.post(MAPS + "?dryRun=All", MAP.formatted("conditional"))
                         .code())

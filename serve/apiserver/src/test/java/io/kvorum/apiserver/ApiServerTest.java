@@ -157,12 +157,64 @@ class ApiServerTest {
                         .post(path, binding.formatted("bob-view", "view"))
                         .code())
                 .isEqualTo(201);
+        server.admin().post(path, binding.formatted("root", "cluster-admin").replace("bob", "erin"));
+        assertThat(server.client("bob")
+                        .patch(path + "/root", "merge", "{'metadata':{'labels':{'a':'b'}}}")
+                        .code())
+                .isEqualTo(403);
+        assertThat(server.client("bob")
+                        .patch(path + "/root", "merge", "{'metadata':{'finalizers':['a.b/c']}}")
+                        .code())
+                .isEqualTo(200);
         Answer may = server.client("bob")
                 .post(
                         "/apis/authorization.k8s.io/v1/selfsubjectaccessreviews",
                         "{'apiVersion':'authorization.k8s.io/v1','kind':'SelfSubjectAccessReview','spec':"
                                 + "{'resourceAttributes':{'verb':'create','group':'apps','resource':'deployments','namespace':'web'}}}");
         assertThat(may.at("/status/allowed").asBoolean()).as(may.text()).isTrue();
+    }
+
+    @Test
+    void tokenSecretIsLabelledWithItsLastUseAndCanBeInvalidated() throws Exception {
+        String secrets = "/api/v1/namespaces/web/secrets";
+        server.admin().post(secrets, "{'metadata':{'name':'held'}}");
+        String token = server.admin()
+                .post(
+                        "/api/v1/namespaces/web/serviceaccounts/default/token",
+                        "{'spec':{'boundObjectRef':{'kind':'Secret','apiVersion':'v1','name':'held'}}}")
+                .at("/status/token")
+                .asString();
+        server.admin().patch(secrets + "/held", "merge", "{'stringData':{'token':'%s'}}".formatted(token));
+
+        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(10);
+        while (!server.admin().get(secrets + "/held").text().contains("kubernetes.io/legacy-token-last-used")) {
+            assertThat(server.withToken(token).get("/api").code()).isEqualTo(200);
+            assertThat(System.nanoTime()).as("no label in time").isLessThan(deadline);
+        }
+        server.admin()
+                .patch(
+                        secrets + "/held",
+                        "merge",
+                        "{'metadata':{'labels':{'kubernetes.io/legacy-token-invalid-since':'2020-01-01'}}}");
+        awaitCode(server.withToken(token), "/api", 401);
+    }
+
+    @Test
+    void impersonatedUnauthenticatedGroupIsNotAuthenticated() throws Exception {
+        assertThat(server.admin()
+                        .get("/api", "Impersonate-User", "carol", "Impersonate-Group", "system:unauthenticated")
+                        .code())
+                .isEqualTo(403);
+    }
+
+    @Test
+    void rejectionNamesAnObjectByItsPrefix() throws Exception {
+        Answer answer = server.admin()
+                .post(
+                        "/api/v1/namespaces/web/pods",
+                        "{'metadata':{'generateName':'w-'},'spec':{'serviceAccountName':'none','containers':[{'name':'c','image':'a'}]}}");
+
+        assertThat(answer.at("/message").asString()).startsWith("pods \"w-\" is forbidden");
     }
 
     @Test

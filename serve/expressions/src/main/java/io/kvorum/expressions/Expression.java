@@ -106,6 +106,14 @@ public final class Expression {
         return Literals.json(evaluate(values, budget));
     }
 
+    /** Adds this expression's text to one of its failures, unless the cause is its cost or its compilation. */
+    public EvaluationFailed named(EvaluationFailed failure) {
+        return tree == null || failure instanceof EvaluationFailed.TooExpensive
+                ? failure
+                : new EvaluationFailed("expression '%s' resulted in error: %s"
+                        .formatted(tree.getSource().getContent(), failure.getMessage()));
+    }
+
     public boolean isTrue(Map<String, ?> values, Budget budget) throws EvaluationFailed {
         return Boolean.TRUE.equals(evaluate(values, budget));
     }

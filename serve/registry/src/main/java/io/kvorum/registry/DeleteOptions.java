@@ -1,5 +1,7 @@
 package io.kvorum.registry;
 
+import io.kvorum.apimachinery.status.ApiException;
+import io.kvorum.apimachinery.type.GroupVersionResource;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -18,15 +20,25 @@ public record DeleteOptions(@Nullable Long graceSeconds, String propagation, Str
     public void checkPreconditions(ObjectPath path, ObjectNode object) {
         Metadata metadata = Metadata.of(object);
         if (!uid.isEmpty() && !uid.equals(metadata.uid())) {
-            throw path.conflict(("the UID in the precondition (%s) does not match the UID in record (%s)."
-                            + " The object might have been deleted and then recreated")
-                    .formatted(uid, metadata.uid()));
+            throw conflict(
+                    path,
+                    ("the UID in the precondition (%s) does not match the UID in record (%s)."
+                                    + " The object might have been deleted and then recreated")
+                            .formatted(uid, metadata.uid()));
         }
         if (!resourceVersion.isEmpty() && !resourceVersion.equals(metadata.resourceVersion())) {
-            throw path.conflict(
+            throw conflict(
+                    path,
                     ("the ResourceVersion in the precondition (%s) does not match the ResourceVersion in record (%s)."
                                     + " The object might have been modified")
                             .formatted(resourceVersion, metadata.resourceVersion()));
         }
+    }
+
+    /** Names the kind where other conflicts name the resource, as upstream does. */
+    private static ApiException conflict(ObjectPath path, String why) {
+        GroupVersionResource id = path.type().id();
+        return ApiException.conflict(
+                new GroupVersionResource(id.group(), id.version(), path.type().kind()), path.name(), why);
     }
 }

@@ -24,7 +24,9 @@ sealed interface DeletionPlan {
     String ORPHAN = "orphan";
     String FOREGROUND = "foregroundDeletion";
 
-    static DeletionPlan of(ObjectNode current, Strategy strategy, DeleteOptions options, Instant now) {
+    /** @param isGraceful true for pods, which get a deletion timestamp even without a grace period */
+    static DeletionPlan of(
+            ObjectNode current, Strategy strategy, boolean isGraceful, DeleteOptions options, Instant now) {
         ObjectNode next = current.deepCopy();
         Metadata metadata = Metadata.of(next);
         List<String> held = finalizers(metadata.finalizers(), strategy, options.propagation());
@@ -36,12 +38,11 @@ sealed interface DeletionPlan {
         metadata.finalizers(held);
         long grace = Math.max(0, strategy.graceSeconds(current, options.graceSeconds()));
         boolean isHeld = !metadata.finalizers().isEmpty() || strategy.isHeld(next);
-        if (grace == 0 && !isHeld) {
-            if (metadata.deletionGraceSeconds().orElse(0) == 0) {
-                return new Remove();
-            }
-            shorten(metadata, grace, options);
-            return new MarkAndRemove(next);
+        boolean endsNow = grace == 0 && !isHeld;
+        boolean needsMark =
+                metadata.isBeingDeleted() ? metadata.deletionGraceSeconds().orElse(0) > 0 : isGraceful;
+        if (endsNow && !needsMark) {
+            return new Remove();
         }
         if (metadata.isBeingDeleted()) {
             shorten(metadata, grace, options);
@@ -52,6 +53,9 @@ sealed interface DeletionPlan {
                 metadata.set("generation", metadata.generation() + 1);
             }
             strategy.markDeleted(next, now);
+        }
+        if (endsNow) {
+            return new MarkAndRemove(next);
         }
         return next.equals(current) ? new Wait() : new Mark(next);
     }

@@ -100,7 +100,8 @@ final class ObjectRemover {
         delete.checkPreconditions(path, object);
         options.gate().change(null, object);
         options.gate().check(null, object);
-        return switch (DeletionPlan.of(object, kind, delete, clock.instant())) {
+        boolean isPod = path.type().id().qualified().equals("pods");
+        return switch (DeletionPlan.of(object, kind, isPod, delete, clock.instant())) {
             case DeletionPlan.Wait() -> new Step(new Deleted(current, false), null);
             case DeletionPlan.Remove() ->
                 new Step(

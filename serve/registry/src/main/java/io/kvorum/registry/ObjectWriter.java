@@ -29,7 +29,7 @@ final class ObjectWriter {
             "the object has been modified; please apply your changes to the latest version and try again";
 
     private static final Cause NO_VERSION = new Cause(
-            "FieldValueInvalid", "Invalid value: 0x0: must be specified for an update", "metadata.resourceVersion");
+            "FieldValueInvalid", "Invalid value: 0: must be specified for an update", "metadata.resourceVersion");
 
     private final Transactions transactions;
     private final ObjectRules rules;
@@ -341,7 +341,8 @@ final class ObjectWriter {
         }
         String version = next.resourceVersion();
         if ((version.isEmpty() || version.equals("0")) && kind.needsVersionToUpdate()) {
-            throw ApiException.invalid(path.type().kind(), path.type().id().group(), path.name(), List.of(NO_VERSION));
+            throw ApiException.invalid(
+                    path.type().id().resource(), path.type().id().group(), path.name(), List.of(NO_VERSION));
         }
         if (!version.chars().allMatch(Character::isDigit)) {
             throw ApiException.unclassified("strconv.ParseUint: parsing \"%s\": invalid syntax".formatted(version));

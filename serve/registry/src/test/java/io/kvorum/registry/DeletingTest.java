@@ -50,6 +50,17 @@ class DeletingTest {
     }
 
     @Test
+    void podThatGoesAtOnceHasADeletionTimestampInItsLastState() {
+        cluster.create(cluster.pods, pod("a"));
+
+        ObjectNode last = cluster.registry.tree(
+                cluster.pods, cluster.delete(cluster.pods, "a").object());
+
+        assertThat(last.at("/metadata/deletionTimestamp").asString("")).isEqualTo("2026-05-04T03:02:01Z");
+        assertThat(isThere(cluster.pods, "a")).isFalse();
+    }
+
+    @Test
     void aNegativeGraceIsTheShortestOne() {
         runningPod("a");
 

@@ -127,7 +127,7 @@ class WritingTest {
                         leases, "a", current -> json("{'metadata':{'name':'a'},'spec':{'holderIdentity':'you'}}")),
                 422,
                 "Invalid",
-                "metadata.resourceVersion: Invalid value: 0x0: must be specified for an update");
+                "metadata.resourceVersion: Invalid value: 0: must be specified for an update");
         assertThat(cluster.update(leases, "a", current -> {
                             ((ObjectNode) current.get("spec")).put("holderIdentity", "you");
                             return current;

@@ -25,6 +25,7 @@ public final class AdmissionChain implements Admission {
             AdmissionSettings settings,
             RandomGenerator chance) {
         return new AdmissionChain(List.of(
+                new CommonMistakes(kinds),
                 new NamespaceLifecycle(objects),
                 new RbacEscalation(authorizer),
                 new CertificateRequester(),
@@ -44,8 +45,7 @@ public final class AdmissionChain implements Admission {
                 new ClaimResize(objects),
                 DefaultClass.ingress(objects),
                 new DeviceAdminAccess(objects),
-                new LoopbackEndpoints(settings.allowsLoopbackEndpoints()),
-                new CommonMistakes(kinds)));
+                new LoopbackEndpoints(settings.allowsLoopbackEndpoints())));
     }
 
     /** This chain with others at its end. */

@@ -1,5 +1,6 @@
 package io.kvorum.apiserver.admission;
 
+import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.type.ResourceType;
 import io.kvorum.apiserver.authn.Caller;
 import org.jspecify.annotations.Nullable;
@@ -10,7 +11,7 @@ import tools.jackson.databind.node.ObjectNode;
  *
  * @param type with the version that was asked for
  * @param subresource empty for the object itself
- * @param name empty for a create with generateName before the name is made
+ * @param name empty for a create with generateName before the name is made, and for the deletion of a collection
  * @param object the new object, which plugins may change in place; null for a delete
  * @param old the object before, which must not be changed; null for a create. For a delete it may be in another version than the
  *     type's, for few look at more than its metadata
@@ -29,6 +30,19 @@ public record AdmissionRequest(
     public AdmissionRequest as(ResourceType other, @Nullable ObjectNode newObject, @Nullable ObjectNode oldObject) {
         return new AdmissionRequest(
                 operation, other, subresource, namespace, name, newObject, oldObject, caller, context);
+    }
+
+    /** As {@link #name}, but also for each object of a deleted collection. */
+    public String objectName() {
+        return name.isEmpty() && old != null ? Tree.text(old, "metadata", "name") : name;
+    }
+
+    /** The name in a rejection. */
+    public String displayName() {
+        if (!name.isEmpty()) {
+            return name;
+        }
+        return object == null ? "Unknown" : Tree.text(object, "metadata", "generateName");
     }
 
     public boolean isDryRun() {

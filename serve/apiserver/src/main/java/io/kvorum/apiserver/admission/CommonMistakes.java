@@ -6,7 +6,7 @@ import io.kvorum.kinds.Validation;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Returns the warnings that an object's kind has for it. Thread-safe. */
+/** Sends the warnings that an object's kind has for it, even if a later plugin rejects the object. Thread-safe. */
 final class CommonMistakes implements Plugin {
     private final ServedKinds kinds;
 
@@ -15,13 +15,16 @@ final class CommonMistakes implements Plugin {
     }
 
     @Override
-    public List<String> warnings(AdmissionRequest request) {
+    public void check(AdmissionRequest request) {
+        if (request.object() == null || !request.context().isHeard()) {
+            return;
+        }
         List<String> warnings = new ArrayList<>();
         if (Subject.is(request, KnownResources.ENDPOINTS)) {
             warnings.add("v1 Endpoints is deprecated in v1.33+; use discovery.k8s.io/v1 EndpointSlice");
         }
         warnings.addAll(Validation.warnings(
                 kinds.now().of(request.type()), request.subresource(), Subject.object(request), request.old()));
-        return warnings;
+        warnings.forEach(request.context()::warn);
     }
 }

@@ -7,7 +7,9 @@ import io.kvorum.apiserver.cluster.Fields;
 import io.kvorum.apiserver.cluster.KnownResources;
 import io.kvorum.kinds.pod.PodResources;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.SequencedSet;
 import java.util.Set;
 import java.util.TreeSet;
 import tools.jackson.databind.JsonNode;
@@ -92,7 +94,7 @@ final class LimitRanger implements Plugin {
 
     @Override
     public void check(AdmissionRequest request) {
-        List<String> complaints = new ArrayList<>();
+        SequencedSet<String> complaints = new LinkedHashSet<>();
         if (Subject.isNew(request, KnownResources.PODS) || isResize(request)) {
             JsonNode spec = Subject.object(request).path("spec");
             for (LimitBounds limit : limits(request, "Container")) {

@@ -219,9 +219,10 @@ final class NodeRestriction implements Plugin {
         });
         changed.removeIf(NodeLabels::mayBeSetByNode);
         if (!changed.isEmpty()) {
-            throw Subject.forbidden(
-                    request,
-                    "is not allowed to modify labels: %s (node \"%s\")".formatted(String.join(", ", changed), node));
+            String rejected = request.operation() == Operation.CREATE
+                    ? "node \"%s\" is not allowed to set the following labels: ".formatted(node)
+                    : "is not allowed to modify labels: ";
+            throw Subject.forbidden(request, rejected + String.join(", ", changed));
         }
     }
 

@@ -65,32 +65,25 @@ final class PodSecurity implements Plugin {
         if (request.operation() != Operation.CREATE && request.operation() != Operation.UPDATE) {
             return;
         }
-        for (String mode : PodSecurityLevel.MODES) {
-            Optional<String> complaint = PodSecurityLevel.complaint(Subject.object(request), mode);
-            Optional<String> known =
-                    Optional.ofNullable(request.old()).flatMap(old -> PodSecurityLevel.complaint(old, mode));
-            if (complaint.isPresent() && !complaint.equals(known)) {
-                int colon = complaint.get().indexOf(": ");
-                throw ApiException.invalid(
-                        "Namespace",
-                        "",
-                        Fields.name(Subject.object(request)),
-                        List.of(new Cause(
-                                "FieldValueInvalid",
-                                complaint.get().substring(colon + 2),
-                                complaint.get().substring(0, colon))));
-            }
+        List<Cause> causes = new ArrayList<>(PodSecurityLevel.invalidLabels(Subject.object(request)));
+        if (request.old() != null) {
+            causes.removeAll(PodSecurityLevel.invalidLabels(request.old()));
+        }
+        if (!causes.isEmpty()) {
+            throw ApiException.invalid("Namespace", "", Fields.name(Subject.object(request)), causes);
         }
     }
 
     /** What is wrong with a new pod or template, by the standard that the namespace's labels have for this mode. */
     private Optional<String> violation(AdmissionRequest request, String mode) {
-        PodTemplate template = PodTemplate.changed(request).orElse(null);
-        if (template == null || !exemption(request, template.pod()).isEmpty()) {
+        ObjectNode pod = isJudged(request)
+                ? Subject.object(request)
+                : PodTemplate.of(request).orElse(null);
+        if (pod == null || !exemption(request, pod).isEmpty()) {
             return Optional.empty();
         }
         PodSecurityLevel level = level(request, mode);
-        List<String> problems = level.problems(template.pod());
+        List<String> problems = level.problems(pod);
         return problems.isEmpty()
                 ? Optional.empty()
                 : Optional.of("would violate PodSecurity \"%s\": %s".formatted(level, String.join(", ", problems)));
@@ -132,13 +125,14 @@ final class PodSecurity implements Plugin {
     /** Pods that run already stay, but would not come back. */
     private List<String> ofPodsThatAreThere(AdmissionRequest request) {
         PodSecurityLevel level = PodSecurityLevel.of(Subject.object(request), "enforce", settings);
-        boolean isStricter = level.isStricterThan(PodSecurityLevel.of(Subject.old(request), "enforce", settings));
-        if (!isStricter || settings.namespaces().contains(request.name())) {
+        PodSecurityLevel before = PodSecurityLevel.of(Subject.old(request), "enforce", settings);
+        boolean mayBeStricter = level.isStricterThan(before) || level.minor() != before.minor();
+        if (!mayBeStricter || settings.namespaces().contains(request.name())) {
             return List.of();
         }
         Map<String, List<String>> podsByProblems = new TreeMap<>();
         for (ObjectNode pod : objects.list(KnownResources.PODS, request.name())) {
-            List<String> problems = level.problems(pod);
+            List<String> problems = level.violations(pod).checks();
             if (!problems.isEmpty()) {
                 podsByProblems
                         .computeIfAbsent(String.join(", ", problems), fresh -> new ArrayList<>())
@@ -151,6 +145,7 @@ final class PodSecurity implements Plugin {
             String more = others == 0 ? "" : " (and %d other pod%s)".formatted(others, others == 1 ? "" : "s");
             warnings.add(pods.getFirst() + more + ": " + problems);
         });
+        warnings.sort(null);
         if (!warnings.isEmpty()) {
             warnings.addFirst("existing pods in namespace \"%s\" violate the new PodSecurity enforce level \"%s\""
                     .formatted(request.name(), level));

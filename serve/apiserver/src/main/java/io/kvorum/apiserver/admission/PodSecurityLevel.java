@@ -1,9 +1,9 @@
 package io.kvorum.apiserver.admission;
 
+import io.kvorum.apimachinery.status.ApiStatus.Cause;
 import io.kvorum.apimachinery.tree.Tree;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import tools.jackson.databind.JsonNode;
@@ -64,18 +64,26 @@ record PodSecurityLevel(String name, int minor) {
         return text.isEmpty() || text.equals("latest") || VERSION.matcher(text).matches();
     }
 
-    /** What is wrong with the labels of a namespace for one of the modes. */
-    static Optional<String> complaint(JsonNode namespace, String mode) {
-        String name = label(namespace, mode);
-        String version = label(namespace, mode + "-version");
-        if (!name.isEmpty() && !NAMES.contains(name)) {
-            return Optional.of("metadata.labels[%s%s]: Invalid value: \"%s\": must be one of %s"
-                    .formatted(LABELS, mode, name, String.join(", ", NAMES)));
+    /** The invalid labels of a namespace. */
+    static List<Cause> invalidLabels(JsonNode namespace) {
+        List<Cause> causes = new ArrayList<>();
+        for (String mode : MODES) {
+            String name = label(namespace, mode);
+            if (!name.isEmpty() && !NAMES.contains(name)) {
+                causes.add(invalid(namespace, mode, "must be one of " + String.join(", ", NAMES)));
+            }
+            if (!isVersion(label(namespace, mode + "-version"))) {
+                causes.add(invalid(namespace, mode + "-version", NO_VERSION));
+            }
         }
-        return isVersion(version)
-                ? Optional.empty()
-                : Optional.of("metadata.labels[%s%s-version]: Invalid value: \"%s\": %s"
-                        .formatted(LABELS, mode, version, NO_VERSION));
+        return causes;
+    }
+
+    private static Cause invalid(JsonNode namespace, String field, String why) {
+        return new Cause(
+                "FieldValueInvalid",
+                "Invalid value: \"%s\": %s".formatted(label(namespace, field), why),
+                "metadata.labels[%s%s]".formatted(LABELS, field));
     }
 
     boolean isStricterThan(PodSecurityLevel other) {
@@ -84,14 +92,19 @@ record PodSecurityLevel(String name, int minor) {
 
     /** Each rule that the pod breaks; nothing for a good one. */
     List<String> problems(JsonNode pod) {
-        List<String> problems = new ArrayList<>();
+        return violations(pod).messages();
+    }
+
+    PodViolations violations(JsonNode pod) {
+        PodViolations found = new PodViolations(pod);
+        boolean isRestricted = name.equals("restricted");
         if (!name.equals("privileged")) {
-            PodSecurityStandard.baseline(pod, minor, problems);
+            PodSecurityStandard.baseline(found, minor, isRestricted);
         }
-        if (name.equals("restricted")) {
-            RestrictedStandard.check(pod, minor, problems);
+        if (isRestricted) {
+            RestrictedStandard.check(found, minor);
         }
-        return problems;
+        return found;
     }
 
     /** Such as {@code baseline:latest}. */

@@ -1,16 +1,25 @@
 package io.kvorum.apiserver.admission;
 
-import static io.kvorum.apiserver.cluster.Fields.strings;
+import static io.kvorum.apiserver.admission.PodViolations.join;
+import static io.kvorum.apiserver.admission.PodViolations.named;
+import static io.kvorum.apiserver.admission.PodViolations.plural;
+import static io.kvorum.apiserver.admission.PodViolations.quoted;
+import static io.kvorum.apiserver.admission.PodViolations.sentence;
+import static io.kvorum.apiserver.admission.PodViolations.use;
 import static java.util.Map.entry;
 
 import io.kvorum.apimachinery.tree.Tree;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Predicate;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 
-/** The baseline level of the Pod Security Standards. Stateless. */
+/** The baseline level of the Pod Security Standards. Used once, by one thread. */
 final class PodSecurityStandard {
     private static final List<String> BASELINE_CAPABILITIES = List.of(
             "AUDIT_WRITE",
@@ -46,125 +55,186 @@ final class PodSecurityStandard {
     private static final String APPARMOR = "container.apparmor.security.beta.kubernetes.io/";
     private static final int HOSTS_OF_PROBES_SINCE = 34;
 
-    private PodSecurityStandard() {}
+    private final PodViolations found;
+    private final JsonNode spec;
 
-    /** @param minor the release of Kubernetes whose rules count, 1.{@code minor} */
-    static void baseline(JsonNode pod, int minor, List<String> problems) {
-        JsonNode spec = pod.path("spec");
-        confinement(pod, minor, problems);
-        for (String namespace : new String[] {"hostNetwork", "hostPID", "hostIPC"}) {
-            if (spec.path(namespace).asBoolean(false)) {
-                problems.add("host namespaces (" + namespace + "=true)");
-            }
-        }
-        anyContainer(
-                pod,
-                problems,
-                "privileged",
-                each -> security(each).path("privileged").asBoolean(false));
-        anyContainer(
-                pod,
-                problems,
-                "non-default capabilities",
-                each -> !BASELINE_CAPABILITIES.containsAll(
-                        strings(security(each).path("capabilities").path("add"))));
-        anyContainer(pod, problems, "hostPort", PodSecurityStandard::hasHostPort);
-        anyContainer(
-                pod,
-                problems,
-                "procMount",
-                each -> !security(each).path("procMount").asString("Default").equals("Default"));
-        anyContainer(pod, problems, "seccompProfile", each -> isUnconfined(security(each), "seccompProfile"));
-        if (isUnconfined(spec.path("securityContext"), "seccompProfile")) {
-            problems.add("seccompProfile (pod must not set securityContext.seccompProfile.type to \"Unconfined\")");
-        }
-        for (JsonNode volume : spec.path("volumes")) {
-            if (volume.has("hostPath")) {
-                problems.add("hostPath volumes (volume \"%s\")"
-                        .formatted(volume.path("name").asString("")));
-            }
-        }
-        for (JsonNode sysctl : spec.path("securityContext").path("sysctls")) {
-            Integer since = SAFE_SYSCTLS.get(sysctl.path("name").asString(""));
-            if (since == null || since > minor) {
-                problems.add(
-                        "forbidden sysctls (%s)".formatted(sysctl.path("name").asString("")));
-            }
-        }
+    private PodSecurityStandard(PodViolations found) {
+        this.found = found;
+        this.spec = found.pod().path("spec");
     }
 
-    /** What the kernel keeps a container from, and where the node itself would go for it. */
-    private static void confinement(JsonNode pod, int minor, List<String> problems) {
-        JsonNode ofPod = pod.path("spec").path("securityContext");
-        if (hasOwnLabels(ofPod)) {
-            problems.add("seLinuxOptions (pod set forbidden securityContext.seLinuxOptions)");
+    /**
+     * @param minor the Kubernetes release whose rules apply, 1.{@code minor}
+     * @param isRestricted leaves out the checks that {@link RestrictedStandard} replaces with stricter ones
+     */
+    static void baseline(PodViolations found, int minor, boolean isRestricted) {
+        PodSecurityStandard standard = new PodSecurityStandard(found);
+        standard.appArmor();
+        if (!isRestricted || !RestrictedStandard.checksCapabilities(found.pod(), minor)) {
+            found.add("non-default capabilities", addedCapabilities(found, BASELINE_CAPABILITIES));
         }
-        anyContainer(pod, problems, "seLinuxOptions", each -> hasOwnLabels(security(each)));
-        if (isUnconfined(ofPod, "appArmorProfile")) {
-            problems.add(
-                    "forbidden AppArmor profile (pod must not set securityContext.appArmorProfile.type to \"Unconfined\")");
+        standard.hostNamespaces();
+        if (!isRestricted) {
+            standard.hostPaths();
         }
-        anyContainer(
-                pod, problems, "forbidden AppArmor profile", each -> isUnconfined(security(each), "appArmorProfile"));
-        Tree.textMap(pod, "metadata", "annotations").forEach((key, profile) -> {
+        standard.hostPorts();
+        if (minor >= HOSTS_OF_PROBES_SINCE) {
+            standard.probeHosts();
+        }
+        found.add(
+                "privileged",
+                found.contexts(context -> Tree.flag(context, "privileged")),
+                "must not set securityContext.privileged=true");
+        standard.procMount();
+        standard.seLinux();
+        if (!isRestricted || !RestrictedStandard.checksSeccomp(found.pod(), minor)) {
+            found.add("seccompProfile", unconfinedSeccomp(found));
+        }
+        standard.sysctls(minor);
+        found.add(
+                "hostProcess",
+                found.podAndContexts(context -> Tree.flag(context, "windowsOptions", "hostProcess")),
+                "must not set securityContext.windowsOptions.hostProcess=true");
+    }
+
+    static String addedCapabilities(PodViolations found, List<String> allowed) {
+        Function<JsonNode, Stream<String>> forbidden =
+                container -> Tree.texts(container, "securityContext", "capabilities", "add").stream()
+                        .filter(each -> !allowed.contains(each));
+        return sentence(
+                found.containers(each -> forbidden.apply(each).findAny().isPresent()),
+                "must not include %s in securityContext.capabilities.add".formatted(quoted(found.values(forbidden))));
+    }
+
+    static String unconfinedSeccomp(PodViolations found) {
+        return sentence(
+                found.podAndContexts(context -> isUnconfined(context, "seccompProfile")),
+                "must not set securityContext.seccompProfile.type to \"Unconfined\"");
+    }
+
+    private void appArmor() {
+        List<String> annotations = new ArrayList<>();
+        new TreeMap<>(Tree.textMap(found.pod(), "metadata", "annotations")).forEach((key, profile) -> {
             boolean isConfined =
                     profile.isEmpty() || profile.equals("runtime/default") || profile.startsWith("localhost/");
             if (key.startsWith(APPARMOR) && !isConfined) {
-                problems.add("forbidden AppArmor profile (annotation %s=\"%s\")".formatted(key, profile));
+                annotations.add("%s=\"%s\"".formatted(key, profile));
             }
         });
-        if (Tree.flag(ofPod, "windowsOptions", "hostProcess")) {
-            problems.add("hostProcess (pod must not set securityContext.windowsOptions.hostProcess=true)");
-        }
-        anyContainer(pod, problems, "hostProcess", each -> Tree.flag(security(each), "windowsOptions", "hostProcess"));
-        if (minor >= HOSTS_OF_PROBES_SINCE) {
-            anyContainer(pod, problems, "probe or lifecycle host", PodSecurityStandard::namesHost);
-        }
+        String fields = found.podAndContexts(context -> isUnconfined(context, "appArmorProfile"));
+        List<String> values = new ArrayList<>(fields.isEmpty() ? List.of() : List.of("Unconfined"));
+        values.addAll(annotations);
+        found.add(
+                plural("forbidden AppArmor profile", values),
+                join(" and ", fields, annotations.isEmpty() ? "" : plural("annotation", annotations)),
+                "must not set AppArmor profile type to " + quoted(values));
     }
 
-    private static boolean hasOwnLabels(JsonNode security) {
-        JsonNode options = security.path("seLinuxOptions");
-        return !SELINUX_TYPES.contains(Tree.text(options, "type"))
-                || !Tree.text(options, "user").isEmpty()
-                || !Tree.text(options, "role").isEmpty();
+    private void hostNamespaces() {
+        found.add(
+                "host namespaces",
+                Stream.of("hostNetwork", "hostPID", "hostIPC")
+                        .filter(field -> Tree.flag(spec, field))
+                        .map(field -> field + "=true")
+                        .collect(Collectors.joining(", ")));
+    }
+
+    private void hostPaths() {
+        found.add(
+                "hostPath volumes",
+                named(
+                        "volume",
+                        Tree.objects(spec, "volumes").stream()
+                                .filter(each -> each.has("hostPath"))
+                                .toList()));
+    }
+
+    private void hostPorts() {
+        String containers = found.containers(each -> hostPortsOf(each).findAny().isPresent());
+        List<String> ports = found.values(PodSecurityStandard::hostPortsOf);
+        found.add("hostPort", containers, use(containers) + plural("hostPort", ports) + " " + String.join(", ", ports));
+    }
+
+    private static Stream<String> hostPortsOf(JsonNode container) {
+        return container
+                .path("ports")
+                .valueStream()
+                .map(port -> port.path("hostPort").asInt(0))
+                .filter(port -> port != 0)
+                .map(String::valueOf);
+    }
+
+    private void probeHosts() {
+        String containers = named(
+                "container",
+                PodSecurity.containers(found.pod()).stream()
+                        .filter(each -> probeHostsOf(each).findAny().isPresent())
+                        .sorted(Comparator.comparing(each -> Tree.text(each, "name")))
+                        .toList());
+        List<String> hosts = found.values(PodSecurityStandard::probeHostsOf);
+        String check = "probe or lifecycle host";
+        found.add(check, containers, use(containers) + plural(check, hosts) + " " + quoted(hosts));
     }
 
     /** The kubelet sends such requests, from the node. */
-    private static boolean namesHost(JsonNode container) {
+    private static Stream<String> probeHostsOf(JsonNode container) {
         return Stream.of(
                         container.path("livenessProbe"),
                         container.path("readinessProbe"),
                         container.path("startupProbe"),
                         container.path("lifecycle").path("postStart"),
                         container.path("lifecycle").path("preStop"))
-                .flatMap(each -> Stream.of(each.path("httpGet"), each.path("tcpSocket")))
-                .anyMatch(each -> !Tree.text(each, "host").isEmpty());
+                .flatMap(each -> Stream.of(Tree.text(each, "httpGet", "host"), Tree.text(each, "tcpSocket", "host")))
+                .filter(host -> !host.isEmpty());
     }
 
-    private static void anyContainer(JsonNode pod, List<String> problems, String what, Predicate<JsonNode> isBad) {
-        List<String> names = PodSecurity.containers(pod).stream()
-                .filter(isBad)
-                .map(each -> "\"" + each.path("name").asString("") + "\"")
+    private void procMount() {
+        found.add(
+                "procMount",
+                found.contexts(context ->
+                        !context.path("procMount").asString("Default").equals("Default")),
+                "must not set securityContext.procMount to \"Unmasked\"");
+    }
+
+    private void seLinux() {
+        List<String> types = seLinuxValues("type")
+                .filter(type -> !SELINUX_TYPES.contains(type))
+                .distinct()
+                .sorted()
                 .toList();
-        if (!names.isEmpty()) {
-            problems.add("%s (container%s %s)".formatted(what, names.size() == 1 ? "" : "s", String.join(", ", names)));
-        }
+        String forbidden = join(
+                "; ",
+                types.isEmpty() ? "" : plural("type", types) + " " + quoted(types),
+                seLinuxValues("user").allMatch(String::isEmpty) ? "" : "user may not be set",
+                seLinuxValues("role").allMatch(String::isEmpty) ? "" : "role may not be set");
+        found.add(
+                "seLinuxOptions",
+                found.podAndContexts(PodSecurityStandard::hasOwnLabels),
+                "set forbidden securityContext.seLinuxOptions: " + forbidden);
     }
 
-    private static boolean hasHostPort(JsonNode container) {
-        for (JsonNode port : container.path("ports")) {
-            if (port.path("hostPort").asInt(0) != 0) {
-                return true;
-            }
-        }
-        return false;
+    private Stream<String> seLinuxValues(String field) {
+        return Stream.concat(Stream.of(spec), PodSecurity.containers(found.pod()).stream())
+                .map(each -> Tree.text(each, "securityContext", "seLinuxOptions", field));
     }
 
-    private static boolean isUnconfined(JsonNode security, String profile) {
-        return security.path(profile).path("type").asString("").equals("Unconfined");
+    private static boolean hasOwnLabels(JsonNode context) {
+        JsonNode options = context.path("seLinuxOptions");
+        return !SELINUX_TYPES.contains(Tree.text(options, "type"))
+                || !Tree.text(options, "user").isEmpty()
+                || !Tree.text(options, "role").isEmpty();
     }
 
-    private static JsonNode security(JsonNode container) {
-        return container.path("securityContext");
+    private void sysctls(int minor) {
+        found.add(
+                "forbidden sysctls",
+                Tree.objects(found.podContext(), "sysctls").stream()
+                        .map(sysctl -> Tree.text(sysctl, "name"))
+                        .filter(name -> !SAFE_SYSCTLS.containsKey(name) || SAFE_SYSCTLS.getOrDefault(name, 0) > minor)
+                        .collect(Collectors.joining(", ")));
+    }
+
+    private static boolean isUnconfined(JsonNode context, String profile) {
+        return Tree.text(context, profile, "type").equals("Unconfined");
     }
 }

@@ -40,7 +40,7 @@ final class Priority implements Plugin {
         }
         boolean isDeletion =
                 request.operation() == Operation.DELETE && Subject.is(request, KnownResources.PRIORITY_CLASSES);
-        if (isDeletion && PriorityClass.SYSTEM_VALUES.containsKey(request.name())) {
+        if (isDeletion && PriorityClass.SYSTEM_VALUES.containsKey(request.objectName())) {
             throw Subject.forbidden(request, "this is a system priority class and cannot be deleted");
         }
     }

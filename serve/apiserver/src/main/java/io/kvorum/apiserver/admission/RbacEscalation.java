@@ -1,5 +1,6 @@
 package io.kvorum.apiserver.admission;
 
+import io.kvorum.apimachinery.status.ApiException;
 import io.kvorum.apiserver.admission.AdmissionRequest.Operation;
 import io.kvorum.apiserver.authn.Caller;
 import io.kvorum.apiserver.authz.Access.ToResource;
@@ -25,7 +26,10 @@ final class RbacEscalation implements Plugin {
     @Override
     public void change(AdmissionRequest request) {
         boolean isWrite = request.operation() == Operation.CREATE || request.operation() == Operation.UPDATE;
-        if (!isWrite || request.caller().isIn("system:masters")) {
+        if (!isWrite
+                || request.caller().isIn("system:masters")
+                || !request.type().id().group().equals(KnownResources.ROLES.group())
+                || changesOnlyGarbageCollection(request)) {
             return;
         }
         if (Subject.is(request, KnownResources.ROLES) || Subject.is(request, KnownResources.CLUSTER_ROLES)) {
@@ -36,13 +40,29 @@ final class RbacEscalation implements Plugin {
         }
     }
 
+    /** The garbage collector must be able to remove owner references and finalizers. */
+    private static boolean changesOnlyGarbageCollection(AdmissionRequest request) {
+        return request.old() != null
+                && withoutGarbageCollection(request.old()).equals(withoutGarbageCollection(Subject.object(request)));
+    }
+
+    private static ObjectNode withoutGarbageCollection(ObjectNode object) {
+        ObjectNode rest = object.deepCopy().remove(List.of("apiVersion", "kind"));
+        rest.withObjectProperty("metadata")
+                .remove(List.of(
+                        "ownerReferences",
+                        "finalizers",
+                        "managedFields",
+                        "resourceVersion",
+                        "uid",
+                        "creationTimestamp"));
+        return rest;
+    }
+
     private void checkRole(AdmissionRequest request) {
         ObjectNode role = Subject.object(request);
         JsonNode rules = role.path("rules");
-        boolean isSame = request.old() != null
-                && rules.equals(request.old().path("rules"))
-                && role.path("aggregationRule").equals(request.old().path("aggregationRule"));
-        if (isSame || may(request, "escalate", request.type().id().resource(), request.name())) {
+        if (may(request, "escalate", request.type().id().resource(), request.name())) {
             return;
         }
         if (role.hasNonNull("aggregationRule")) {
@@ -54,18 +74,16 @@ final class RbacEscalation implements Plugin {
     private void checkBinding(AdmissionRequest request) {
         ObjectNode binding = Subject.object(request);
         JsonNode reference = binding.path("roleRef");
-        boolean isSame = request.old() != null
-                && reference.equals(request.old().path("roleRef"))
-                && binding.path("subjects").equals(request.old().path("subjects"));
         boolean isClusterRole = reference.path("kind").asString("").equals("ClusterRole");
         String role = reference.path("name").asString("");
-        if (isSame || may(request, "bind", isClusterRole ? "clusterroles" : "roles", role)) {
+        if (may(request, "bind", isClusterRole ? "clusterroles" : "roles", role)) {
             return;
         }
         List<PolicyRule> rules = authorizer
                 .rulesOf(request.namespace(), isClusterRole, role)
-                .orElseThrow(() -> Subject.forbidden(
-                        request, "role \"%s\" not found, so nobody can tell what it would give".formatted(role)));
+                .orElseThrow(() -> role.isEmpty()
+                        ? Subject.forbidden(request, "roleRef.name is required")
+                        : ApiException.notFound(request.type().id(), role));
         requireHeld(request, rules);
     }
 

@@ -1,11 +1,17 @@
 package io.kvorum.apiserver.admission;
 
+import static io.kvorum.apiserver.admission.PodViolations.join;
+import static io.kvorum.apiserver.admission.PodViolations.named;
+import static io.kvorum.apiserver.admission.PodViolations.plural;
+import static io.kvorum.apiserver.admission.PodViolations.quoted;
+import static io.kvorum.apiserver.admission.PodViolations.sentence;
+import static io.kvorum.apiserver.admission.PodViolations.use;
+
 import io.kvorum.apimachinery.tree.Tree;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.function.Predicate;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The rules that the restricted level of the Pod Security Standards adds to the baseline. Used once, by one thread. */
 final class RestrictedStandard {
@@ -26,25 +32,19 @@ final class RestrictedStandard {
     private static final int USER_SINCE = 23;
     private static final int WINDOWS_EXEMPT_SINCE = 25;
 
-    private final JsonNode pod;
-    private final JsonNode podContext;
-    private final List<String> problems;
+    private final PodViolations found;
 
-    private RestrictedStandard(JsonNode pod, List<String> problems) {
-        this.pod = pod;
-        this.podContext = Tree.at(pod, "spec", "securityContext");
-        this.problems = problems;
+    private RestrictedStandard(PodViolations found) {
+        this.found = found;
     }
 
     /** @param minor the Kubernetes release whose rules apply, 1.{@code minor} */
-    static void check(JsonNode pod, int minor, List<String> problems) {
-        RestrictedStandard standard = new RestrictedStandard(pod, problems);
-        boolean hasLinuxRules = minor < WINDOWS_EXEMPT_SINCE
-                || !Tree.text(pod, "spec", "os", "name").equals("windows");
-        if (hasLinuxRules && minor >= ESCALATION_SINCE) {
+    static void check(PodViolations found, int minor) {
+        RestrictedStandard standard = new RestrictedStandard(found);
+        if (hasLinuxRules(found.pod(), minor) && minor >= ESCALATION_SINCE) {
             standard.escalation();
         }
-        if (hasLinuxRules && minor >= CAPABILITIES_SINCE) {
+        if (checksCapabilities(found.pod(), minor)) {
             standard.capabilities();
         }
         standard.volumes();
@@ -52,96 +52,93 @@ final class RestrictedStandard {
         if (minor >= USER_SINCE) {
             standard.user();
         }
-        if (hasLinuxRules && minor >= SECCOMP_SINCE) {
+        if (checksSeccomp(found.pod(), minor)) {
             standard.seccomp();
         }
     }
 
+    static boolean checksCapabilities(JsonNode pod, int minor) {
+        return hasLinuxRules(pod, minor) && minor >= CAPABILITIES_SINCE;
+    }
+
+    static boolean checksSeccomp(JsonNode pod, int minor) {
+        return hasLinuxRules(pod, minor) && minor >= SECCOMP_SINCE;
+    }
+
+    private static boolean hasLinuxRules(JsonNode pod, int minor) {
+        return minor < WINDOWS_EXEMPT_SINCE
+                || !Tree.text(pod, "spec", "os", "name").equals("windows");
+    }
+
     private void escalation() {
-        report(
+        found.add(
                 "allowPrivilegeEscalation != false",
-                containers(context -> context.path("allowPrivilegeEscalation").asBoolean(true)),
+                found.contexts(
+                        context -> context.path("allowPrivilegeEscalation").asBoolean(true)),
                 "must set securityContext.allowPrivilegeEscalation=false");
     }
 
     private void capabilities() {
-        String keeping = containers(
-                context -> !Tree.texts(context, "capabilities", "drop").contains("ALL"));
-        if (!keeping.isEmpty()) {
-            report("unrestricted capabilities", keeping, "must set securityContext.capabilities.drop=[\"ALL\"]");
-        } else {
-            report(
-                    "unrestricted capabilities",
-                    containers(context ->
-                            !Tree.texts(context, "capabilities", "add").stream().allMatch("NET_BIND_SERVICE"::equals)),
-                    "may include only \"NET_BIND_SERVICE\" in securityContext.capabilities.add");
-        }
+        String keeping = sentence(
+                found.contexts(
+                        context -> !Tree.texts(context, "capabilities", "drop").contains("ALL")),
+                "must set securityContext.capabilities.drop=[\"ALL\"]");
+        found.add(
+                "unrestricted capabilities",
+                join("; ", keeping, PodSecurityStandard.addedCapabilities(found, List.of("NET_BIND_SERVICE"))));
     }
 
     private void volumes() {
-        for (JsonNode volume : Tree.list(pod, "spec", "volumes")) {
-            volume.propertyNames().stream()
-                    .filter(field -> !VOLUME_FIELDS.contains(field))
-                    .findFirst()
-                    .ifPresent(type ->
-                            problems.add("restricted volume types (volume \"%s\" uses restricted volume type \"%s\")"
-                                    .formatted(Tree.text(volume, "name"), type)));
-        }
+        List<ObjectNode> volumes = Tree.objects(found.pod(), "spec", "volumes").stream()
+                .filter(volume -> !VOLUME_FIELDS.containsAll(volume.propertyNames()))
+                .toList();
+        List<String> types = volumes.stream()
+                .flatMap(volume -> volume.propertyNames().stream())
+                .filter(field -> !VOLUME_FIELDS.contains(field))
+                .distinct()
+                .sorted()
+                .toList();
+        String names = named("volume", volumes);
+        found.add(
+                "restricted volume types",
+                names,
+                use(names) + plural("restricted volume type", types) + " " + quoted(types));
     }
 
     private void nonRoot() {
-        String rule = "runAsNonRoot != true";
+        String check = "runAsNonRoot != true";
         String explicit =
-                podAndContainers(context -> !context.path("runAsNonRoot").asBoolean(true));
+                found.podAndContexts(context -> !context.path("runAsNonRoot").asBoolean(true));
         if (!explicit.isEmpty()) {
-            report(rule, explicit, "must not set securityContext.runAsNonRoot=false");
-        } else if (!Tree.flag(podContext, "runAsNonRoot")) {
-            reportUnset(
-                    rule, context -> !Tree.has(context, "runAsNonRoot"), "must set securityContext.runAsNonRoot=true");
+            found.add(check, explicit, "must not set securityContext.runAsNonRoot=false");
+        } else {
+            found.add(check, unset("runAsNonRoot"), "must set securityContext.runAsNonRoot=true");
         }
     }
 
     private void user() {
-        report(
+        found.add(
                 "runAsUser=0",
-                podAndContainers(context -> Tree.numberOr(1, context, "runAsUser") == 0),
+                found.podAndContexts(context -> Tree.numberOr(1, context, "runAsUser") == 0),
                 "must not set runAsUser=0");
     }
 
-    /** The baseline rejects an unconfined profile. */
     private void seccomp() {
-        if (!Tree.has(podContext, "seccompProfile")) {
-            reportUnset(
-                    "seccompProfile",
-                    context -> !Tree.has(context, "seccompProfile"),
+        String check = "seccompProfile";
+        String unconfined = PodSecurityStandard.unconfinedSeccomp(found);
+        if (!unconfined.isEmpty()) {
+            found.add(check, unconfined);
+        } else {
+            found.add(
+                    check,
+                    unset(check),
                     "must set securityContext.seccompProfile.type to \"RuntimeDefault\" or \"Localhost\"");
         }
     }
 
-    private void reportUnset(String rule, Predicate<JsonNode> isUnset, String advice) {
-        String containers = containers(isUnset);
-        report(rule, containers.isEmpty() ? "" : "pod or " + containers, advice);
-    }
-
-    private void report(String rule, String violators, String advice) {
-        if (!violators.isEmpty()) {
-            problems.add("%s (%s %s)".formatted(rule, violators, advice));
-        }
-    }
-
-    private String podAndContainers(Predicate<JsonNode> violates) {
-        String containers = containers(violates);
-        return !violates.test(podContext) ? containers : containers.isEmpty() ? "pod" : "pod and " + containers;
-    }
-
-    /** Names the containers whose security context violates a rule; empty if none does. */
-    private String containers(Predicate<JsonNode> violates) {
-        List<String> names = new ArrayList<>();
-        for (JsonNode container : PodSecurity.containers(pod)) {
-            if (violates.test(container.path("securityContext"))) {
-                names.add("\"" + Tree.text(container, "name") + "\"");
-            }
-        }
-        return names.isEmpty() ? "" : (names.size() == 1 ? "container " : "containers ") + String.join(", ", names);
+    /** Names the containers for which neither they nor the pod set a field. */
+    private String unset(String field) {
+        String containers = found.contexts(context -> !Tree.has(context, field));
+        return containers.isEmpty() || Tree.has(found.podContext(), field) ? "" : "pod or " + containers;
     }
 }

@@ -1,5 +1,6 @@
 package io.kvorum.apiserver.admission;
 
+import io.kvorum.apimachinery.status.ApiException;
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apiserver.authz.PodReferences;
 import io.kvorum.apiserver.cluster.ClusterObjects;
@@ -58,9 +59,24 @@ final class ServiceAccountPlugin implements Plugin {
 
     @Override
     public void check(AdmissionRequest request) {
-        if (!Subject.isNew(request, KnownResources.PODS) || !isMirror(Subject.object(request))) {
-            return;
+        boolean isNew = Subject.isNew(request, KnownResources.PODS);
+        if (isNew && isMirror(Subject.object(request))) {
+            checkMirror(request);
+        } else if (isNew
+                || (Subject.isPartOf(request, KnownResources.PODS)
+                        && request.subresource().equals("ephemeralcontainers"))) {
+            JsonNode spec = Subject.object(request).path("spec");
+            objects.find(KnownResources.SERVICE_ACCOUNTS, request.namespace(), Tree.text(spec, "serviceAccountName"))
+                    .flatMap(MountableSecrets::of)
+                    .flatMap(allowed ->
+                            isNew ? allowed.violationOfPod(spec) : allowed.violationOfEphemeralContainers(spec))
+                    .ifPresent(why -> {
+                        throw isNew ? Subject.forbidden(request, why) : ApiException.unclassified(why);
+                    });
         }
+    }
+
+    private static void checkMirror(AdmissionRequest request) {
         ObjectNode pod = Subject.object(request);
         if (!Tree.text(pod, "spec", "serviceAccountName").isEmpty()) {
             throw Subject.forbidden(request, "a mirror pod may not reference service accounts");

@@ -34,7 +34,7 @@ final class Subject {
     }
 
     static ApiException forbidden(AdmissionRequest request, String why) {
-        return ApiException.forbidden(request.type().id(), request.name(), why);
+        return ApiException.forbidden(request.type().id(), request.displayName(), why);
     }
 
     /** For validation that depends on other objects or on the server's settings. */

@@ -5,7 +5,6 @@ import io.kvorum.apiserver.cluster.ClusterObjects;
 import io.kvorum.apiserver.http.RequestInfo;
 import io.kvorum.apiserver.http.RequestNotes;
 import io.kvorum.http.Exchange;
-import io.kvorum.pki.token.ServiceAccountTokens;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,13 +25,13 @@ public final class Authenticator implements AutoCloseable {
 
     public Authenticator(
             AuthenticationConfig config,
-            ServiceAccountTokens tokens,
+            BearerTokens serviceAccounts,
             ClusterObjects objects,
             ImpersonationRule rule,
             InstantSource clock) {
         this.config = config;
         this.certificates = new ClientCertificates(config.clientTrust(), clock);
-        this.tokens = new ArrayList<>(List.of(new BearerTokens(tokens, objects, clock)));
+        this.tokens = new ArrayList<>(List.of(serviceAccounts));
         if (config.hasBootstrapTokens()) {
             this.tokens.add(new BootstrapTokens(objects, clock));
         }

@@ -1,5 +1,6 @@
 package io.kvorum.apiserver.authn;
 
+import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.type.GroupVersionResource;
 import io.kvorum.apiserver.cluster.ClusterObjects;
 import io.kvorum.apiserver.cluster.Fields;
@@ -21,22 +22,31 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import tools.jackson.databind.node.ObjectNode;
 
 /** Knows callers by their service account's token, as long as all that the token is bound to still exists. Any thread. */
-final class BearerTokens implements TokenAuthenticator {
+public final class BearerTokens implements TokenAuthenticator {
     private static final String EXTRA = "authentication.kubernetes.io/";
+    private static final String INVALID_SINCE = "kubernetes.io/legacy-token-invalid-since";
     /** A pod that is being deleted may still say goodbye. */
     private static final Duration LEEWAY = Duration.ofSeconds(60);
 
     private final ServiceAccountTokens tokens;
     private final ClusterObjects objects;
     private final InstantSource clock;
+    private final Consumer<ObjectNode> onSecretUse;
 
-    BearerTokens(ServiceAccountTokens tokens, ClusterObjects objects, InstantSource clock) {
+    /** @param onSecretUse receives the Secret that holds a presented token */
+    public BearerTokens(
+            ServiceAccountTokens tokens,
+            ClusterObjects objects,
+            InstantSource clock,
+            Consumer<ObjectNode> onSecretUse) {
         this.tokens = tokens;
         this.objects = objects;
         this.clock = clock;
+        this.onSecretUse = onSecretUse;
     }
 
     @Override
@@ -76,14 +86,22 @@ final class BearerTokens implements TokenAuthenticator {
     private Optional<String> missingSecret(TokenClaims claims, String token) {
         ObjectIdentity bond = claims.secret().orElseThrow();
         Optional<String> missing = missing(KnownResources.SECRETS, claims.namespace(), bond);
-        boolean isLegacy = claims.expiresAt().isEmpty();
-        if (missing.isPresent() || !isLegacy) {
+        if (missing.isPresent()) {
             return missing;
         }
-        boolean isHeld = objects.find(KnownResources.SECRETS, claims.namespace(), bond.name())
-                .filter(secret -> holds(secret, token))
-                .isPresent();
-        return isHeld ? Optional.empty() : Optional.of("the token's Secret " + bond.name() + " holds another token");
+        Optional<ObjectNode> holder = objects.find(KnownResources.SECRETS, claims.namespace(), bond.name())
+                .filter(secret -> holds(secret, token));
+        if (holder.isEmpty()) {
+            boolean isLegacy = claims.expiresAt().isEmpty();
+            return isLegacy
+                    ? Optional.of("the token's Secret " + bond.name() + " holds another token")
+                    : Optional.empty();
+        }
+        onSecretUse.accept(holder.get());
+        return Tree.text(holder.get(), "metadata", "labels", INVALID_SINCE).isEmpty()
+                ? Optional.empty()
+                : Optional.of("the token's Secret %s has the label %s; remove it to use the token"
+                        .formatted(bond.name(), INVALID_SINCE));
     }
 
     private static boolean holds(ObjectNode secret, String token) {

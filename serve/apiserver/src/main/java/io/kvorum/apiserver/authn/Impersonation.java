@@ -1,5 +1,6 @@
 package io.kvorum.apiserver.authn;
 
+import io.kvorum.apimachinery.naming.Names;
 import io.kvorum.apimachinery.status.ApiException;
 import io.kvorum.apiserver.authn.ImpersonationRule.Part;
 import io.kvorum.apiserver.http.RequestInfo;
@@ -74,7 +75,7 @@ final class Impersonation {
             groups.addAll(BearerTokens.serviceAccountGroups(account[0]));
         }
         String everybody = user.equals(Caller.ANONYMOUS.user()) ? "system:unauthenticated" : "system:authenticated";
-        if (!groups.contains(everybody)) {
+        if (!groups.contains(everybody) && !groups.contains("system:unauthenticated")) {
             groups.add(everybody);
         }
         return groups;
@@ -82,9 +83,13 @@ final class Impersonation {
 
     /** Namespace and name of a service account; nothing for other users. */
     static String[] account(String user) {
-        return user.startsWith(SERVICE_ACCOUNT_PREFIX)
+        String[] parts = user.startsWith(SERVICE_ACCOUNT_PREFIX)
                 ? user.substring(SERVICE_ACCOUNT_PREFIX.length()).split(":", -1)
                 : new String[0];
+        boolean isValid = parts.length == 2
+                && Names.dns1123Label(parts[0]).isEmpty()
+                && Names.dns1123Subdomain(parts[1]).isEmpty();
+        return isValid ? parts : new String[0];
     }
 
     private static Map<String, List<String>> extra(Headers headers) {

@@ -2,7 +2,9 @@ package io.kvorum.apiserver.authz;
 
 import io.kvorum.apiserver.authn.Caller;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 
 /** Finds what a caller would give away without having it; any thread. */
@@ -40,8 +42,24 @@ public final class Escalation {
         StringBuilder text =
                 new StringBuilder("user \"%s\" (groups=%s) is attempting to grant RBAC permissions not currently held:"
                         .formatted(caller.user(), quoted(caller.groups())));
-        missing.forEach(rule -> text.append("\n{").append(compact(rule)).append('}'));
+        merged(missing).map(rule -> "\n{" + compact(rule) + "}").sorted().forEach(text::append);
         return text.toString();
+    }
+
+    /** Joins the verbs of atoms for the same resource. */
+    private static Stream<PolicyRule> merged(List<PolicyRule> atoms) {
+        Map<PolicyRule, List<String>> verbs = new LinkedHashMap<>();
+        for (PolicyRule atom : atoms) {
+            PolicyRule target = atom.nonResourceUrls().isEmpty() ? withVerbs(atom, List.of()) : atom;
+            verbs.computeIfAbsent(target, _ -> new ArrayList<>()).addAll(atom.verbs());
+        }
+        return verbs.entrySet().stream()
+                .map(each -> withVerbs(
+                        each.getKey(), each.getValue().stream().distinct().toList()));
+    }
+
+    private static PolicyRule withVerbs(PolicyRule rule, List<String> verbs) {
+        return new PolicyRule(verbs, rule.apiGroups(), rule.resources(), rule.resourceNames(), rule.nonResourceUrls());
     }
 
     private static String compact(PolicyRule rule) {

@@ -96,8 +96,11 @@ final class NodeAuthorizer {
         if (!READS.contains(to.verb()) || !to.subresource().isEmpty()) {
             return new Refused("can only read resources of this type");
         }
-        if (to.name().isEmpty() || to.namespace().isEmpty()) {
+        if (to.namespace().isEmpty()) {
             return new Refused("can only read namespaced object of this type");
+        }
+        if (to.name().isEmpty()) {
+            return new Refused("No Object name found");
         }
         return referenced(node, to);
     }

@@ -9,6 +9,7 @@ import io.kvorum.registry.Part;
 import io.kvorum.registry.Registry;
 import io.kvorum.registry.WriteOptions;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -37,18 +38,20 @@ public final class Bootstrap implements AutoCloseable {
 
     private final Registry registry;
     private final ClusterIdentity identity;
+    private final InstantSource clock;
     private final Duration upkeepEvery;
     private final CountDownLatch done = new CountDownLatch(1);
     private final CountDownLatch closed = new CountDownLatch(1);
     private final Thread thread = Thread.ofVirtual().name("bootstrap").unstarted(this::run);
 
-    public Bootstrap(Registry registry, ClusterIdentity identity) {
-        this(registry, identity, UPKEEP_EVERY);
+    public Bootstrap(Registry registry, ClusterIdentity identity, InstantSource clock) {
+        this(registry, identity, clock, UPKEEP_EVERY);
     }
 
-    Bootstrap(Registry registry, ClusterIdentity identity, Duration upkeepEvery) {
+    Bootstrap(Registry registry, ClusterIdentity identity, InstantSource clock, Duration upkeepEvery) {
         this.registry = registry;
         this.identity = identity;
+        this.clock = clock;
         this.upkeepEvery = upkeepEvery;
     }
 
@@ -168,6 +171,7 @@ public final class Bootstrap implements AutoCloseable {
     private void ensureRest() {
         ensureSame(StartObjects.authentication(identity.authorities()));
         createUnlessThere(StartObjects.serviceRange(registry.serviceRanges()));
+        createUnlessThere(StartObjects.tokenTracking(clock.instant()));
     }
 
     /** Everything but metadata is as given. */

@@ -2,6 +2,9 @@ package io.kvorum.apiserver.bootstrap;
 
 import io.kvorum.apiserver.bootstrap.PolicyFile.Entry;
 import io.kvorum.apiserver.cluster.KnownResources;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import tools.jackson.databind.node.ArrayNode;
@@ -81,6 +84,15 @@ final class StartObjects {
                 .put("requestheader-group-headers", "[\"X-Remote-Group\"]")
                 .put("requestheader-uid-headers", "[\"X-Remote-Uid\"]")
                 .put("requestheader-username-headers", "[\"X-Remote-User\"]");
+        return new Entry(KnownResources.CONFIG_MAPS, map);
+    }
+
+    /** Records the date since which token Secrets are labelled with their last use. */
+    static Entry tokenTracking(Instant now) {
+        ObjectNode map =
+                object("v1", "ConfigMap", "kube-system", "kube-apiserver-legacy-service-account-token-tracking");
+        map.putObject("data")
+                .put("since", LocalDate.ofInstant(now, ZoneOffset.UTC).toString());
         return new Entry(KnownResources.CONFIG_MAPS, map);
     }
 

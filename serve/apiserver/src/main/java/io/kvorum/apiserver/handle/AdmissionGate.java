@@ -40,6 +40,7 @@ final class AdmissionGate implements Gate {
             call.admission().change(request(object, old, fresh));
         } finally {
             fresh.auditNotes().forEach(call.request().notes()::annotate);
+            call.warn(fresh.warnings());
         }
     }
 
@@ -47,13 +48,13 @@ final class AdmissionGate implements Gate {
     public void check(@Nullable ObjectNode object, @Nullable ObjectNode old) {
         AdmissionContext shared = Objects.requireNonNull(context, "a try begins with changes");
         AdmissionRequest request = request(object, old, shared);
-        call.request().notes().nameObject(request.name());
+        call.request().notes().nameObject(request.objectName());
         try {
             call.admission().check(request);
         } finally {
             shared.auditNotes().forEach(call.request().notes()::annotate);
+            call.warn(shared.warnings());
         }
-        call.warn(shared.warnings());
     }
 
     @Override
@@ -79,7 +80,7 @@ final class AdmissionGate implements Gate {
                 call.type(),
                 call.info().subresource(),
                 call.namespace(),
-                name.isEmpty() ? nameOf(object == null ? old : object) : name,
+                name.isEmpty() ? nameOf(object) : name,
                 object,
                 old,
                 call.request().caller(),

@@ -47,7 +47,10 @@ final class Scales {
 
     void handle(Call call) throws IOException {
         ObjectNode object = switch (call.info().verb()) {
-            case "get" -> registry.tree(call.type(), registry.get(call.path()).object());
+            case "get" ->
+                withReplicas(
+                        call,
+                        registry.tree(call.type(), registry.get(call.path()).object()));
             case "update" -> {
                 ObjectNode wanted = bodies.object(call, SCALE);
                 call.checkName(wanted);
@@ -65,6 +68,16 @@ final class Scales {
                         call.info().verb(), call.type().id());
         };
         answers.tree(call, 200, scale(call, object));
+    }
+
+    /** A missing field must not read as zero replicas, for which an autoscaler would stop scaling. */
+    private static ObjectNode withReplicas(Call call, ObjectNode object) {
+        List<String> path = call.kind().scale().wanted();
+        if (!Tree.has(object, path.toArray(String[]::new))) {
+            throw ApiException.internal(
+                    "the spec replicas field \".%s\" does not exist".formatted(String.join(".", path)));
+        }
+        return object;
     }
 
     private ObjectNode update(Call call, Update update) {

@@ -2,6 +2,7 @@ package io.kvorum.apiserver.routing;
 
 import io.kvorum.apimachinery.status.ApiException;
 import io.kvorum.apimachinery.status.ApiStatus;
+import io.kvorum.apimachinery.type.BuiltInCatalogue;
 import io.kvorum.apimachinery.type.GroupVersion;
 import io.kvorum.apimachinery.type.GroupVersionResource;
 import io.kvorum.apimachinery.type.ResourceType;
@@ -23,6 +24,7 @@ public final class RoutingTable {
     private static final Route METHOD_NOT_ALLOWED = new Route.Rejected(new ApiStatus(
             405, "MethodNotAllowed", "the server does not allow this method on the requested resource", null));
     private static final Set<String> COLLECTION_VERBS = Set.of("list", "watch", "create", "deletecollection");
+    private static final Set<String> CUSTOM_SUBRESOURCES = Set.of("status", "scale");
     private static final Set<String> OBJECT_VERBS = Set.of("get", "watch", "update", "patch", "delete");
     private static final Set<String> ALL_NAMESPACES_VERBS = Set.of("list", "watch");
 
@@ -50,10 +52,20 @@ public final class RoutingTable {
         }
         Kinds served = kinds.now();
         ResourceType type = served.resource(resource).orElse(null);
+        if (type != null && lacksCustomSubresource(type, request)) {
+            return new Route.Rejected(
+                    ApiException.notFound(type.id(), request.name()).status());
+        }
         if (type == null || !hasPath(type, request)) {
             return NOT_FOUND;
         }
         return hasVerb(type, method, request) ? new Route.Resource(type, served.of(type)) : METHOD_NOT_ALLOWED;
+    }
+
+    private static boolean lacksCustomSubresource(ResourceType type, RequestInfo request) {
+        return CUSTOM_SUBRESOURCES.contains(request.subresource())
+                && type.subresource(request.subresource()).isEmpty()
+                && BuiltInCatalogue.load().resource(type.id()).isEmpty();
     }
 
     private static boolean hasPath(ResourceType type, RequestInfo request) {

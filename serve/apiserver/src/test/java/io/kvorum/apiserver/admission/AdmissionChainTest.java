@@ -84,6 +84,18 @@ class AdmissionChainTest {
     }
 
     @Test
+    void accountThatEnforcesMountableSecretsRejectsOthers() {
+        objects.put(KnownResources.SERVICE_ACCOUNTS, """
+            {'metadata':{'name':'strict','namespace':'web','annotations':{'kubernetes.io/enforce-mountable-secrets':'true'}},
+             'secrets':[{'name':'listed'}]}""");
+        String spec = ",'serviceAccountName':'strict','volumes':[{'name':'v','secret':{'secretName':'%s'}}]";
+
+        admitPod("", spec.formatted("listed"));
+        assertThatThrownBy(() -> admitPod("", spec.formatted("other")))
+                .hasMessageContaining("secretName=\"other\" is not allowed because service account strict");
+    }
+
+    @Test
     void anUnknownAccountIsRefused() {
         assertThatThrownBy(() -> admitPod("", ",'serviceAccountName':'ghost'"))
                 .hasMessage("pods \"p\" is forbidden: error looking up service account web/ghost: "
@@ -293,7 +305,7 @@ class AdmissionChainTest {
                 "{'metadata':{'name':'web','labels':{'pod-security.kubernetes.io/enforce':'baseline'}}}");
         assertThatThrownBy(() -> admitPod(",'securityContext':{'privileged':true}", ",'hostNetwork':true"))
                 .hasMessageContaining("violates PodSecurity \"baseline:latest\": host namespaces (hostNetwork=true), "
-                        + "privileged (container \"c\")");
+                        + "privileged (container \"c\" must not set securityContext.privileged=true)");
         admitPod("", "");
     }
 
@@ -310,7 +322,8 @@ class AdmissionChainTest {
 
         assertThatThrownBy(() -> chain.admit(
                         request(Operation.UPDATE, KnownResources.PODS, "ephemeralcontainers", debugged, pod, ADMIN)))
-                .hasMessageContaining("violates PodSecurity \"baseline:latest\": privileged (container \"d\")");
+                .hasMessageContaining(
+                        "violates PodSecurity \"baseline:latest\": privileged (container \"d\" must not set securityContext.privileged=true)");
         chain.admit(request(Operation.UPDATE, KnownResources.PODS, "status", debugged, pod, ADMIN));
     }
 

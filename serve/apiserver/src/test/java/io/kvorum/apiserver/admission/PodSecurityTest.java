@@ -50,11 +50,11 @@ class PodSecurityTest {
             delimiter = '|',
             quoteCharacter = '~',
             value = {
-                "'securityContext':{'seLinuxOptions':{'type':'spc_t'}}|seLinuxOptions (container \"c\")",
+                "'securityContext':{'seLinuxOptions':{'type':'spc_t'}}|seLinuxOptions (container \"c\" set forbidden securityContext.seLinuxOptions: type \"spc_t\")",
                 "'securityContext':{'seLinuxOptions':{'type':'container_t','level':'s0:c1'}}|",
-                "'securityContext':{'appArmorProfile':{'type':'Unconfined'}}|forbidden AppArmor profile (container \"c\")",
-                "'securityContext':{'windowsOptions':{'hostProcess':true}}|hostProcess (container \"c\")",
-                "'livenessProbe':{'httpGet':{'port':80,'host':'169.254.169.254'}}|probe or lifecycle host (container \"c\")",
+                "'securityContext':{'appArmorProfile':{'type':'Unconfined'}}|forbidden AppArmor profile (container \"c\" must not set AppArmor profile type to \"Unconfined\")",
+                "'securityContext':{'windowsOptions':{'hostProcess':true}}|hostProcess (container \"c\" must not set securityContext.windowsOptions.hostProcess=true)",
+                "'livenessProbe':{'httpGet':{'port':80,'host':'169.254.169.254'}}|probe or lifecycle host (container \"c\" uses probe or lifecycle host \"169.254.169.254\")",
                 "'lifecycle':{'preStop':{'httpGet':{'port':80}}}|"
             })
     void baselineKeepsContainersConfined(String container, @Nullable String problem) {
@@ -79,7 +79,7 @@ class PodSecurityTest {
         assertThat(new PodSecurityLevel("baseline", 31).problems(pod))
                 .containsExactly("forbidden sysctls (net.ipv4.tcp_rmem)");
         assertThat(new PodSecurityLevel("baseline", 34).problems(pod))
-                .containsExactly("probe or lifecycle host (container \"c\")");
+                .containsExactly("probe or lifecycle host (container \"c\" uses probe or lifecycle host \"db\")");
     }
 
     @ParameterizedTest
@@ -139,6 +139,6 @@ class PodSecurityTest {
                 .containsExactly(
                         "existing pods in namespace \"web\" violate the new PodSecurity enforce level"
                                 + " \"baseline:latest\"",
-                        "a (and 1 other pod): host namespaces (hostNetwork=true)");
+                        "a (and 1 other pod): host namespaces");
     }
 }

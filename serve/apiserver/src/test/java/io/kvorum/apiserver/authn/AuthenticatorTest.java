@@ -37,7 +37,7 @@ class AuthenticatorTest {
                         AnonymousAccess.none(),
                         true,
                         List.of()),
-                tokens,
+                new BearerTokens(tokens, objects, InstantSource.system(), _ -> {}),
                 objects,
                 new ImpersonationRights(new Authorizer(objects, List.of())),
                 InstantSource.system())) {

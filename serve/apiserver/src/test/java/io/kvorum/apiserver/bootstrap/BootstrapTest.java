@@ -42,7 +42,8 @@ final class BootstrapTest {
         try (registry;
                 var bootstrap = new Bootstrap(
                         registry,
-                        new ClusterIdentity("10.43.0.1", 6443, AUTHORITIES, () -> List.of(address), List::of))) {
+                        new ClusterIdentity("10.43.0.1", 6443, AUTHORITIES, () -> List.of(address), List::of),
+                        InstantSource.system())) {
             bootstrap.start();
             return bootstrap.awaitDone(deadline);
         }
@@ -74,7 +75,7 @@ final class BootstrapTest {
                 () -> List.of("192.0.2.2", "192.0.2.1", "192.0.2.2"));
         try (store;
                 registry;
-                var bootstrap = new Bootstrap(registry, identity)) {
+                var bootstrap = new Bootstrap(registry, identity, InstantSource.system())) {
             bootstrap.start();
             assertThat(bootstrap.awaitDone(DEADLINE)).isTrue();
             var type = KINDS.resource(KnownResources.ENDPOINTS).orElseThrow();
@@ -97,7 +98,7 @@ final class BootstrapTest {
         var identity = new ClusterIdentity("10.43.0.1", 6443, AUTHORITIES, () -> List.of("192.0.2.1"), List::of);
         try (store;
                 registry;
-                var bootstrap = new Bootstrap(registry, identity, Duration.ofMillis(50))) {
+                var bootstrap = new Bootstrap(registry, identity, InstantSource.system(), Duration.ofMillis(50))) {
             bootstrap.start();
             assertThat(bootstrap.awaitDone(DEADLINE)).isTrue();
             var type = KINDS.resource(KnownResources.SERVICES).orElseThrow();

@@ -29,10 +29,10 @@ public record HistoricalList(ObjectPages items, @Nullable Key last, List<Key> un
             if (entry == null) {
                 unreadable.add(item.key());
                 isAdjacent = false;
-            } else if (!source.matches(entry, selection, at)) {
-                isAdjacent = false;
             } else if (ObjectSnapshot.isFull(items, limit)) {
                 return new HistoricalList(items, items.entry(items.size() - 1).key(), unreadable);
+            } else if (!source.matches(entry, selection, at)) {
+                isAdjacent = false;
             } else {
                 items.append(entry, isAdjacent);
                 isAdjacent = true;

@@ -46,12 +46,12 @@ public final class ObjectSnapshot {
         ObjectPages items = new ObjectPages(source, revision);
         boolean isAdjacent = false;
         for (CachedObject entry : tree.from(range.start(), range.end())) {
-            boolean matches = source.matches(entry, selection, revision);
-            if (matches && isFull(items, limit)) {
+            if (isFull(items, limit)) {
                 return new Page(
                         items,
                         tree.rankOfEnd(range.end()) - tree.rank(entry.key().bytes()));
             }
+            boolean matches = source.matches(entry, selection, revision);
             if (matches) {
                 items.append(entry, isAdjacent);
             }

@@ -49,7 +49,7 @@ public final class MatchConditions {
                     return false;
                 }
             } catch (EvaluationFailed e) {
-                failure = e;
+                failure = condition.test().named(e);
             }
         }
         if (failure != null) {

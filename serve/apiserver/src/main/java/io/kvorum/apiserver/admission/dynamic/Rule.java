@@ -39,7 +39,7 @@ record Rule(
                 && has(groups, type.id().group())
                 && has(versions, type.id().version())
                 && resources.stream().anyMatch(each -> names(each, type.id().resource(), request.subresource()))
-                && (names.isEmpty() || names.contains(request.name()))
+                && (names.isEmpty() || names.contains(request.objectName()))
                 && isInScope(type);
     }
 

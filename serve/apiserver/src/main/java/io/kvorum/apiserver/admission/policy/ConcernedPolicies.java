@@ -172,10 +172,11 @@ final class ConcernedPolicies {
                         binding == null ? "" : " with binding '%s'".formatted(binding.name()),
                         why);
         GroupVersionResource resource = request.type().id();
-        ApiStatus plain = ApiException.forbidden(resource, request.name(), text).status();
+        ApiStatus plain =
+                ApiException.forbidden(resource, request.displayName(), text).status();
         // all that kubectl shows of a refusal as invalid
         List<Cause> causes = List.of(new Cause("", text, ""));
-        Details details = new Details(request.name(), resource.group(), resource.resource(), "", causes, 0);
+        Details details = new Details(request.displayName(), resource.group(), resource.resource(), "", causes, 0);
         return new ApiException(new ApiStatus(plain.code(), plain.reason(), plain.message(), details));
     }
 

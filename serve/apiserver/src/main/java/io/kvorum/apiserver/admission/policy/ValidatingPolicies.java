@@ -98,7 +98,7 @@ final class ValidatingPolicies implements Plugin {
 
         /** An expression without an answer counts as a broken validation, unless the policy may fail. */
         private void unanswered(int index, String why, EvaluationFailed failure, long start) {
-            Finding finding = new Finding(index, why, "Forbidden", error(failure), since(start));
+            Finding finding = new Finding(index, why, "", error(failure), since(start));
             if (concerned.policy().mayFail()) {
                 findings.passOver(finding, concerned);
             } else {
