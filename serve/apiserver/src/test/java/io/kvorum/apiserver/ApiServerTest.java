@@ -276,6 +276,7 @@ class ApiServerTest {
                                 + "'service':{'name':'metrics-server','namespace':'kube-system'}}}");
         assertThat(made.code()).as(made.text()).isEqualTo(201);
 
+        awaitCode(server.admin(), "/apis/metrics.k8s.io/v1beta1/nodes", 503);
         Answer asked = server.admin().get("/apis/metrics.k8s.io/v1beta1/nodes");
 
         assertThat(asked.code()).isEqualTo(503);
