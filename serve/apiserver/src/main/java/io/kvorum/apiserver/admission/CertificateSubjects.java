@@ -30,8 +30,7 @@ final class CertificateSubjects implements Plugin {
                     if (wanted.organizations().contains(ADMINISTRATORS)) {
                         throw Subject.forbidden(
                                 request,
-                                "signer %s gives no certificates to the group %s"
-                                        .formatted(signerName, ADMINISTRATORS));
+                                "use of %s signer with %s group is not allowed".formatted(signerName, ADMINISTRATORS));
                     }
                 }
                 case KUBELET_CLIENT, KUBELET_SERVING -> requireOwnName(request, wanted);

@@ -52,7 +52,7 @@ class CertificateSubjectsTest {
         ask(ANN, "kube-apiserver-client", requestFor("O=dev,CN=eve"));
         String administrator = requestFor("O=system:masters,CN=eve");
         assertThatThrownBy(() -> ask(ANN, "kube-apiserver-client", administrator))
-                .hasMessageContaining("gives no certificates to the group system:masters");
+                .hasMessageContaining("signer with system:masters group is not allowed");
     }
 
     @Test
