@@ -3,6 +3,7 @@ package io.kvorum.client;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.ObjectReference;
 import java.time.InstantSource;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Records core/v1 Events about objects: repeated ones raise a count, many similar ones are combined, and one object gets
@@ -12,6 +13,13 @@ import java.time.InstantSource;
 public final class EventRecorder implements AutoCloseable {
     public static final String NORMAL = "Normal";
     public static final String WARNING = "Warning";
+
+    /** The operation that an Event reports, and a second object that is involved in it. */
+    public record Action(String name, @Nullable ObjectReference related) {
+        public Action(String name) {
+            this(name, null);
+        }
+    }
 
     private final String component;
     private final EventWriter writer;
@@ -39,7 +47,12 @@ public final class EventRecorder implements AutoCloseable {
     }
 
     public void record(ObjectReference about, String type, String reason, String message) {
-        writer.offer(component, about, type, reason, message);
+        writer.offer(component, about, type, reason, null, message);
+    }
+
+    /** Records an Event with the fields of events.k8s.io: an action, an eventTime and, if it is repeated, a series. */
+    public void record(HasMetadata about, String type, String reason, Action action, String message) {
+        writer.offer(component, reference(about), type, reason, action, message);
     }
 
     public static ObjectReference reference(HasMetadata about) {

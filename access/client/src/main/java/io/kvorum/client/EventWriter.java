@@ -2,16 +2,20 @@ package io.kvorum.client;
 
 import io.fabric8.kubernetes.api.model.Event;
 import io.fabric8.kubernetes.api.model.EventSource;
+import io.fabric8.kubernetes.api.model.MicroTime;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.ObjectReference;
 import io.fabric8.kubernetes.client.KubernetesClientException;
+import io.kvorum.client.EventRecorder.Action;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeFormatterBuilder;
 import java.time.temporal.ChronoUnit;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
@@ -20,6 +24,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Writes the events of all components of a program on a thread of its own; when 10,000 wait, further ones are dropped. */
 final class EventWriter implements AutoCloseable {
@@ -33,6 +38,9 @@ final class EventWriter implements AutoCloseable {
 
     private static final Duration MOST_SAVED = PER_EVENT.multipliedBy(25);
     private static final int MESSAGE_CHARS = 1024;
+    private static final int INSTANCE_CHARS = 128;
+    private static final DateTimeFormatter MICROSECONDS =
+            new DateTimeFormatterBuilder().appendInstant(6).toFormatter(Locale.ROOT);
 
     /** From the tenth distinct message of one reason on, events are combined until there is a pause of ten minutes. */
     private static final int SIMILAR_MESSAGES = 10;
@@ -40,7 +48,13 @@ final class EventWriter implements AutoCloseable {
     private static final Duration SIMILAR_PAUSE = Duration.ofMinutes(10);
 
     private record Happening(
-            String component, ObjectReference about, String type, String reason, String message, Instant at) {}
+            String component,
+            ObjectReference about,
+            String type,
+            String reason,
+            @Nullable Action action,
+            String message,
+            Instant at) {}
 
     /** The unit of rate limiting. */
     private record Source(String component, String kind, String object, String type) {
@@ -81,9 +95,15 @@ final class EventWriter implements AutoCloseable {
         this.writer = Thread.ofVirtual().name("events-" + name).start(this::write);
     }
 
-    void offer(String component, ObjectReference about, String type, String reason, String message) {
+    void offer(
+            String component,
+            ObjectReference about,
+            String type,
+            String reason,
+            @Nullable Action action,
+            String message) {
         String text = message.length() > MESSAGE_CHARS ? message.substring(0, MESSAGE_CHARS) : message;
-        waiting.offer(new Happening(component, about, type, reason, text, clock.instant()));
+        waiting.offer(new Happening(component, about, type, reason, action, text, clock.instant()));
     }
 
     @Override
@@ -129,9 +149,10 @@ final class EventWriter implements AutoCloseable {
         EventKey key = isCombined
                 ? combined
                 : new EventKey(source, happening.reason, happening.about.getFieldPath(), happening.message);
-        String message = (isCombined ? "(combined from similar events): " : "") + happening.message;
+        String message =
+                (isCombined && happening.action == null ? "(combined from similar events): " : "") + happening.message;
         @Nullable Written before = written.get(key);
-        if (before != null && raiseCount(before, message, happening.at)) {
+        if (before != null && raiseCount(before, message, happening)) {
             written.put(key, new Written(before.key, before.count + 1));
         } else {
             written.put(key, new Written(create(happening, message), 1));
@@ -152,15 +173,17 @@ final class EventWriter implements AutoCloseable {
         return true;
     }
 
-    private boolean raiseCount(Written before, String message, Instant at) {
-        String patch = Json.object()
-                .put("count", before.count + 1)
-                .put("lastTimestamp", text(at))
-                .put("message", message)
-                .toString();
-
+    private boolean raiseCount(Written before, String message, Happening happening) {
+        ObjectNode patch = Json.object().put("message", message);
+        if (happening.action == null) {
+            patch.put("count", before.count + 1).put("lastTimestamp", text(happening.at));
+        } else {
+            patch.putObject("series")
+                    .put("count", before.count + 1)
+                    .put("lastObservedTime", MICROSECONDS.format(happening.at));
+        }
         try {
-            return api.mergePatchAt(ApiResource.of(Event.class).path(before.key), patch);
+            return api.mergePatchAt(ApiResource.of(Event.class).path(before.key), patch.toString());
         } catch (KubernetesClientException e) {
             return false;
         }
@@ -178,12 +201,21 @@ final class EventWriter implements AutoCloseable {
         event.setType(happening.type);
         event.setReason(happening.reason);
         event.setMessage(message);
-        event.setFirstTimestamp(text(happening.at));
-        event.setLastTimestamp(event.getFirstTimestamp());
-        event.setCount(1);
-        event.setSource(new EventSource(happening.component, host.isEmpty() ? null : host));
         event.setReportingComponent(happening.component);
-        event.setReportingInstance(host);
+        Action action = happening.action;
+        if (action == null) {
+            event.setFirstTimestamp(text(happening.at));
+            event.setLastTimestamp(event.getFirstTimestamp());
+            event.setCount(1);
+            event.setSource(new EventSource(happening.component, host.isEmpty() ? null : host));
+            event.setReportingInstance(host);
+        } else {
+            String instance = happening.component + "-" + host;
+            event.setEventTime(new MicroTime(MICROSECONDS.format(happening.at)));
+            event.setAction(action.name());
+            event.setRelated(action.related());
+            event.setReportingInstance(instance.substring(0, Math.min(instance.length(), INSTANCE_CHARS)));
+        }
         api.createAt(ApiResource.of(Event.class).pathIn(namespace), event);
         return ObjectKey.of(event);
     }

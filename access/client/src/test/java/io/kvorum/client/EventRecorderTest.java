@@ -4,6 +4,7 @@ import static io.kvorum.client.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fabric8.kubernetes.api.model.Event;
+import io.fabric8.kubernetes.api.model.EventSeries;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
@@ -24,6 +25,31 @@ class EventRecorderTest {
             .build();
 
     private final MemoryApi server = new MemoryApi(InstantSource.system());
+
+    @Test
+    void repeatedEventWithAnActionBecomesASeries() {
+        InstantSource clock = InstantSource.fixed(Instant.parse("2026-01-01T00:00:00Z"));
+        try (KubernetesClient client = Clients.inProcess(server, List.of());
+                EventRecorder events = new EventRecorder(new ObjectApi(client), "scheduler", "h1", clock)) {
+            for (int i = 0; i < 2; i++) {
+                events.record(WEB, EventRecorder.WARNING, "Failed", new EventRecorder.Action("Scheduling"), "no node");
+            }
+
+            eventually(() -> assertThat(
+                            client.v1().events().inNamespace("default").list().getItems())
+                    .singleElement()
+                    .satisfies(event -> {
+                        assertThat(event.getAction()).isEqualTo("Scheduling");
+                        assertThat(event.getReportingInstance()).isEqualTo("scheduler-h1");
+                        assertThat(event.getEventTime().getTime()).isEqualTo("2026-01-01T00:00:00.000000Z");
+                        assertThat(event.getCount()).isNull();
+                        assertThat(event.getSeries())
+                                .isNotNull()
+                                .extracting(EventSeries::getCount)
+                                .isEqualTo(2);
+                    }));
+        }
+    }
 
     @Test
     void anEventNamesTheComponentThatItIsFrom() {

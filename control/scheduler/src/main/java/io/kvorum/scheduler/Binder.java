@@ -124,7 +124,12 @@ final class Binder implements AutoCloseable {
         api.createAt(
                 "/api/v1/namespaces/" + key.namespace() + "/pods/" + key.name() + "/binding",
                 new Binding("v1", "Binding", metadata, target));
-        events.normal(request.pod, "Scheduled", "Successfully assigned " + key + " to " + request.node);
+        events.record(
+                request.pod,
+                EventRecorder.NORMAL,
+                "Scheduled",
+                new EventRecorder.Action("Binding"),
+                "Successfully assigned " + key + " to " + request.node);
     }
 
     private void failed(Request request, RuntimeException failure) {

@@ -133,6 +133,9 @@ final class ClaimBinding {
     }
 
     private static PersistentVolumeClaim selected(PersistentVolumeClaim claim, String node) {
+        if (VolumeMatch.hasVolume(claim)) {
+            return claim;
+        }
         Optional<String> before = VolumeAnnotations.of(claim, VolumeAnnotations.SELECTED_NODE);
         if (before.filter(other -> !other.equals(node)).isPresent()) {
             throw new Unbound("PVC \"%s\" gets its volume on node %s"

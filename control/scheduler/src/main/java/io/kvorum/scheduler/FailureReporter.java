@@ -38,9 +38,14 @@ final class FailureReporter implements AutoCloseable {
      *
      * @param victims the pods to delete from the nominated node
      */
-    record Report(Pod pod, String message, Optional<String> nominatedNode, List<Pod> victims) {
-        Report(Pod pod, String message) {
-            this(pod, message, Optional.empty(), List.of());
+    record Report(Pod pod, String reason, String message, Optional<String> nominatedNode, List<Pod> victims) {
+        static Report unschedulable(Pod pod, String message, Optional<String> nominatedNode, List<Pod> victims) {
+            return new Report(pod, "Unschedulable", message, nominatedNode, victims);
+        }
+
+        /** A node was found, but the binding failed. Autoscalers add no node for this reason. */
+        static Report error(Pod pod, String message) {
+            return new Report(pod, "SchedulerError", message, Optional.empty(), List.of());
         }
     }
 
@@ -98,7 +103,12 @@ final class FailureReporter implements AutoCloseable {
     private void writeAll() {
         for (Report report = next(); report != null; report = next()) {
             try {
-                events.warning(report.pod, "FailedScheduling", report.message);
+                events.record(
+                        report.pod,
+                        EventRecorder.WARNING,
+                        "FailedScheduling",
+                        new EventRecorder.Action("Scheduling"),
+                        report.message);
                 preempt(report);
                 markUnschedulable(report);
             } catch (RuntimeException e) { // the top of this thread: the pod is scheduled again
@@ -129,9 +139,11 @@ final class FailureReporter implements AutoCloseable {
                 .log("preempting pods of lower priority");
         for (Pod victim : report.victims) {
             if (!PodState.isDeleting(victim)) {
-                events.normal(
+                events.record(
                         victim,
+                        EventRecorder.NORMAL,
                         "Preempted",
+                        new EventRecorder.Action("Preempting", EventRecorder.reference(report.pod)),
                         "Preempted by pod " + report.pod.getMetadata().getUid() + " on node " + node);
                 String message = schedulerName + ": preempting to accommodate a higher priority pod";
                 new DisruptionTarget("PreemptionByScheduler", message).mark(api, victim, clock.instant());
@@ -156,7 +168,7 @@ final class FailureReporter implements AutoCloseable {
         condition.setType("PodScheduled");
         condition.setStatus("False");
         condition.setObservedGeneration(pod.getMetadata().getGeneration());
-        condition.setReason("Unschedulable");
+        condition.setReason(report.reason);
         condition.setMessage(report.message);
         condition.setLastTransitionTime(before.map(PodCondition::getLastTransitionTime)
                 .orElseGet(() -> clock.instant().truncatedTo(ChronoUnit.SECONDS).toString()));

@@ -14,7 +14,6 @@ import io.kvorum.scheduler.placement.Placement;
 import io.kvorum.scheduler.placement.Placer;
 import io.kvorum.scheduler.placement.Preemption;
 import io.kvorum.scheduler.placement.ResourceClaimFilters;
-import io.kvorum.scheduler.placement.VolumeFilters;
 import io.kvorum.scheduler.state.ClusterState;
 import io.kvorum.scheduler.state.PodInfo;
 import java.time.Duration;
@@ -188,9 +187,10 @@ public final class Scheduler implements AutoCloseable {
     }
 
     private void report(PodInfo pod, Placement.Blocked blocked) {
-        // For a missing or unbound volume claim, upstream appends these two words.
-        String suffix = VolumeFilters.obstacle(pod, state).isPresent() ? " not found" : remedies(pod);
-        failures.report(new FailureReporter.Report(pod.pod(), blocked.message() + suffix));
+        // Unless the obstacle is a ResourceClaim, upstream appends these two words.
+        String suffix = placer.obstacle(pod).isPresent() ? " not found" : remedies(pod);
+        failures.report(FailureReporter.Report.unschedulable(
+                pod.pod(), blocked.message() + suffix, Optional.empty(), List.of()));
         queue.park(pod, true, System.nanoTime());
     }
 
@@ -204,7 +204,7 @@ public final class Scheduler implements AutoCloseable {
         List<Pod> victims = preemption.map(Preemption::victims).orElse(List.of()).stream()
                 .map(PodInfo::pod)
                 .toList();
-        failures.report(new FailureReporter.Report(pod.pod(), message, nominated, victims));
+        failures.report(FailureReporter.Report.unschedulable(pod.pod(), message, nominated, victims));
         if (nowhere.reasons().containsKey(ResourceClaimFilters.ELSEWHERE)) {
             deallocate(pod.pod());
         }
@@ -248,7 +248,7 @@ public final class Scheduler implements AutoCloseable {
     private void retry(PodInfo pod, Optional<String> rejection) {
         if (rejection.isPresent()) {
             queue.postpone(pod, System.nanoTime());
-            failures.report(new FailureReporter.Report(pod.pod(), rejection.get()));
+            failures.report(FailureReporter.Report.error(pod.pod(), rejection.get()));
         } else {
             queue.put(pod);
         }

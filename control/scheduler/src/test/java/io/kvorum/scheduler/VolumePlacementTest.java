@@ -43,6 +43,45 @@ class VolumePlacementTest {
             "made", storageClass("made", "example.org/maker"));
 
     @Test
+    void podWaitsWhileItsClaimNamesAVolumeButIsPending() {
+        PersistentVolumeClaim pending = claim("data", "pv", "ReadWriteOnce")
+                .edit()
+                .withNewStatus()
+                .withPhase("Pending")
+                .endStatus()
+                .build();
+        assertThat(reason(using("data"), cluster(pending, ON_A, view(node("a", "4", "8Gi")))))
+                .isEqualTo("0/1 nodes are available: pod has unbound immediate PersistentVolumeClaims.");
+    }
+
+    @Test
+    void zoneLabelOfAVolumeExcludesTheNodesOfOtherZones() {
+        String zone = "topology.kubernetes.io/zone";
+        PersistentVolume volume = ON_A.edit()
+                .editMetadata()
+                .addToLabels(zone, "one__two")
+                .endMetadata()
+                .build();
+        PersistentVolumeClaim claim = claim("data", "pv", "ReadWriteOnce");
+        Node node = node("a", "4", "8Gi");
+        Node inside = node.edit()
+                .editMetadata()
+                .addToLabels(zone, "two")
+                .endMetadata()
+                .build();
+        Node outside = node.edit()
+                .editMetadata()
+                .addToLabels(zone, "three")
+                .endMetadata()
+                .build();
+
+        assertThat(choose(using("data"), cluster(claim, volume, view(node)))).isEqualTo(new Placement.On("a"));
+        assertThat(choose(using("data"), cluster(claim, volume, view(inside)))).isEqualTo(new Placement.On("a"));
+        assertThat(reason(using("data"), cluster(claim, volume, view(outside))))
+                .contains("1 node(s) had no available volume zone");
+    }
+
+    @Test
     void aPodGoesWhereItsVolumeIsHoweverFullThatNode() {
         ClusterState cluster = cluster(
                 claim("data", "pv", "ReadWriteOnce"),
@@ -104,8 +143,8 @@ class VolumePlacementTest {
         PersistentVolumeClaim alone = claim("data", "pv", "ReadWriteOncePod");
         ClusterState taken = cluster(alone, ON_A, view(node("a", "4", "8Gi"), using("data")));
         assertThat(reason(using("data"), taken))
-                .contains("1 node has pod using PersistentVolumeClaim with the same name and ReadWriteOncePod access"
-                        + " mode");
+                .contains(
+                        "1 node(s) unavailable due to PersistentVolumeClaim with ReadWriteOncePod access mode already in-use by another pod");
         assertThat(choose(using("data"), cluster(alone, ON_A, view(node("a", "4", "8Gi")))))
                 .isEqualTo(new Placement.On("a"));
     }

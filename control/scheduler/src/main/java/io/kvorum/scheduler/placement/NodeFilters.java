@@ -61,6 +61,20 @@ final class NodeFilters {
                 && reasonsAgainst(node).isEmpty();
     }
 
+    /** Returns true if each term requires two different node names. */
+    static boolean hasConflictingNames(@Nullable NodeSelector required) {
+        return required != null
+                && !required.getNodeSelectorTerms().isEmpty()
+                && required.getNodeSelectorTerms().stream()
+                        .allMatch(term -> term.getMatchFields().size() > 1
+                                && term.getMatchFields().stream()
+                                                .filter(field -> "In".equals(field.getOperator()))
+                                                .map(NodeSelectorRequirement::getValues)
+                                                .distinct()
+                                                .count()
+                                        > 1);
+    }
+
     /** Returns true if each required term names other nodes, as the term of a DaemonSet's pod does. */
     private static boolean namesOtherNodes(NodeSelector required, NodeInfo node) {
         for (NodeSelectorTerm term : required.getNodeSelectorTerms()) {

@@ -44,7 +44,7 @@ public final class Placer {
             return new Placement.Nowhere(0, Map.of(), VolumeFilters.whereabouts(pod, cluster));
         }
         boolean hasDevices = !pod.pod().getSpec().getResourceClaims().isEmpty();
-        Optional<String> obstacle = VolumeFilters.obstacle(pod, cluster);
+        Optional<String> obstacle = obstacle(pod);
         if (obstacle.isEmpty() && hasDevices) {
             obstacle = ResourceClaimFilters.obstacle(pod, cluster);
         }
@@ -66,6 +66,13 @@ public final class Placer {
         return new Placement.On(
                 winner.name(),
                 hasDevices ? ResourceClaimFilters.allocate(pod, winner, cluster).orElseThrow() : Map.of());
+    }
+
+    /** Returns upstream's message for a node affinity or a PersistentVolumeClaim that excludes all nodes. */
+    public Optional<String> obstacle(PodInfo pod) {
+        return NodeFilters.hasConflictingNames(pod.requiredNodes())
+                ? Optional.of("pod affinity terms conflict")
+                : VolumeFilters.obstacle(pod, cluster);
     }
 
     /** Tests only the few nodes that the pod or its volumes are tied to, if that is the case. */

@@ -8,6 +8,7 @@ import io.fabric8.kubernetes.api.model.Volume;
 import io.kvorum.client.NodeSelectors;
 import io.kvorum.client.ObjectKey;
 import io.kvorum.client.PodClaims;
+import io.kvorum.client.VolumeAnnotations;
 import io.kvorum.client.VolumeMatch;
 import io.kvorum.scheduler.state.ClusterState;
 import io.kvorum.scheduler.state.NetworkDisks;
@@ -25,19 +26,20 @@ import java.util.Optional;
 import java.util.Set;
 
 /** Checks that a pod's claims are ready and that a node can reach, mount and attach its volumes. Pure functions of the cluster state. */
-public final class VolumeFilters {
+final class VolumeFilters {
     static final String CLAIM_IN_USE =
-            "node has pod using PersistentVolumeClaim with the same name and ReadWriteOncePod access mode";
+            "node(s) unavailable due to PersistentVolumeClaim with ReadWriteOncePod access mode already in-use by another pod";
     static final String DISK_IN_USE = "node(s) must not mount a disk that a pod on another node still has";
     static final String LIMIT_EXCEEDED = "node(s) exceed max volume count";
 
     private static final List<String> UNREACHABLE = List.of("node(s) didn't match PersistentVolume's node affinity");
+    private static final Optional<String> UNBOUND = Optional.of("pod has unbound immediate PersistentVolumeClaims");
     private static final int NODES_NAMED = 5;
 
     private VolumeFilters() {}
 
     /** Returns upstream's message for a claim that keeps the pod from all nodes. */
-    public static Optional<String> obstacle(PodInfo pod, ClusterState cluster) {
+    static Optional<String> obstacle(PodInfo pod, ClusterState cluster) {
         if (pod.claims().isEmpty()) {
             return Optional.empty();
         }
@@ -56,10 +58,13 @@ public final class VolumeFilters {
     /** The claim of an earlier pod with the same name does not belong to this one. */
     private static Optional<String> obstacleToEphemeral(Pod pod, ObjectKey key, Volumes volumes) {
         PersistentVolumeClaim claim = volumes.claim(key);
-        return claim != null && PodClaims.isUsedBy(pod, claim)
+        if (claim == null) {
+            return Optional.of("waiting for ephemeral volume controller to create the persistentvolumeclaim \""
+                    + key.name() + "\"");
+        }
+        return PodClaims.isUsedBy(pod, claim)
                 ? obstacle(key, volumes)
-                : Optional.of("waiting for ephemeral volume controller to create the persistentvolumeclaim \""
-                        + key.name() + "\"");
+                : Optional.of("PVC %s was not created for pod %s (pod is not owner)".formatted(key, ObjectKey.of(pod)));
     }
 
     private static Optional<String> obstacle(ObjectKey key, Volumes volumes) {
@@ -70,15 +75,23 @@ public final class VolumeFilters {
         if (claim.getMetadata().getDeletionTimestamp() != null) {
             return about(key, "is being deleted");
         }
+        if (VolumeMatch.hasVolume(claim) && isPending(claim)) {
+            return UNBOUND;
+        }
         if (VolumeMatch.hasVolume(claim) && volumes.namedBy(claim) == null) {
             return about(
                     key,
                     "bound to non-existent persistentvolume \""
                             + claim.getSpec().getVolumeName() + "\"");
         }
-        return volumes.boundTo(claim) != null || volumes.awaited(claim) != null
-                ? Optional.empty()
-                : Optional.of("pod has unbound immediate PersistentVolumeClaims");
+        return volumes.boundTo(claim) != null || volumes.awaited(claim) != null ? Optional.empty() : UNBOUND;
+    }
+
+    /** A claim may name a volume that does not exist yet or does not match it. */
+    private static boolean isPending(PersistentVolumeClaim claim) {
+        return claim.getStatus() != null
+                && "Pending".equals(claim.getStatus().getPhase())
+                && VolumeAnnotations.of(claim, VolumeAnnotations.BIND_COMPLETED).isEmpty();
     }
 
     private static Optional<String> about(ObjectKey claim, String problem) {
@@ -103,6 +116,7 @@ public final class VolumeFilters {
             VolumeMatch.requiredNodes(volume)
                     .ifPresent(required ->
                             filters.add(node -> NodeTerms.matches(required, node) ? List.of() : UNREACHABLE));
+            VolumeZones.addTo(filters, volume);
             disks.addAll(NetworkDisks.of(volume));
         }
         WaitingClaims.addTo(filters, claims, volumes);

@@ -45,10 +45,13 @@ public final class FreeVolumes {
             boolean isBlockDevice,
             List<String> accessModes,
             @Nullable LabelSelector selector,
+            String attributesClass,
             int limit) {
         /** Checks the conditions of {@link VolumeMatch#best} other than class and size, which it would parse again each time. */
         boolean accepts(PersistentVolume volume) {
             return VolumeMatch.isBlockDevice(volume) == isBlockDevice
+                    && attributesClass.equals(
+                            Objects.requireNonNullElse(volume.getSpec().getVolumeAttributesClassName(), ""))
                     && volume.getSpec().getAccessModes().containsAll(accessModes)
                     && (selector == null
                             || LabelSelectors.matches(
@@ -125,6 +128,7 @@ public final class FreeVolumes {
                 "Block".equals(spec.getVolumeMode()),
                 spec.getAccessModes(),
                 spec.getSelector(),
+                Objects.requireNonNullElse(spec.getVolumeAttributesClassName(), ""),
                 limit);
         return bounded(needs).computeIfAbsent(criteria, Need::new);
     }

@@ -55,6 +55,9 @@ public record PodSelector(List<Namespaces> namespaces, Set<Requirement> requirem
     public static PodSelector of(TopologySpreadConstraint constraint, PodInfo owner) {
         Set<Requirement> requirements = requirements(constraint.getLabelSelector());
         addOwnLabels(constraint.getMatchLabelKeys(), IN, owner, requirements);
+        if (requirements.isEmpty()) {
+            requirements.add(NOTHING); // unlike in an affinity term, an empty selector counts no pods
+        }
         return new PodSelector(List.of(new Namespaces(Set.of(owner.namespace()), null)), requirements, false);
     }
 
