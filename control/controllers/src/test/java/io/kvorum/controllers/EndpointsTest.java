@@ -6,17 +6,26 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fabric8.kubernetes.api.model.Endpoints;
 import io.fabric8.kubernetes.api.model.IntOrString;
+import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.ServiceBuilder;
 import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSlice;
 import io.kvorum.client.ObjectApi;
+import io.kvorum.client.ObjectKey;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 class EndpointsTest {
+    @AutoClose("shutdownNow")
+    private final ScheduledExecutorService heartbeats = Executors.newSingleThreadScheduledExecutor();
+
     @AutoClose
     private final TestCluster cluster = new TestCluster();
 
@@ -24,6 +33,8 @@ class EndpointsTest {
 
     @Test
     void aServiceKnowsItsReadyPodsByTheirNamedPorts() {
+        cluster.readyNode(PretendNode.NAME); // slices leave out the pods of a node that does not exist
+        var _ = heartbeats.scheduleWithFixedDelay(this::heartbeat, 0, 100, TimeUnit.MILLISECONDS);
         api.create(service("web"));
         api.create(cluster.deployment("web", 2, "image:1"));
         eventually(() -> {
@@ -56,6 +67,14 @@ class EndpointsTest {
             assertThat(slices()).isEmpty();
             assertThat(api.find(Endpoints.class, key("web"))).isEmpty();
         });
+    }
+
+    private void heartbeat() {
+        api.mergePatchStatus(
+                Node.class,
+                ObjectKey.ofCluster(PretendNode.NAME),
+                "{\"status\":{\"conditions\":[{\"type\":\"Ready\",\"status\":\"True\",\"lastHeartbeatTime\":\"%s\"}]}}"
+                        .formatted(Instant.now()));
     }
 
     private static Service service(String name) {

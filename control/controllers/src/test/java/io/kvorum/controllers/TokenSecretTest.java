@@ -31,6 +31,9 @@ class TokenSecretTest {
                     .withNamespace("default")
                     .withName("ci")
                     .endMetadata()
+                    .addNewSecret()
+                    .withName("old-token")
+                    .endSecret()
                     .build());
             eventually(() -> assertThat(api.find(Secret.class, key("ci-token"))
                             .orElseThrow()
@@ -38,6 +41,19 @@ class TokenSecretTest {
                     .containsEntry("token", base64("ci by ci-token"))
                     .containsEntry("ca.crt", base64(TestCluster.AUTHORITY))
                     .containsEntry("namespace", base64("default")));
+            Secret old = api.create(new SecretBuilder()
+                    .withNewMetadata()
+                    .withNamespace("default")
+                    .withName("old-token")
+                    .addToAnnotations("kubernetes.io/service-account.name", "ci")
+                    .endMetadata()
+                    .withType("kubernetes.io/service-account-token")
+                    .build());
+            api.delete(old, ObjectApi.Dependents.BACKGROUND);
+            eventually(() -> assertThat(api.find(ServiceAccount.class, key("ci"))
+                            .orElseThrow()
+                            .getSecrets())
+                    .isEmpty());
             api.delete(account, ObjectApi.Dependents.BACKGROUND);
             eventually(() -> assertThat(api.find(Secret.class, key("ci-token"))).isEmpty());
         }

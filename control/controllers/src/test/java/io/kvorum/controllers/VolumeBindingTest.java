@@ -34,6 +34,38 @@ class VolumeBindingTest {
     private final ObjectApi api = cluster.api;
 
     @Test
+    void claimSkipsVolumesWithMoreModesAnotherAttributesClassOrATooSmallReservation() {
+        api.create(volume("shared", "2Gi", "", null)
+                .edit()
+                .editSpec()
+                .addToAccessModes("ReadWriteMany")
+                .endSpec()
+                .build());
+        api.create(volume("gold", "2Gi", "", null)
+                .edit()
+                .editSpec()
+                .withVolumeAttributesClassName("gold")
+                .endSpec()
+                .build());
+        api.create(volume("reserved", "1Gi", "", null)
+                .edit()
+                .editSpec()
+                .withNewClaimRef()
+                .withNamespace("default")
+                .withName("data")
+                .endClaimRef()
+                .endSpec()
+                .build());
+        api.create(volume("right", "9Gi", "", null));
+        eventually(() -> assertThat(volume("right").getMetadata().getFinalizers())
+                .containsExactly("kubernetes.io/pv-protection"));
+
+        api.create(claim("data", "2Gi", ""));
+
+        eventually(() -> assertThat(claim("data").getSpec().getVolumeName()).isEqualTo("right"));
+    }
+
+    @Test
     void aClaimGetsTheSmallestVolumeThatHasAllItAsksFor() {
         api.create(volume("large", "10Gi", "fast", null));
         api.create(volume("small", "1Gi", "fast", null));
@@ -69,6 +101,8 @@ class VolumeBindingTest {
         select("data", "b");
 
         eventually(() -> assertThat(claim("data").getSpec().getVolumeName()).isEqualTo("on-b"));
+        assertThat(VolumeAnnotations.of(claim("data"), VolumeAnnotations.SELECTED_NODE))
+                .isEmpty();
     }
 
     @Test
@@ -211,6 +245,7 @@ class VolumeBindingTest {
         eventually(() -> assertThat(claim("data").getStatus().getPhase()).isEqualTo("Bound"));
 
         api.delete(volume, ObjectApi.Dependents.BACKGROUND);
+        api.mergePatch(PersistentVolume.class, ObjectKey.of(volume), "{\"metadata\":{\"finalizers\":null}}");
 
         eventually(() -> assertThat(claim("data").getStatus().getPhase()).isEqualTo("Lost"));
     }

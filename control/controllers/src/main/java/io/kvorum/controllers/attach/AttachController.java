@@ -173,8 +173,8 @@ public final class AttachController extends KeyedController {
         if (VolumeMatch.isForOneNode(volume) && isElsewhere(name, node)) {
             warn(
                     users,
-                    "Multi-Attach error for volume \"%s\" Volume is already exclusively attached to one node and can't be attached to another"
-                            .formatted(name));
+                    "Multi-Attach error for volume \"%s\" Volume is already %s"
+                            .formatted(name, otherUse(volume, node)));
             return Result.again(LOOK);
         }
         CSIPersistentVolumeSource source = volume.getSpec().getCsi();
@@ -192,6 +192,20 @@ public final class AttachController extends KeyedController {
                         .endSpec()
                         .build());
         return Result.done();
+    }
+
+    private String otherUse(PersistentVolume volume, String node) {
+        List<String> pods = Stream.ofNullable(volume.getSpec().getClaimRef())
+                .flatMap(claim -> context.pods().naming(new ObjectKey(claim.getNamespace(), claim.getName())).stream())
+                .filter(pod -> PodState.isScheduled(pod)
+                        && !PodState.isFinished(pod)
+                        && !node.equals(pod.getSpec().getNodeName()))
+                .map(pod -> pod.getMetadata().getName())
+                .sorted()
+                .toList();
+        return pods.isEmpty()
+                ? "exclusively attached to one node and can't be attached to another"
+                : "used by pod(s) " + String.join(", ", pods);
     }
 
     /** The informer may be late, and a file system that two nodes write is lost: the server itself is asked. */

@@ -41,11 +41,14 @@ public final class CertificateApprovingController extends KeyedController {
     }
 
     private boolean isAllowed(CertificateSigningRequestSpec request) {
-        if (!(signers.examine(request) instanceof Verdict.Acceptable(String commonName))) {
-            return false;
-        }
-        boolean isOwn = commonName.equals(request.getUsername());
-        return (isOwn && hasRight(request, "selfnodeclient")) || hasRight(request, "nodeclient");
+        return isRenewal(request)
+                || (signers.examine(request) instanceof Verdict.Acceptable && hasRight(request, "nodeclient"));
+    }
+
+    private boolean isRenewal(CertificateSigningRequestSpec request) {
+        return signers.examine(request) instanceof Verdict.Acceptable(String commonName)
+                && commonName.equals(request.getUsername())
+                && hasRight(request, "selfnodeclient");
     }
 
     /** @param subresource of CertificateSigningRequests; nothing stands behind it but this right */
@@ -87,7 +90,8 @@ public final class CertificateApprovingController extends KeyedController {
                                 request,
                                 Conditions.APPROVED,
                                 "AutoApproved",
-                                "the requester has the right to certificates of nodes",
+                                "Auto approving %skubelet client certificate after SubjectAccessReview."
+                                        .formatted(isRenewal(request.getSpec()) ? "self " : ""),
                                 context.clock().instant()));
     }
 }

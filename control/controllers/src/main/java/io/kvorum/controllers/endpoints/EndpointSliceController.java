@@ -11,12 +11,14 @@ import io.kvorum.client.ObjectKey;
 import io.kvorum.client.Result;
 import io.kvorum.controllers.ControllerContext;
 import io.kvorum.controllers.KeyedController;
+import io.kvorum.controllers.SelectorIndex;
 import io.kvorum.controllers.Values;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 
 /** Keeps the EndpointSlices of Services with a selector. Reads Services, pods, nodes; writes the slices it manages. */
 public final class EndpointSliceController extends KeyedController {
@@ -27,6 +29,7 @@ public final class EndpointSliceController extends KeyedController {
 
     private final Informer<Node> nodes;
     private final Informer<EndpointSlice> slices;
+    private final TriggerTimes triggers = new TriggerTimes();
 
     /** Slices just created, by service, until the informer shows them: else a late copy would make a second one. */
     private final Set<String> unseen = ConcurrentHashMap.newKeySet();
@@ -40,8 +43,15 @@ public final class EndpointSliceController extends KeyedController {
         this.slices = context.informers().of(EndpointSlice.class);
         slices.addIndex(BY_SERVICE, EndpointSliceController::serviceOf);
 
-        ServicePods.follow(
-                context.informers().of(Pod.class), followSelectors(services, ServicePods::selector), this::enqueue);
+        SelectorIndex selectors = followSelectors(services, ServicePods::selector);
+        ServicePods.follow(context.informers().of(Pod.class), selectors, this::enqueue);
+        nodes.onChange((before, after) -> {
+            if (after != null && (before == null || !zoneOf(before).equals(zoneOf(after)))) {
+                context.pods()
+                        .onNode(after.getMetadata().getName())
+                        .forEach(pod -> selectors.selecting(pod).forEach(this::enqueue));
+            }
+        });
         slices.onChange((before, after) -> {
             EndpointSlice slice = newest(before, after);
             serviceOf(slice).forEach(key -> {
@@ -64,6 +74,7 @@ public final class EndpointSliceController extends KeyedController {
     protected Result reconcile(ObjectKey key) {
         Optional<Service> found = services.find(key);
         if (found.isEmpty() || found.get().getMetadata().getDeletionTimestamp() != null) {
+            triggers.forget(key);
             return Result.done(); // garbage collection takes the slices with their owner
         }
         Service service = found.get();
@@ -79,8 +90,12 @@ public final class EndpointSliceController extends KeyedController {
         }
         List<Pod> backends = paced(key, ServicePods.of(service, context.pods())).stream()
                 .filter(Backend::counts)
+                .filter(pod -> Values.isTrue(service.getSpec().getPublishNotReadyAddresses()) || hasNode(pod))
                 .toList();
         Slices.Changes changes = Slices.fit(service, backends, present, this::zoneOf);
+        Optional<String> trigger = triggers.next(service, backends);
+        Stream.concat(changes.create().stream(), changes.update().stream())
+                .forEach(slice -> TriggerTimes.annotate(slice.getMetadata(), trigger));
         try {
             write(key, changes);
         } catch (KubernetesClientException e) {
@@ -111,7 +126,16 @@ public final class EndpointSliceController extends KeyedController {
     }
 
     private Optional<String> zoneOf(String node) {
-        return nodes.find(ObjectKey.ofCluster(node))
-                .map(found -> Values.or(found.getMetadata().getLabels()).get("topology.kubernetes.io/zone"));
+        return nodes.find(ObjectKey.ofCluster(node)).flatMap(EndpointSliceController::zoneOf);
+    }
+
+    private static Optional<String> zoneOf(Node node) {
+        return Optional.ofNullable(Values.or(node.getMetadata().getLabels()).get("topology.kubernetes.io/zone"));
+    }
+
+    /** The pods of a deleted node still look ready until they are garbage collected. */
+    private boolean hasNode(Pod pod) {
+        return nodes.find(ObjectKey.ofCluster(Values.or(pod.getSpec().getNodeName(), "")))
+                .isPresent();
     }
 }

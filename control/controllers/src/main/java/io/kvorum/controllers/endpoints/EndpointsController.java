@@ -38,6 +38,7 @@ public final class EndpointsController extends KeyedController {
     private final Informer<Service> services;
 
     private final OwnWrites<Endpoints> latest;
+    private final TriggerTimes triggers = new TriggerTimes();
     /** UIDs of the Endpoints that existed when their Service was deleted, until they are deleted too. */
     private final Map<ObjectKey, String> ofDeletedServices = new ConcurrentHashMap<>();
 
@@ -81,6 +82,7 @@ public final class EndpointsController extends KeyedController {
         }
         ofDeletedServices.remove(key, deleted);
         if (found.isEmpty()) {
+            triggers.forget(key);
             return Result.done();
         }
         Service service = found.get();
@@ -95,8 +97,9 @@ public final class EndpointsController extends KeyedController {
         boolean isSame = present.isPresent()
                 && present.get().getSubsets().equals(subsets)
                 && Values.or(present.get().getMetadata().getLabels()).equals(labels);
+        Optional<String> trigger = triggers.next(service, backends);
         if (!isSame) {
-            write(service, present, subsets, labels);
+            write(service, present, subsets, labels, trigger);
         }
         return Result.done();
     }
@@ -107,12 +110,16 @@ public final class EndpointsController extends KeyedController {
     }
 
     private void write(
-            Service service, Optional<Endpoints> present, List<EndpointSubset> subsets, Map<String, String> labels) {
+            Service service,
+            Optional<Endpoints> present,
+            List<EndpointSubset> subsets,
+            Map<String, String> labels,
+            Optional<String> trigger) {
         ObjectMeta metadata = Metadata.copy(present.map(Endpoints::getMetadata).orElse(null));
         metadata.setNamespace(service.getMetadata().getNamespace());
         metadata.setName(service.getMetadata().getName());
         metadata.setLabels(labels);
-        metadata.getAnnotations().put("endpoints.kubernetes.io/last-change-trigger-time", Values.now(context.clock()));
+        TriggerTimes.annotate(metadata, trigger);
         Endpoints wanted = new Endpoints();
         wanted.setMetadata(metadata);
         wanted.setSubsets(subsets);

@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** The EndpointSlices that say the same as Endpoints: one per address family and set of ports. Pure functions. */
 final class MirroredSlices {
@@ -28,27 +29,33 @@ final class MirroredSlices {
     private MirroredSlices() {}
 
     static List<EndpointSlice> of(Endpoints endpoints) {
-        Map<Group, List<Endpoint>> groups = new LinkedHashMap<>();
+        Map<Group, Map<String, Endpoint>> groups = new LinkedHashMap<>();
         for (EndpointSubset subset : endpoints.getSubsets()) {
             List<EndpointPort> ports = ports(subset);
             subset.getAddresses().forEach(address -> add(groups, ports, address, true));
             subset.getNotReadyAddresses().forEach(address -> add(groups, ports, address, false));
         }
         List<EndpointSlice> slices = new ArrayList<>();
-        groups.forEach((group, content) -> slices.add(slice(endpoints, group, content)));
+        groups.forEach((group, content) -> slices.add(slice(endpoints, group, List.copyOf(content.values()))));
         return slices;
     }
 
     /** How many addresses are too many. */
     static int leftOut(Endpoints endpoints, List<EndpointSlice> mirrored) {
-        int all = endpoints.getSubsets().stream()
-                .mapToInt(subset -> subset.getAddresses().size()
-                        + subset.getNotReadyAddresses().size())
-                .sum();
+        int all = (int) endpoints.getSubsets().stream()
+                .flatMap(subset -> Stream.concat(subset.getAddresses().stream(), subset.getNotReadyAddresses().stream())
+                        .map(address -> List.of(identity(address), subset.getPorts())))
+                .distinct()
+                .count();
         return all
                 - mirrored.stream()
                         .mapToInt(slice -> slice.getEndpoints().size())
                         .sum();
+    }
+
+    /** Pods on the host network share an address and differ in their reference. */
+    private static String identity(EndpointAddress address) {
+        return address.getIp() + " " + address.getHostname() + " " + address.getTargetRef();
     }
 
     private static List<EndpointPort> ports(EndpointSubset subset) {
@@ -63,21 +70,26 @@ final class MirroredSlices {
     }
 
     private static void add(
-            Map<Group, List<Endpoint>> groups, List<EndpointPort> ports, EndpointAddress address, boolean isReady) {
+            Map<Group, Map<String, Endpoint>> groups,
+            List<EndpointPort> ports,
+            EndpointAddress address,
+            boolean isReady) {
         String family = address.getIp().contains(":") ? "IPv6" : "IPv4";
-        List<Endpoint> group = groups.computeIfAbsent(new Group(family, ports), fresh -> new ArrayList<>());
+        Map<String, Endpoint> group = groups.computeIfAbsent(new Group(family, ports), _ -> new LinkedHashMap<>());
         if (group.size() < MOST) {
-            group.add(new EndpointBuilder()
-                    .withAddresses(IpNetwork.address(address.getIp())
-                            .map(IpNetwork::addressText)
-                            .orElse(address.getIp()))
-                    .withNewConditions()
-                    .withReady(isReady)
-                    .endConditions()
-                    .withHostname(address.getHostname())
-                    .withNodeName(address.getNodeName())
-                    .withTargetRef(address.getTargetRef())
-                    .build());
+            group.putIfAbsent(
+                    identity(address),
+                    new EndpointBuilder()
+                            .withAddresses(IpNetwork.address(address.getIp())
+                                    .map(IpNetwork::addressText)
+                                    .orElse(address.getIp()))
+                            .withNewConditions()
+                            .withReady(isReady)
+                            .endConditions()
+                            .withHostname(address.getHostname())
+                            .withNodeName(address.getNodeName())
+                            .withTargetRef(address.getTargetRef())
+                            .build());
         }
     }
 
@@ -85,10 +97,16 @@ final class MirroredSlices {
     private static EndpointSlice slice(Endpoints endpoints, Group group, List<Endpoint> content) {
         String name = endpoints.getMetadata().getName();
         String suffix = Integer.toHexString(group.toString().hashCode());
+        Map<String, String> annotations =
+                new LinkedHashMap<>(Values.or(endpoints.getMetadata().getAnnotations()));
+        annotations.remove(TriggerTimes.ANNOTATION);
+        annotations.remove("kubectl.kubernetes.io/last-applied-configuration");
         return new EndpointSliceBuilder()
                 .withNewMetadata()
                 .withNamespace(endpoints.getMetadata().getNamespace())
                 .withName(name + "-" + suffix)
+                .withGenerateName(name + "-")
+                .withAnnotations(annotations)
                 .withLabels(
                         new LinkedHashMap<>(Values.or(endpoints.getMetadata().getLabels())))
                 .addToLabels(Slices.SERVICE, name)
@@ -103,6 +121,8 @@ final class MirroredSlices {
 
     static boolean isSame(EndpointSlice one, EndpointSlice other) {
         return one.getEndpoints().equals(other.getEndpoints())
+                && Values.or(one.getMetadata().getAnnotations())
+                        .equals(Values.or(other.getMetadata().getAnnotations()))
                 && Values.or(one.getMetadata().getLabels())
                         .equals(Values.or(other.getMetadata().getLabels()));
     }

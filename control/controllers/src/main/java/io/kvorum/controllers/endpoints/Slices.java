@@ -17,6 +17,7 @@ import io.kvorum.controllers.Owners;
 import io.kvorum.controllers.Values;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -52,7 +53,25 @@ final class Slices {
             place(service, group, endpoints, mine, changes);
         });
         changes.delete.addAll(unused);
+        reuse(changes);
         return changes;
+    }
+
+    /** Turns a creation and a deletion into one update, so that proxies see one change when the ports change. */
+    private static void reuse(Changes changes) {
+        for (Iterator<EndpointSlice> created = changes.create.iterator(); created.hasNext(); ) {
+            EndpointSlice fresh = created.next();
+            changes.delete.stream()
+                    .filter(old -> fresh.getAddressType().equals(old.getAddressType()))
+                    .findFirst()
+                    .ifPresent(old -> {
+                        fresh.getMetadata().setName(old.getMetadata().getName());
+                        fresh.getMetadata().setResourceVersion(old.getMetadata().getResourceVersion());
+                        changes.delete.remove(old);
+                        changes.update.add(fresh);
+                        created.remove();
+                    });
+        }
     }
 
     private static Map<Group, List<Endpoint>> group(

@@ -14,8 +14,8 @@ import java.util.Collection;
 import java.util.Optional;
 
 /**
- * Takes the finalizer {@code kubernetes.io/pvc-protection} off a deleted claim once no pod on a node uses it. Reads claims
- * and pods; writes claims.
+ * Keeps the finalizer {@code kubernetes.io/pvc-protection} on a claim until it is deleted and no pod on a node uses it. Reads
+ * claims and pods; writes claims.
  */
 public final class ClaimProtectionController extends KeyedController {
     private static final String FINALIZER = "kubernetes.io/pvc-protection";
@@ -38,6 +38,10 @@ public final class ClaimProtectionController extends KeyedController {
 
     @Override
     protected Result reconcile(ObjectKey key) {
+        claims.find(key)
+                .filter(found ->
+                        found.getMetadata().getDeletionTimestamp() == null && !Finalizers.has(found, FINALIZER))
+                .ifPresent(found -> Finalizers.add(context.api(), found, FINALIZER));
         Optional<PersistentVolumeClaim> claim = claims.find(key).filter(found -> Finalizers.isHeldBy(found, FINALIZER));
         if (claim.isPresent() && !isUsed(claim.get(), context.pods().naming(key)) && !isUsed(claim.get(), live(key))) {
             Finalizers.remove(context.api(), claim.get(), FINALIZER);

@@ -6,6 +6,7 @@ import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.kvorum.client.Informer;
 import io.kvorum.client.ObjectKey;
 import io.kvorum.client.Result;
+import io.kvorum.client.VolumeAnnotations;
 import io.kvorum.controllers.ControllerContext;
 import io.kvorum.controllers.Finalizers;
 import io.kvorum.controllers.KeyedController;
@@ -13,8 +14,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Takes the finalizer {@code kubernetes.io/pv-protection} off a deleted volume once no claim is bound to it; what the
- * volume holds stays untouched. Reads volumes and claims; writes volumes.
+ * Keeps the finalizer {@code kubernetes.io/pv-protection} on a volume until it is deleted and no claim is bound to it. The
+ * data is not touched. Reads volumes and claims; writes volumes.
  */
 public final class VolumeProtectionController extends KeyedController {
     private static final String FINALIZER = "kubernetes.io/pv-protection";
@@ -43,6 +44,10 @@ public final class VolumeProtectionController extends KeyedController {
     @Override
     protected Result reconcile(ObjectKey key) {
         volumes.find(key)
+                .filter(found ->
+                        found.getMetadata().getDeletionTimestamp() == null && !Finalizers.has(found, FINALIZER))
+                .ifPresent(found -> Finalizers.add(context.api(), found, FINALIZER));
+        volumes.find(key)
                 .filter(volume -> Finalizers.isHeldBy(volume, FINALIZER) && !isBound(volume))
                 .ifPresent(volume -> Finalizers.remove(context.api(), volume, FINALIZER));
         return Result.done();
@@ -59,6 +64,9 @@ public final class VolumeProtectionController extends KeyedController {
                         || holder.get().getUid().equals(claim.getMetadata().getUid()))
                 .isPresent();
         String name = volume.getMetadata().getName();
-        return isHeld || !claims.byIndex(BY_VOLUME, name).isEmpty();
+        return isHeld
+                || claims.byIndex(BY_VOLUME, name).stream()
+                        .anyMatch(claim -> VolumeAnnotations.of(claim, VolumeAnnotations.BIND_COMPLETED)
+                                .isPresent());
     }
 }

@@ -3,6 +3,7 @@ package io.kvorum.controllers.serviceaccount;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.api.model.SecretBuilder;
 import io.fabric8.kubernetes.api.model.ServiceAccount;
+import io.fabric8.kubernetes.api.model.ServiceAccountBuilder;
 import io.fabric8.kubernetes.api.model.authentication.TokenRequest;
 import io.fabric8.kubernetes.api.model.authentication.TokenRequestBuilder;
 import io.kvorum.client.ApiResource;
@@ -23,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -31,7 +33,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Fills Secrets of type {@code kubernetes.io/service-account-token}, and deletes them with their ServiceAccount. The token is
  * one that the API issues, bound to the Secret, so that no controller holds the signing key. Reads ServiceAccounts and such
- * Secrets; writes the Secrets.
+ * Secrets; writes the Secrets, and removes a deleted one from its ServiceAccount's list.
  */
 public final class TokenSecretController extends KeyedController {
     private static final Logger LOG = LoggerFactory.getLogger(TokenSecretController.class);
@@ -46,6 +48,9 @@ public final class TokenSecretController extends KeyedController {
     private final String authorityPem;
     private final Informer<Secret> secrets;
     private final MetadataWatch accounts;
+    /** By the key of a deleted Secret, until it is reconciled. */
+    private final Map<ObjectKey, ObjectKey> accountsOfDeleted = new ConcurrentHashMap<>();
+
     private volatile @Nullable Thread firstList;
 
     public TokenSecretController(ControllerContext context, String authorityPem) {
@@ -54,7 +59,13 @@ public final class TokenSecretController extends KeyedController {
         this.authorityPem = authorityPem;
         this.secrets = context.informers().of(Secret.class, Scope.field("type", TYPE));
         secrets.addIndex(BY_ACCOUNT, TokenSecretController::accountReferences);
-        follow(secrets);
+        secrets.onChange((before, after) -> {
+            ObjectKey key = ObjectKey.of(newest(before, after));
+            if (after == null && before != null) {
+                accountOf(before).ifPresent(account -> accountsOfDeleted.put(key, account));
+            }
+            enqueue(key);
+        });
         this.accounts =
                 new MetadataWatch(context.api().client(), ApiResource.of(ServiceAccount.class), new AccountListener());
     }
@@ -119,6 +130,7 @@ public final class TokenSecretController extends KeyedController {
 
     @Override
     protected Result reconcile(ObjectKey key) {
+        removeReference(key);
         Optional<Secret> found = secrets.find(key)
                 .flatMap(_ -> context.api().find(Secret.class, key))
                 .filter(secret ->
@@ -139,6 +151,25 @@ public final class TokenSecretController extends KeyedController {
             context.api().delete(secret, ObjectApi.Dependents.BACKGROUND);
         }
         return Result.done();
+    }
+
+    private void removeReference(ObjectKey secret) {
+        ObjectKey account = accountsOfDeleted.get(secret);
+        if (account == null) {
+            return;
+        }
+        if (secrets.find(secret).isEmpty()) {
+            context.api()
+                    .change(
+                            ServiceAccount.class,
+                            account,
+                            live -> new ServiceAccountBuilder(live)
+                                    .withSecrets(live.getSecrets().stream()
+                                            .filter(each -> !secret.name().equals(each.getName()))
+                                            .toList())
+                                    .build());
+        }
+        accountsOfDeleted.remove(secret, account);
     }
 
     private void fill(Secret secret, ServiceAccount account) {

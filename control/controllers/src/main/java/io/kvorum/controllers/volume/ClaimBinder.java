@@ -11,6 +11,7 @@ import io.kvorum.client.EventRecorder;
 import io.kvorum.client.Informer;
 import io.kvorum.client.ObjectApi;
 import io.kvorum.client.ObjectKey;
+import io.kvorum.client.PodState;
 import io.kvorum.client.Result;
 import io.kvorum.client.VolumeAnnotations;
 import io.kvorum.client.VolumeMatch;
@@ -118,7 +119,9 @@ public final class ClaimBinder extends KeyedController {
             }
             return Result.done();
         }
-        Optional<String> mismatch = wasBound ? Optional.empty() : VolumeMatch.mismatch(volume.get(), claim);
+        Optional<String> mismatch = wasBound || volume.get().getSpec().getClaimRef() != null
+                ? Optional.empty()
+                : VolumeChoice.mismatch(volume.get(), claim);
         if (mismatch.isPresent()) {
             events().warning(
                             claim,
@@ -136,7 +139,8 @@ public final class ClaimBinder extends KeyedController {
         Optional<PersistentVolume> reserved = volumes
                 .byIndex(BY_PARTNER, ObjectKey.of(claim).toString())
                 .stream()
-                .filter(volume -> VolumeMatch.isFor(volume, claim))
+                .filter(volume -> isHeldBy(volume, claim)
+                        || (VolumeMatch.isFor(volume, claim) && VolumeChoice.fits(volume, claim)))
                 .findFirst();
         if (reserved.isPresent()) {
             return bind(reserved.get(), claim);
@@ -145,15 +149,34 @@ public final class ClaimBinder extends KeyedController {
         Optional<String> node = VolumeAnnotations.of(claim, VolumeAnnotations.SELECTED_NODE);
         boolean waits = storageClass.filter(VolumeMatch::waitsForPod).isPresent();
         if (waits && node.isEmpty()) {
-            events().normal(claim, WAITS_FOR_POD, "waiting for first consumer to be created before binding");
+            reportWaiting(claim);
             return Result.done();
         }
-        Optional<PersistentVolume> best = VolumeMatch.best(claim, reachable(node));
+        Optional<PersistentVolume> best = waits
+                ? VolumeChoice.smallest(claim, reachable(node))
+                : VolumeChoice.withFewestModes(claim, reachable(node));
         if (best.isPresent()) {
             return bind(best.get(), claim);
         }
         provisioning.askFor(claim, storageClass);
         return Result.done();
+    }
+
+    private void reportWaiting(PersistentVolumeClaim claim) {
+        List<String> pods = context.pods().naming(ObjectKey.of(claim)).stream()
+                .filter(pod -> !PodState.isScheduled(pod) && !PodState.isFinished(pod))
+                .map(pod -> pod.getMetadata().getName())
+                .sorted()
+                .toList();
+        if (pods.isEmpty()) {
+            events().normal(claim, WAITS_FOR_POD, "waiting for first consumer to be created before binding");
+        } else {
+            events().normal(
+                            claim,
+                            "WaitForPodScheduled",
+                            "waiting for %s %s to be scheduled"
+                                    .formatted(pods.size() == 1 ? "pod" : "pods", String.join(",", pods)));
+        }
     }
 
     /** A class that came with its claim may not be in the copy yet, and says whether the claim has to wait. */
@@ -185,10 +208,18 @@ public final class ClaimBinder extends KeyedController {
         boolean isSaid = name.equals(claim.getSpec().getVolumeName())
                 && VolumeAnnotations.of(claim, VolumeAnnotations.BIND_COMPLETED).isPresent();
         if (!isSaid) {
-            api.change(claim, live -> named(live, name));
+            api.change(claim, live -> named(live, held.get()));
         }
         if (claim.getStatus() == null || !"Bound".equals(claim.getStatus().getPhase())) {
             api.changeStatus(claim, live -> bound(live, held.get()));
+        } else if (!claim.getStatus().getAccessModes().equals(volume.getSpec().getAccessModes())) {
+            api.changeStatus(
+                    claim,
+                    live -> new PersistentVolumeClaimBuilder(live)
+                            .editStatus()
+                            .withAccessModes(volume.getSpec().getAccessModes())
+                            .endStatus()
+                            .build());
         }
         return Result.done();
     }
@@ -223,15 +254,20 @@ public final class ClaimBinder extends KeyedController {
                 .build();
     }
 
-    private static PersistentVolumeClaim named(PersistentVolumeClaim claim, String volume) {
+    /** The selected node stays only on a claim whose volume was provisioned for it. */
+    private static PersistentVolumeClaim named(PersistentVolumeClaim claim, PersistentVolume volume) {
+        boolean isStatic = VolumeAnnotations.of(volume, VolumeAnnotations.BOUND_BY_CONTROLLER)
+                        .isPresent()
+                && VolumeAnnotations.of(claim, VolumeAnnotations.PROVISIONER).isEmpty();
         return new PersistentVolumeClaimBuilder(claim)
                 .editMetadata()
+                .removeFromAnnotations(isStatic ? Map.of(VolumeAnnotations.SELECTED_NODE, "") : Map.of())
                 .addToAnnotations(VolumeAnnotations.BIND_COMPLETED, "yes")
                 .addToAnnotations(
                         VolumeMatch.hasVolume(claim) ? Map.of() : Map.of(VolumeAnnotations.BOUND_BY_CONTROLLER, "yes"))
                 .endMetadata()
                 .editSpec()
-                .withVolumeName(volume)
+                .withVolumeName(volume.getMetadata().getName())
                 .endSpec()
                 .build();
     }
@@ -242,6 +278,7 @@ public final class ClaimBinder extends KeyedController {
                 .withPhase("Bound")
                 .withAccessModes(volume.getSpec().getAccessModes())
                 .withCapacity(volume.getSpec().getCapacity())
+                .withCurrentVolumeAttributesClassName(volume.getSpec().getVolumeAttributesClassName())
                 .endStatus()
                 .build();
     }

@@ -60,7 +60,8 @@ public final class EphemeralClaims extends KeyedController {
                     .warning(
                             pod,
                             "FailedBinding",
-                            "PVC %s was not created for pod %s (pod is not owner)".formatted(key, ObjectKey.of(pod)));
+                            "ephemeral volume %s: PVC %s was not created for pod %s (pod is not owner)"
+                                    .formatted(volume.getName(), key, ObjectKey.of(pod)));
         }
     }
 

@@ -44,10 +44,9 @@ public final class VolumePhases extends KeyedController {
             }
             if (VolumeMatch.hasVolume(claim)) {
                 enqueue(ObjectKey.ofCluster(claim.getSpec().getVolumeName()));
-            } else if (after == null) {
-                volumes.byIndex(BY_CLAIM_UID, claim.getMetadata().getUid())
-                        .forEach(volume -> enqueue(ObjectKey.of(volume)));
             }
+            volumes.byIndex(BY_CLAIM_UID, claim.getMetadata().getUid())
+                    .forEach(volume -> enqueue(ObjectKey.of(volume)));
         });
     }
 
@@ -70,7 +69,17 @@ public final class VolumePhases extends KeyedController {
             }
         } else if (volume.getMetadata().getName().equals(claim.get().getSpec().getVolumeName())) {
             say(volume, "Bound", "");
+        } else if (isSurplus(volume, claim.get())) {
+            say(volume, "Released", "");
         }
+    }
+
+    /** A volume that was provisioned for a claim that got another one meanwhile. */
+    private static boolean isSurplus(PersistentVolume volume, PersistentVolumeClaim claim) {
+        return VolumeMatch.hasVolume(claim)
+                && "Delete".equals(volume.getSpec().getPersistentVolumeReclaimPolicy())
+                && VolumeAnnotations.of(volume, VolumeAnnotations.PROVISIONED_BY)
+                        .isPresent();
     }
 
     /** A late copy must not release a volume whose claim is there: the API is asked before. */
@@ -89,6 +98,7 @@ public final class VolumePhases extends KeyedController {
         String policy = volume.getSpec().getPersistentVolumeReclaimPolicy();
         boolean isLeftToOthers = policy == null
                 || policy.equals(RETAIN)
+                || (policy.equals("Delete") && volume.getSpec().getCsi() != null)
                 || VolumeAnnotations.of(volume, VolumeAnnotations.PROVISIONED_BY)
                         .isPresent();
         if (isLeftToOthers) {

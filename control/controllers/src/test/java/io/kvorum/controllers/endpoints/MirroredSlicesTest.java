@@ -13,6 +13,29 @@ import org.junit.jupiter.api.Test;
 
 class MirroredSlicesTest {
     @Test
+    void annotationsAreCopiedAndDuplicateAddressesAreNot() {
+        EndpointAddress address =
+                new EndpointAddressBuilder().withIp("192.0.2.1").build();
+        Endpoints endpoints = new EndpointsBuilder()
+                .withNewMetadata()
+                .withNamespace("default")
+                .withName("db")
+                .addToAnnotations("a", "b")
+                .addToAnnotations(TriggerTimes.ANNOTATION, "2026-01-01T00:00:00Z")
+                .endMetadata()
+                .addNewSubset()
+                .withAddresses(address, address)
+                .endSubset()
+                .build();
+
+        List<EndpointSlice> slices = MirroredSlices.of(endpoints);
+
+        assertThat(slices.getFirst().getMetadata().getAnnotations()).containsOnlyKeys("a");
+        assertThat(slices.getFirst().getEndpoints()).hasSize(1);
+        assertThat(MirroredSlices.leftOut(endpoints, slices)).isZero();
+    }
+
+    @Test
     void addressesAreSortedByFamilyAndPorts() {
         Endpoints endpoints = new EndpointsBuilder()
                 .withNewMetadata()

@@ -58,6 +58,37 @@ class SlicesTest {
     }
 
     @Test
+    void changeOfPortsUpdatesTheExistingSlice() {
+        Service service = service(null);
+        var present = Slices.fit(service, List.of(pod(true)), List.of(), _ -> Optional.empty())
+                .create();
+        present.getFirst().getMetadata().setName("till-abcde");
+        service.getSpec().getPorts().getFirst().setPort(81);
+
+        Slices.Changes changes = Slices.fit(service, List.of(pod(true)), present, _ -> Optional.empty());
+
+        assertThat(changes.create()).isEmpty();
+        assertThat(changes.delete()).isEmpty();
+        assertThat(changes.update())
+                .extracting(slice -> slice.getMetadata().getName() + ":"
+                        + slice.getPorts().getFirst().getPort())
+                .containsExactly("till-abcde:81");
+    }
+
+    @Test
+    void triggerTimeIsTheServicesCreationAndThenAChangeOfReadiness() {
+        Service service = service(null);
+        service.getMetadata().setCreationTimestamp("2026-01-01T00:00:00Z");
+        Pod pod = pod(true);
+        pod.getStatus().getConditions().getFirst().setLastTransitionTime("2026-01-01T00:00:05Z");
+        TriggerTimes triggers = new TriggerTimes();
+
+        assertThat(triggers.next(service, List.of())).contains("2026-01-01T00:00:00Z");
+        assertThat(triggers.next(service, List.of(pod))).contains("2026-01-01T00:00:05Z");
+        assertThat(triggers.next(service, List.of(pod))).isEmpty();
+    }
+
+    @Test
     void aServiceThatPrefersNearEndpointsHintsAtWhomEachIsFor() {
         assertThat(endpoint(null, true).getHints()).isNull();
         assertThat(endpoint("PreferClose", true).getHints().getForZones()).containsExactly(new ForZone("cellar"));
