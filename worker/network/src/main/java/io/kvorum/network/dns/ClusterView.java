@@ -16,8 +16,7 @@ interface ClusterView {
 
     List<EndpointSlice> slicesWith(String address);
 
-    /** Whether any Service lives there. */
-    boolean hasServices(String namespace);
+    boolean hasNamespace(String name);
 
     /** The internal addresses of a node. */
     List<String> nodeAddresses(String name);

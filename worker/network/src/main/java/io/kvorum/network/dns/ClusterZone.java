@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 import org.xbill.DNS.DClass;
 import org.xbill.DNS.NSRecord;
 import org.xbill.DNS.Name;
@@ -113,7 +114,7 @@ final class ClusterZone {
 
     private ZoneAnswer services(Question question, List<String> path) {
         if (path.size() < 3) {
-            return path.size() == 1 || cluster.hasServices(path.get(1)) ? new NoData() : new NoName();
+            return path.size() == 1 || cluster.hasNamespace(path.get(1)) ? new NoData() : new NoName();
         }
         Optional<Service> found = cluster.service(path.get(1), path.get(2));
         if (found.isEmpty()) {
@@ -145,7 +146,7 @@ final class ClusterZone {
             return new NoName();
         }
         if (question.type() == Type.SRV) {
-            return srv(question, service, port -> true);
+            return srv(question, service, isHeadless(service) ? endpoints : null, port -> true);
         }
         return addresses(
                 question,
@@ -157,27 +158,29 @@ final class ClusterZone {
                         : service.getSpec().getClusterIPs());
     }
 
-    /** The name of one endpoint of a headless Service; otherwise a protocol, which has no records itself. */
+    /** The name of one endpoint of a Service; otherwise a protocol, which has no records itself. */
     private ZoneAnswer belowService(Question question, Service service, String label) {
         if (label.startsWith("_")) {
             boolean known = service.getSpec().getPorts().stream()
                     .anyMatch(port -> label.equals("_" + protocol(port.getProtocol())));
             return known ? new NoData() : new NoName();
         }
-        if (!isHeadless(service)) {
+        List<NamedEndpoint> named = endpoints(service).stream()
+                .filter(endpoint -> endpoint.label().equals(label))
+                .toList();
+        if (named.isEmpty()) {
             return new NoName();
         }
-        List<String> addresses = endpoints(service).stream()
-                .filter(endpoint -> endpoint.label().equals(label))
-                .map(NamedEndpoint::address)
-                .distinct()
-                .toList();
-        return addresses.isEmpty() ? new NoName() : addresses(question, addresses);
+        return question.type() == Type.SRV
+                ? srv(question, service, named, _ -> true)
+                : addresses(
+                        question,
+                        named.stream().map(NamedEndpoint::address).distinct().toList());
     }
 
     private ZoneAnswer port(Question question, Service service, String protocol, String port) {
         Predicate<String> wanted = each -> ("_" + each).equals(port + "/" + protocol);
-        ZoneAnswer all = srv(question, service, wanted);
+        ZoneAnswer all = srv(question, service, isHeadless(service) ? endpoints(service) : null, wanted);
         boolean exists = all instanceof Found found && !found.records().isEmpty();
         if (!exists) {
             return new NoName();
@@ -185,14 +188,15 @@ final class ClusterZone {
         return question.wants(Type.SRV) ? all : new NoData();
     }
 
-    /** SRV records of the ports whose {@code name/_protocol} is wanted. */
-    private ZoneAnswer srv(Question question, Service service, Predicate<String> wanted) {
+    /** SRV records of the ports whose {@code name/_protocol} is wanted: of these endpoints, or of the cluster IPs if null. */
+    private ZoneAnswer srv(
+            Question question, Service service, @Nullable List<NamedEndpoint> endpoints, Predicate<String> wanted) {
         record Target(int port, Name name) {}
         List<Target> targets = new ArrayList<>();
         List<Record> additional = new ArrayList<>();
         Name host = nameOf(service);
-        if (isHeadless(service)) {
-            for (NamedEndpoint endpoint : endpoints(service)) {
+        if (endpoints != null) {
+            for (NamedEndpoint endpoint : endpoints) {
                 endpoint.ports().stream()
                         .filter(port -> wanted.test(port.name() + "/_" + port.protocol()))
                         .forEach(port -> {
@@ -212,6 +216,7 @@ final class ClusterZone {
         }
         int weight = Math.max(1, 100 / Math.max(1, targets.size())); // percent, as in CoreDNS
         List<Record> records = targets.stream()
+                .distinct()
                 .<Record>map(target ->
                         new SRVRecord(question.name(), DClass.IN, TTL_SECONDS, 0, weight, target.port(), target.name()))
                 .toList();
@@ -219,11 +224,11 @@ final class ClusterZone {
     }
 
     private ZoneAnswer pods(Question question, List<String> path) {
+        if (path.size() > 3 || (path.size() > 1 && !cluster.hasNamespace(path.get(1)))) {
+            return new NoName();
+        }
         if (path.size() < 3) {
             return new NoData();
-        }
-        if (path.size() > 3) {
-            return new NoName();
         }
         return podAddress(path.get(2))
                 .map(address -> addresses(question, List.of(address)))

@@ -1,5 +1,6 @@
 package io.kvorum.network.dns;
 
+import io.fabric8.kubernetes.api.model.Namespace;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.NodeAddress;
 import io.fabric8.kubernetes.api.model.Service;
@@ -9,9 +10,7 @@ import io.kvorum.client.Informer;
 import io.kvorum.client.Informers;
 import io.kvorum.client.ObjectKey;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
 
 /** {@link ClusterView} on informers: nothing is kept beside their copies but indexes. Any thread. */
 final class InformedCluster implements ClusterView {
@@ -22,28 +21,17 @@ final class InformedCluster implements ClusterView {
     private final Informer<Service> services;
     private final Informer<EndpointSlice> slices;
     private final Informer<Node> nodes;
-    private final Map<String, Integer> servicesByNamespace = new ConcurrentHashMap<>();
+    private final Informer<Namespace> namespaces;
 
     /** To be made before the informers start. */
     InformedCluster(Informers informers) {
         this.services = informers.of(Service.class);
         this.slices = informers.of(EndpointSlice.class);
         this.nodes = informers.of(Node.class);
+        this.namespaces = informers.of(Namespace.class);
         services.addIndex(BY_ADDRESS, InformedCluster::addresses);
         slices.addIndex(BY_ADDRESS, InformedCluster::addresses);
         slices.addIndex(BY_SERVICE, InformedCluster::serviceName);
-        services.onChange((before, after) -> {
-            if (before == null && after != null) {
-                count(after, 1);
-            } else if (before != null && after == null) {
-                count(before, -1);
-            }
-        });
-    }
-
-    private void count(Service service, int change) {
-        servicesByNamespace.merge(
-                service.getMetadata().getNamespace(), change, (known, more) -> known + more == 0 ? null : known + more);
     }
 
     private static List<String> addresses(Service service) {
@@ -85,8 +73,8 @@ final class InformedCluster implements ClusterView {
     }
 
     @Override
-    public boolean hasServices(String namespace) {
-        return servicesByNamespace.containsKey(namespace);
+    public boolean hasNamespace(String name) {
+        return namespaces.find(ObjectKey.ofCluster(name)).isPresent();
     }
 
     @Override

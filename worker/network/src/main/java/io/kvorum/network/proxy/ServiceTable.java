@@ -73,7 +73,7 @@ final class ServiceTable {
             ObjectKey key = ObjectKey.of(service);
             List<EndpointSlice> own = byService.getOrDefault(key, List.of());
             Optional<String> address = RuleValues.address(service.getSpec().getClusterIP());
-            if (address.isEmpty()) {
+            if (address.isEmpty() || hasAnotherProxy(service)) {
                 continue;
             }
             long total = used.getOrDefault(key.namespace(), 0L) + ruleCount(service, own);
@@ -88,6 +88,11 @@ final class ServiceTable {
         }
         rules.sort(Comparator.comparing(ServicePortRules::name));
         return rules;
+    }
+
+    private static boolean hasAnotherProxy(Service service) {
+        Map<String, String> labels = service.getMetadata().getLabels();
+        return labels != null && labels.containsKey("service.kubernetes.io/service-proxy-name");
     }
 
     /** Each port repeats all endpoints and external addresses, and is searched among the ports of each slice. */

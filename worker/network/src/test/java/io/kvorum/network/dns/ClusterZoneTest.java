@@ -38,6 +38,8 @@ class ClusterZoneTest {
             _sql._tcp.db.shop.svc.cluster.local            | SRV  | 0 50 5432 db-0.db.shop.svc.cluster.local. 0 50 5432 10-42-1-6.db.shop.svc.cluster.local.
             docs.shop.svc.cluster.local                    | A    | alias docs.example.org.
             10-42-0-9.shop.pod.cluster.local               | A    | 10.42.0.9
+            10-42-0-9.void.pod.cluster.local               | A    | no name
+            db-0.db.shop.svc.cluster.local                 | SRV  | 0 100 5432 db-0.db.shop.svc.cluster.local.
             10-42.shop.pod.cluster.local                   | A    | no name
             nonsense.shop.pod.cluster.local                | A    | no name
             dns-version.cluster.local                      | TXT  | "1.1.0"

@@ -114,7 +114,7 @@ final class MemoryCluster implements ClusterView {
     }
 
     @Override
-    public boolean hasServices(String namespace) {
+    public boolean hasNamespace(String namespace) {
         return services.stream()
                 .anyMatch(each -> each.getMetadata().getNamespace().equals(namespace));
     }

@@ -52,6 +52,19 @@ class ServiceTableTest {
     }
 
     @Test
+    void serviceOfAnotherProxyGetsNoRules() {
+        var node = new ProxyConfig("till", "10.0.0.9", List.of(), "10.42.0.0/16", Optional.empty());
+        Service other = WEB.edit()
+                .editMetadata()
+                .addToLabels("service.kubernetes.io/service-proxy-name", "mesh")
+                .endMetadata()
+                .build();
+
+        assertThat(new ServiceTable(node, Optional.empty(), _ -> true).rules(List.of(other), List.of(), _ -> {}))
+                .isEmpty();
+    }
+
+    @Test
     void whatARouterTurnsIntoTheNodesOwnAddressIsServedToo() {
         assertThat(doors(List.of("203.0.113.9"))).containsExactly("10.43.0.7", "203.0.113.9", "10.0.0.9");
         assertThat(doors(List.of())).containsExactly("10.43.0.7", "203.0.113.9");
