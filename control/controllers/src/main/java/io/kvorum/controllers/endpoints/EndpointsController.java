@@ -149,12 +149,12 @@ public final class EndpointsController extends KeyedController {
         return labels;
     }
 
-    private static List<EndpointSubset> subsets(Service service, List<Pod> pods) {
+    static List<EndpointSubset> subsets(Service service, List<Pod> pods) {
         String family = service.getSpec().getIpFamilies().isEmpty()
                 ? Values.or(service.getSpec().getClusterIP(), "").contains(":") ? "IPv6" : "IPv4"
                 : service.getSpec().getIpFamilies().getFirst();
         boolean publishes = Values.isTrue(service.getSpec().getPublishNotReadyAddresses());
-        Map<List<Backend.Port>, Addresses> groups = new LinkedHashMap<>();
+        Map<List<Backend.Port>, Addresses> byPort = new LinkedHashMap<>();
         pods.stream().limit(MOST).forEach(pod -> {
             Backend backend = Backend.of(service, pod);
             Optional<String> address = backend.address(family);
@@ -163,13 +163,29 @@ public final class EndpointsController extends KeyedController {
             boolean isReady = publishes || (PodState.isReady(pod) && !PodState.isDeleting(pod));
             boolean isListed = isReady || (!PodState.isDeleting(pod) && mayBecomeReady(pod));
             if (address.isPresent() && hasPorts && isListed) {
-                Addresses group = groups.computeIfAbsent(
-                        backend.ports(), fresh -> new Addresses(new ArrayList<>(), new ArrayList<>()));
-                (isReady ? group.ready : group.notReady).add(address(service, pod, address.get()));
+                EndpointAddress entry = address(service, pod, address.get());
+                for (List<Backend.Port> port : eachAlone(backend.ports())) {
+                    Addresses group =
+                            byPort.computeIfAbsent(port, _ -> new Addresses(new ArrayList<>(), new ArrayList<>()));
+                    (isReady ? group.ready : group.notReady).add(entry);
+                }
             }
         });
+        return pack(byPort);
+    }
+
+    /** A Service without ports has one group without ports. */
+    private static List<List<Backend.Port>> eachAlone(List<Backend.Port> ports) {
+        return ports.isEmpty() ? List.of(ports) : ports.stream().map(List::of).toList();
+    }
+
+    /** Ports with the same addresses share a subset, so each port is in exactly one. */
+    private static List<EndpointSubset> pack(Map<List<Backend.Port>, Addresses> byPort) {
+        Map<Addresses, List<Backend.Port>> groups = new LinkedHashMap<>();
+        byPort.forEach((port, addresses) ->
+                groups.computeIfAbsent(addresses, _ -> new ArrayList<>()).addAll(port));
         List<EndpointSubset> subsets = new ArrayList<>();
-        groups.forEach((ports, addresses) -> subsets.add(new EndpointSubset(
+        groups.forEach((addresses, ports) -> subsets.add(new EndpointSubset(
                 addresses.ready,
                 addresses.notReady,
                 ports.stream().map(EndpointsController::port).toList())));

@@ -58,6 +58,39 @@ class SlicesTest {
     }
 
     @Test
+    void eachPortIsInOneSubsetOfTheEndpoints() {
+        Service service = service(null)
+                .edit()
+                .editSpec()
+                .addNewPort()
+                .withName("extra")
+                .withPort(90)
+                .withNewTargetPort("extra")
+                .endPort()
+                .endSpec()
+                .build();
+        Pod withExtra = pod(true)
+                .edit()
+                .editMetadata()
+                .withName("till-2")
+                .endMetadata()
+                .editSpec()
+                .addNewContainer()
+                .addNewPort()
+                .withName("extra")
+                .withContainerPort(90)
+                .endPort()
+                .endContainer()
+                .endSpec()
+                .build();
+
+        assertThat(EndpointsController.subsets(service, List.of(pod(true), withExtra)))
+                .extracting(subset -> subset.getPorts().size() + " port, "
+                        + subset.getAddresses().size() + " addresses")
+                .containsExactly("1 port, 2 addresses", "1 port, 1 addresses");
+    }
+
+    @Test
     void changeOfPortsUpdatesTheExistingSlice() {
         Service service = service(null);
         var present = Slices.fit(service, List.of(pod(true)), List.of(), _ -> Optional.empty())
