@@ -53,3 +53,5 @@ observations:
 - {name: '^auth/token_secret: extra$', reason: The token of a Secret is a bound token and has a credential ID., source: docs/operating/k3s.md}
 - {name: '^operator_resources/transition_rules: (create|size|ports)', source: changelog of 1.35,
   reason: 'Since 1.35, a failed rule shows a scalar value instead of its type, and nothing for an object or list.'}
+- {name: '^volume_scheduling/bound_volume_on_another_node: conflict$', reason: The message also names the nodes that can reach the volume.,
+  source: control/scheduler/src/main/java/io/kvorum/scheduler/placement/VolumeFilters.java}
