@@ -8,6 +8,7 @@ import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -39,7 +40,7 @@ public record PodFields(
             case "metadata.namespace" -> Optional.of(metadata.getNamespace());
             case "metadata.uid" -> Optional.of(metadata.getUid());
             case "metadata.labels" -> Optional.of(quotedPairs(metadata.getLabels()));
-            case "metadata.annotations" -> Optional.of(quotedPairs(metadata.getAnnotations()));
+            case "metadata.annotations" -> Optional.of(quotedPairs(annotations()));
             case "spec.nodeName" -> Optional.ofNullable(pod.getSpec().getNodeName());
             case "spec.serviceAccountName" ->
                 Optional.of(Optional.ofNullable(pod.getSpec().getServiceAccountName())
@@ -49,8 +50,18 @@ public record PodFields(
             case "status.podIPs" -> Optional.of(String.join(",", podAddresses));
             default ->
                 subscript(path, "metadata.labels", metadata.getLabels())
-                        .or(() -> subscript(path, "metadata.annotations", metadata.getAnnotations()));
+                        .or(() -> subscript(path, "metadata.annotations", annotations()));
         };
+    }
+
+    /** With the two that a kubelet adds to its own copy of a pod. The creation time stays the same across kubelet restarts. */
+    private Map<String, String> annotations() {
+        Map<String, String> annotations =
+                new TreeMap<>(Objects.requireNonNullElse(pod.getMetadata().getAnnotations(), Map.of()));
+        annotations.putIfAbsent("kubernetes.io/config.source", "api");
+        Optional.ofNullable(pod.getMetadata().getCreationTimestamp())
+                .ifPresent(time -> annotations.putIfAbsent("kubernetes.io/config.seen", time));
+        return annotations;
     }
 
     private static Optional<String> subscript(String path, String name, @Nullable Map<String, String> values) {
@@ -95,11 +106,14 @@ public record PodFields(
     /** A container's request or limit divided by the divisor, rounded up; a missing limit is the pod's, or else the node's allocatable amount. */
     public String resource(ResourceFieldSelector selector, Container own) {
         Container container = selector.getContainerName() == null
+                        || selector.getContainerName().isEmpty()
                 ? own
                 : Stream.concat(pod.getSpec().getContainers().stream(), pod.getSpec().getInitContainers().stream())
                         .filter(each -> each.getName().equals(selector.getContainerName()))
                         .findFirst()
-                        .orElse(own);
+                        .orElseThrow(() -> new SetupFailed(
+                                "CreateContainerConfigError",
+                                "container %s not found".formatted(selector.getContainerName())));
         Quantity divisor = selector.getDivisor();
         BigDecimal unit = divisor == null || divisor.getNumericalAmount().signum() == 0
                 ? BigDecimal.ONE

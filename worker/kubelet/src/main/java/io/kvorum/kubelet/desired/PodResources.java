@@ -81,10 +81,20 @@ public final class PodResources {
                 own.memoryLimit() > 0 ? own.memoryLimit() : declared.memoryLimit());
     }
 
-    /** What a container requested of the memory, with its share of what the pod requested beyond its containers. */
+    /**
+     * A container's memory request for its OOM score, with its share of what the pod requests beyond its containers. A sidecar counts
+     * as at least the smallest regular container, so that the kernel does not kill it first.
+     */
     public long memoryRequestOf(Container container) {
         long ofContainers = sumOfContainers().memoryRequest();
         long spare = Math.max(0, declared.memoryRequest() - ofContainers);
-        return ResourceAmounts.of(container).memoryRequest() + spare / (inits.size() + mains.size());
+        boolean isSidecar = "Always".equals(container.getRestartPolicy()) && inits.contains(container);
+        long least = isSidecar
+                ? mains.stream()
+                        .mapToLong(each -> ResourceAmounts.of(each).memoryRequest())
+                        .min()
+                        .orElse(0)
+                : 0;
+        return Math.max(least, ResourceAmounts.of(container).memoryRequest()) + spare / (inits.size() + mains.size());
     }
 }

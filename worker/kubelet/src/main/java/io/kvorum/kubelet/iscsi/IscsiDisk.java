@@ -40,6 +40,21 @@ public record IscsiDisk(
                 });
     }
 
+    /** @throws SetupFailed if the volume needs discovery or an interface other than the default one */
+    public static void checkSupport(ISCSIVolumeSource source) {
+        if (Boolean.TRUE.equals(source.getChapAuthDiscovery())) {
+            throw new SetupFailed(
+                    "FailedMount",
+                    "chapAuthDiscovery is not supported, because the kubelet logs in without discovery; remove the field");
+        }
+        if (!text(source.getIscsiInterface()).orElse("default").equals("default")) {
+            throw new SetupFailed(
+                    "FailedMount",
+                    "iscsiInterface \"%s\" is not supported; use \"default\" or a CSI driver"
+                            .formatted(source.getIscsiInterface()));
+        }
+    }
+
     /** @param namespace the pod's */
     public static IscsiDisk of(ISCSIVolumeSource source, String namespace) {
         return new IscsiDisk(

@@ -23,9 +23,12 @@ import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Works out what is mounted into a container: volumes, /etc/hosts, the termination message file. One pod's thread. */
 final class ContainerMounts {
+    private static final Logger LOG = LoggerFactory.getLogger(ContainerMounts.class);
     private static final String REASON = "CreateContainerConfigError";
     /** An escaped dollar sign, or a reference with the variable's name as group 1. */
     private static final Pattern VARIABLE = Pattern.compile("\\$\\$|\\$\\(([^)]{0,1000})\\)");
@@ -66,8 +69,12 @@ final class ContainerMounts {
             String subPath = subPath(mount, environment);
             Path part = Path.of(PodVolumes.PARTS, mount.getName(), container.getName(), Integer.toString(i));
             mounts.add(Mount.newBuilder()
-                    .setContainerPath(mount.getMountPath())
-                    .setHostPath(subPath.isEmpty() ? volume.path().toString() : part(volume, mount, subPath, part))
+                    .setContainerPath(
+                            mount.getMountPath().startsWith("/") ? mount.getMountPath() : "/" + mount.getMountPath())
+                    .setHostPath(
+                            subPath.isEmpty()
+                                    ? volume.path().toString()
+                                    : part(volume, mount, subPath, container, part))
                     .setReadonly(volume.readOnly() || Boolean.TRUE.equals(mount.getReadOnly()))
                     .setRecursiveReadOnly(isReadOnlyBelow(mount))
                     .setPropagation(propagation(mount))
@@ -96,17 +103,22 @@ final class ContainerMounts {
         };
     }
 
-    private String part(PreparedVolume volume, VolumeMount mount, String subPath, Path part) {
+    private String part(PreparedVolume volume, VolumeMount mount, String subPath, Container container, Path part) {
         Path target = podFolder.resolve(part);
         try {
             volumes.mountPart(
                     volume, subPath, target, propagation(mount) == MountPropagation.PROPAGATION_BIDIRECTIONAL);
             return target.toString();
         } catch (IOException | MountFailed failure) {
+            // The cause can name paths of the host, so it goes only to the kubelet's log.
+            LOG.atWarn()
+                    .addKeyValue("mount", target)
+                    .addKeyValue("why", failure.getMessage())
+                    .log("failed to prepare a subPath");
             throw new SetupFailed(
                     REASON,
-                    "failed to prepare subPath for volumeMount \"%s\": %s"
-                            .formatted(mount.getName(), failure.getMessage()));
+                    "failed to prepare subPath for volumeMount \"%s\" of container \"%s\""
+                            .formatted(mount.getName(), container.getName()));
         }
     }
 

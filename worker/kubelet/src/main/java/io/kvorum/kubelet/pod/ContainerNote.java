@@ -104,6 +104,20 @@ record ContainerNote(
                 waiting, time, backoff, stopping, probed, started, ready, beginning, failure, replaced);
     }
 
+    ContainerNote withoutBackoff() {
+        return new ContainerNote(
+                waiting,
+                Instant.EPOCH,
+                Optional.of(Duration.ZERO),
+                stopping,
+                probed,
+                started,
+                ready,
+                beginning,
+                failure,
+                replaced);
+    }
+
     ContainerNote withBeginning(boolean isBeginning) {
         return new ContainerNote(
                 waiting, notBefore, backoff, stopping, probed, started, ready, isBeginning, failure, replaced);

@@ -10,6 +10,7 @@ import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.VolumeMount;
 import io.fabric8.kubernetes.api.model.VolumeMountStatus;
 import io.kvorum.kubelet.desired.PodRef;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -23,7 +24,7 @@ import java.util.function.BooleanSupplier;
 /** One container's status as kubectl expects it. Pure. */
 final class ContainerStatusView {
     /** The termination messages of a pod's containers share this size. */
-    private static final int MAX_POD_MESSAGE_CHARS = 12 << 10;
+    private static final int MAX_POD_MESSAGE_BYTES = 12 << 10;
 
     private final PodPlan.Situation situation;
     private final boolean initialized;
@@ -267,10 +268,10 @@ final class ContainerStatusView {
                 .withFinishedAt(text(ended.finishedAt()))
                 .withContainerID("containerd://" + ended.id());
         if (!ended.message().isEmpty()) {
-            int limit = MAX_POD_MESSAGE_CHARS
+            int limit = MAX_POD_MESSAGE_BYTES
                     / PodPhase.allContainers(situation.pod()).size();
-            builder.withMessage(
-                    ended.message().substring(0, Math.min(limit, ended.message().length())));
+            byte[] bytes = ended.message().getBytes(StandardCharsets.UTF_8);
+            builder.withMessage(new String(bytes, 0, Math.min(limit, bytes.length), StandardCharsets.UTF_8));
         }
         return builder.endTerminated().build();
     }

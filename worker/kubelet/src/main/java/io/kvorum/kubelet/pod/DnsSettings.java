@@ -84,6 +84,15 @@ record DnsSettings(List<String> servers, List<String> searches, List<String> opt
         return new DnsSettings(servers, searches, options);
     }
 
+    /** The warning for name servers that the resolver cannot use. */
+    Optional<String> omission() {
+        return servers.size() <= MOST_SERVERS
+                ? Optional.empty()
+                : Optional.of(
+                        "Nameserver limits were exceeded, some nameservers have been omitted, the applied nameserver line is: "
+                                + String.join(" ", servers.subList(0, MOST_SERVERS)));
+    }
+
     DNSConfig toCri() {
         return DNSConfig.newBuilder()
                 .addAllServers(servers.stream().limit(MOST_SERVERS).toList())

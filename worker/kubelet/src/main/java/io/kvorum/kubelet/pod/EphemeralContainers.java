@@ -4,6 +4,7 @@ import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.ContainerBuilder;
 import io.fabric8.kubernetes.api.model.EphemeralContainer;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.kvorum.kubelet.desired.SetupFailed;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -20,8 +21,21 @@ final class EphemeralContainers {
         return Optional.ofNullable(pod.getSpec().getEphemeralContainers()).orElse(List.of());
     }
 
-    /** The name of the container whose processes it sees. */
-    static Optional<String> targetOf(Pod pod, String name) {
+    /**
+     * The ID of the running container whose processes it sees.
+     *
+     * @throws SetupFailed if the target has not been created yet
+     */
+    static Optional<String> targetId(Pod pod, String name, PodObservation observed) {
+        return targetOf(pod, name)
+                .map(target -> observed.latest(target)
+                        .orElseThrow(() -> new SetupFailed(
+                                "CreateContainerConfigError", "unable to find target container " + target)))
+                .filter(ObservedContainer::isRunning)
+                .map(ObservedContainer::id);
+    }
+
+    private static Optional<String> targetOf(Pod pod, String name) {
         return definitions(pod).stream()
                 .filter(each -> each.getName().equals(name))
                 .map(EphemeralContainer::getTargetContainerName)

@@ -12,13 +12,15 @@ import java.nio.file.StandardOpenOption;
 /** The end of a container's log, without the runtime's prefixes. Stateless. */
 final class LogLines {
     private static final int MOST_LINES = 80;
+    /** Room for the lines' prefixes and for a first line that is cut; the runtime splits lines at 16 KiB. */
+    private static final int MARGIN_BYTES = 32 << 10;
 
     private LogLines() {}
 
     /** The last lines, at most this many bytes; empty if there is no log. */
     static String tail(Path log, int mostBytes) {
         try (SeekableByteChannel file = Files.newByteChannel(log, StandardOpenOption.READ, LinkOption.NOFOLLOW_LINKS)) {
-            long from = Math.max(0, file.size() - mostBytes * 2L);
+            long from = Math.max(0, file.size() - mostBytes - MARGIN_BYTES);
             byte[] bytes = Channels.newInputStream(file.position(from)).readNBytes((int) (file.size() - from));
             String[] lines = new String(bytes, StandardCharsets.UTF_8).split("\n");
             StringBuilder text = new StringBuilder();
@@ -28,7 +30,9 @@ final class LogLines {
                 boolean isPartial = parts.length > 2 && parts[2].equals("P");
                 text.append(isPartial ? "" : "\n");
             }
-            return text.length() > mostBytes ? text.substring(text.length() - mostBytes) : text.toString();
+            byte[] all = text.toString().getBytes(StandardCharsets.UTF_8);
+            int length = Math.min(all.length, mostBytes);
+            return new String(all, all.length - length, length, StandardCharsets.UTF_8);
         } catch (IOException notThere) {
             return "";
         }

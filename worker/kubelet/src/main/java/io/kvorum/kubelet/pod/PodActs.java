@@ -1,7 +1,9 @@
 package io.kvorum.kubelet.pod;
 
 import io.fabric8.kubernetes.api.model.Container;
+import io.fabric8.kubernetes.api.model.LocalObjectReference;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.kvorum.cri.CriException;
 import io.kvorum.cri.runtime.ContainerConfig;
 import io.kvorum.cri.runtime.Image;
@@ -21,6 +23,7 @@ import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -61,7 +64,40 @@ final class PodActs {
         environment.claimedDevices().prepare(pod);
         environment.volumes().setUp(fields(pod, List.of()));
         makeFolder(new SandboxSpec(pod).logFolder(environment.paths()));
+        reportMissingPullSecrets(pod);
+        dns(pod).omission()
+                .ifPresent(text -> environment.events().warning(pod, Optional.empty(), "DNSConfigForming", text));
         return environment.cri().runPodSandbox(sandboxConfig(pod, attempt), handler);
+    }
+
+    private void reportMissingPullSecrets(Pod pod) {
+        try {
+            String missing = pod.getSpec().getImagePullSecrets().stream()
+                    .map(LocalObjectReference::getName)
+                    .filter(name -> name != null
+                            && !name.isEmpty()
+                            && environment
+                                    .objects()
+                                    .secret(ref.namespace(), name)
+                                    .isEmpty())
+                    .collect(Collectors.joining(", "));
+            if (!missing.isEmpty()) {
+                String message =
+                        "Unable to retrieve some image pull secrets (%s); attempting to pull the image may not succeed."
+                                .formatted(missing);
+                environment.events().warning(pod, Optional.empty(), "FailedToRetrieveImagePullSecret", message);
+            }
+        } catch (KubernetesClientException unreachable) {
+            LOG.atDebug()
+                    .addKeyValue("pod", ref.fullName())
+                    .setCause(unreachable)
+                    .log("failed to read image pull secrets");
+        }
+    }
+
+    private DnsSettings dns(Pod pod) {
+        var network = environment.config().network();
+        return DnsSettings.of(pod, network, DnsSettings.ofMachine(network.resolvConf()));
     }
 
     /** @throws SetupFailed if this node cannot isolate the pod as it requests */
@@ -80,16 +116,24 @@ final class PodActs {
 
     private PodSandboxConfig sandboxConfig(Pod pod, int attempt) {
         var network = environment.config().network();
-        DnsSettings dns = DnsSettings.of(pod, network, DnsSettings.ofMachine(network.resolvConf()));
-        PodSandboxConfig.Builder config =
-                new SandboxSpec(pod).config(attempt, environment.paths(), dns, network.clusterDomain()).toBuilder();
+
+        PodSandboxConfig.Builder config = new SandboxSpec(pod)
+                .config(attempt, environment.paths(), dns(pod), network.clusterDomain()).toBuilder();
         config.getLinuxBuilder().setCgroupParent(environment.cgroups().path(pod));
         return config.build();
     }
 
     /** Volumes as they should be now; also how config maps, secrets and tokens are kept fresh. */
     void refreshVolumes(Pod pod, List<String> addresses) {
-        environment.volumes().refresh(fields(pod, addresses));
+        environment.volumes().refresh(fields(pod, addresses), failure -> warn(pod, failure));
+    }
+
+    /** Records an event for the failure and for each one that it suppresses. */
+    void warn(Pod pod, SetupFailed failure) {
+        environment.events().warning(pod, Optional.empty(), failure.reason(), failure.message());
+        for (Throwable further : failure.getSuppressed()) {
+            environment.events().warning(pod, Optional.empty(), failure.reason(), String.valueOf(further.getMessage()));
+        }
     }
 
     /** Creates and starts a container whose image is on the node; its id. */
@@ -101,7 +145,7 @@ final class PodActs {
         List<String> addresses = addressesOf(pod, sandbox);
         awaitPolicies(pod, addresses);
         writeHosts(pod, addresses);
-        var places = environment.volumes().refresh(fields(pod, addresses));
+        var places = environment.volumes().refresh(fields(pod, addresses), failure -> warn(pod, failure));
         Map<String, String> values =
                 variables.of(container, fields(pod, addresses), new FileVariables(pod, places)::of);
         Path podFolder = environment.paths().pod(ref.uid());
@@ -256,11 +300,12 @@ final class PodActs {
         environment.policies().ifPresent(policies -> policies.forget(ref.uid()));
     }
 
-    /** Gives back what other nodes may want; containers have ended. */
+    /** Releases the devices and volumes of a terminated pod. Its logs stay. */
     void letGo(Pod pod) {
         environment.devices().release(ref.uid());
         try {
             environment.volumes().letGo(ref.uid());
+            environment.volumes().deleteContents(ref.uid());
         } catch (IOException failure) {
             throw stuck(pod, failure);
         }

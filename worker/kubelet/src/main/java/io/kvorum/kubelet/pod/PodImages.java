@@ -6,20 +6,40 @@ import io.kvorum.kubelet.image.ImageAnswer;
 import io.kvorum.kubelet.image.ImagePulls;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
-import java.util.function.BiConsumer;
-import java.util.function.UnaryOperator;
 
 /**
  * Requests the images of a pod's containers, and records the events and the waiting state of each pull. Used by the pod's thread.
- *
- * @param note changes a container's note from the pod's thread
- * @param send changes it from another thread
  */
-record PodImages(
-        PodEnvironment environment,
-        BiConsumer<String, UnaryOperator<ContainerNote>> note,
-        BiConsumer<String, UnaryOperator<ContainerNote>> send) {
+final class PodImages {
+    private final PodEnvironment environment;
+    private final NoteSender note;
+    private final NoteSender sender;
+    /** The last image of each container, by name. */
+    private final Map<String, String> images = new HashMap<>();
+
+    /**
+     * @param note changes a container's note from the pod's thread
+     * @param sender changes it from another thread
+     */
+    PodImages(PodEnvironment environment, NoteSender note, NoteSender sender) {
+        this.environment = environment;
+        this.note = note;
+        this.sender = sender;
+    }
+
+    /** Ends the pull and restart back-off of each container whose image has changed. */
+    void followChanges(Pod pod) {
+        for (Container container : PodPhase.containersAndInits(pod)) {
+            String before = images.put(container.getName(), container.getImage());
+            if (before != null && !before.equals(container.getImage())) {
+                note.send(container.getName(), ContainerNote::withoutBackoff);
+            }
+        }
+    }
+
     /** Starts a pull if the image is missing. */
     boolean isReady(Pod pod, Container container) {
         String name = container.getName();
@@ -30,12 +50,12 @@ record PodImages(
             }
             case ImageAnswer.Underway _ -> {
                 Instant until = environment.clock().instant().plus(Duration.ofMinutes(30));
-                note.accept(name, old -> old.notBefore(until));
+                note.send(name, old -> old.notBefore(until));
                 yield false;
             }
             case ImageAnswer.Missing missing -> {
                 missing.told(container.getImage()).forEach(told -> recordEvent(pod, name, told));
-                note.accept(
+                note.send(
                         name,
                         old -> old.waitingFor(
                                 new ContainerNote.Waiting(missing.reason(), missing.message()), missing.retryAt()));
@@ -61,7 +81,7 @@ record PodImages(
 
             @Override
             public void ended() {
-                send.accept(container, old -> old.notBefore(Instant.EPOCH));
+                sender.send(container, old -> old.notBefore(Instant.EPOCH));
             }
         };
     }

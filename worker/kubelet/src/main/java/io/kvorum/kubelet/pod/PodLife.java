@@ -218,6 +218,7 @@ final class PodLife {
             applyNews(inbox.poll());
             boolean isShuttingDown = intent.isShuttingDown();
             Pod pod = resize.allocate(desired);
+            images.followChanges(pod);
             PodObservation observed = runtime.observe(ref.uid(), lastObserved);
             lastObserved = observed;
             adopt(pod, observed);
@@ -260,7 +261,7 @@ final class PodLife {
                 .forEach(container -> environment.cgroups().restoreOomGroup(situation.pod(), container.id()));
     }
 
-    /** An ended pod keeps its logs and files, but a driver's volume may be wanted on another node. */
+    /** A terminated pod keeps only its logs. */
     private void letGoOfVolumes(PodPlan.Situation situation) {
         boolean isOver =
                 PodPhase.isOverInApi(situation.pod()) && situation.observed().isStopped();
@@ -318,9 +319,7 @@ final class PodLife {
                 try {
                     acts.refreshVolumes(situation.pod(), acts.addressesOf(situation.pod(), sandbox));
                 } catch (SetupFailed failure) {
-                    environment
-                            .events()
-                            .warning(situation.pod(), Optional.empty(), failure.reason(), failure.message());
+                    acts.warn(situation.pod(), failure);
                 }
             });
         }
@@ -360,7 +359,7 @@ final class PodLife {
         try {
             resizeActs.settle(resize.actuated(pod, observed));
         } catch (SetupFailed failure) {
-            environment.events().warning(pod, Optional.empty(), failure.reason(), failure.message());
+            acts.warn(pod, failure);
         }
     }
 
@@ -419,18 +418,22 @@ final class PodLife {
             acts.createSandbox(pod, attempt);
             setupFailures = 0;
         } catch (SetupFailed failure) {
-            waitAfterSetup(pod, failure.reason(), failure.message());
+            waitAfterSetup(pod, failure);
         } catch (CriException failure) {
-            waitAfterSetup(pod, "FailedCreatePodSandBox", "Failed to create pod sandbox: " + failure.reason());
+            waitAfterSetup(
+                    pod,
+                    new SetupFailed("FailedCreatePodSandBox", "Failed to create pod sandbox: " + failure.reason()));
         }
     }
 
-    private void waitAfterSetup(Pod pod, String reason, String message) {
-        environment.events().warning(pod, Optional.empty(), reason, message);
+    private void waitAfterSetup(Pod pod, SetupFailed failure) {
+        acts.warn(pod, failure);
         Duration wait = Duration.ofMillis(500L << Math.min(setupFailures++, 10));
         Duration bounded = wait.compareTo(LONGEST_SETUP_RETRY) > 0 ? LONGEST_SETUP_RETRY : wait;
         Instant until = environment.clock().instant().plus(bounded);
-        note(PodPlan.WHOLE_POD, old -> old.waitingFor(new ContainerNote.Waiting(reason, message), until));
+        note(
+                PodPlan.WHOLE_POD,
+                old -> old.waitingFor(new ContainerNote.Waiting(failure.reason(), failure.message()), until));
     }
 
     private void startContainer(Action.StartContainer start, PodPlan.Situation situation) {
@@ -441,10 +444,7 @@ final class PodLife {
             return;
         }
         try {
-            Optional<String> processesOf = EphemeralContainers.targetOf(pod, start.name())
-                    .flatMap(situation.observed()::latest)
-                    .filter(ObservedContainer::isRunning)
-                    .map(ObservedContainer::id);
+            Optional<String> processesOf = EphemeralContainers.targetId(pod, start.name(), situation.observed());
             resizeActs.settle(resize.actuated(pod, situation.observed()));
             String id = acts.startContainer(pod, container, start.attempt(), sandbox.get(), processesOf);
             note(start.name(), old -> old.launched(id, start.nextBackoff(), false, false));
@@ -464,7 +464,9 @@ final class PodLife {
             Container container = container(pod, running.name());
             Optional<String> trouble = resizeActs.update(pod, container, running);
             if (trouble.isPresent()) {
-                environment.events().warning(pod, Optional.of(running.name()), "ResizeError", trouble.get());
+                environment
+                        .events()
+                        .warning(pod, Optional.empty(), "ResizeError", ResizeMessage.of("error", pod, trouble.get()));
                 resize.failed(trouble.get(), environment.clock().instant().plus(REFRESH));
                 return;
             }
@@ -472,7 +474,7 @@ final class PodLife {
         }
         resize.succeeded();
         resizeActs.settle(resize.actuated(pod, situation.observed()));
-        environment.events().normal(pod, Optional.empty(), "ResizeCompleted", "Pod resize completed");
+        environment.events().normal(pod, Optional.empty(), "ResizeCompleted", ResizeMessage.of("completed", pod, ""));
     }
 
     private void failedToStart(Pod pod, Action.StartContainer start, String reason, String message) {

@@ -212,8 +212,13 @@ record PodPlan(List<Action> actions, Optional<Instant> wakeAt) {
         private void restartIfUnfit(Container container, ObservedContainer there) {
             Optional<ContainerNote.Failure> failure =
                     situation.note(container.getName()).failureOf(there);
-            if (!there.definition().equals(ContainerDefinition.of(container))) {
-                replace(there, "Container %s definition changed, will be restarted".formatted(container.getName()));
+            boolean isInit = pod.getSpec().getInitContainers().contains(container);
+            boolean runsOnce = isInit && !PodPhase.isSidecar(container);
+            if (!runsOnce && !there.definition().equals(ContainerDefinition.of(container))) {
+                String why = isInit
+                        ? "Init container %s definition changed"
+                        : "Container %s definition changed, will be restarted";
+                replace(there, why.formatted(container.getName()));
             } else if (failure.isPresent()) {
                 stop(there, failure.get().grace().orElse(graceOf(pod)), killMessage(container, there, failure.get()));
             } else {
@@ -229,6 +234,9 @@ record PodPlan(List<Action> actions, Optional<Instant> wakeAt) {
         private String killMessage(Container container, ObservedContainer there, ContainerNote.Failure failure) {
             if (!situation.note(container.getName()).hasFailedProbe(there)) {
                 return failure.message();
+            }
+            if (pod.getSpec().getInitContainers().contains(container)) {
+                return failure.message().replaceFirst("^Container", "Init container");
             }
             if (RestartRules.restartsAfterFailedProbe(pod, container)) {
                 return failure.message() + ", will be restarted";

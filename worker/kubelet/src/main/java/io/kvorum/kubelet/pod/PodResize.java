@@ -55,12 +55,12 @@ final class PodResize {
                             desired,
                             Optional.empty(),
                             "Resize" + why.reason(),
-                            "Pod resize " + why.reason() + ": " + why.message()));
+                            ResizeMessage.of(why.reason(), desired, why.message())));
             return allocated.in(desired);
         }
         allocated = wanted;
         failure = Optional.empty();
-        events.normal(desired, Optional.empty(), "ResizeStarted", "Pod resize started");
+        events.normal(desired, Optional.empty(), "ResizeStarted", ResizeMessage.of("started", desired, ""));
         return desired;
     }
 

@@ -34,7 +34,9 @@ final class PodStatusView {
             if (equals(PREEMPTED)) {
                 return Optional.of("Pod was preempted by Kubelet to accommodate a critical pod.");
             }
-            return isEviction() || equals(NODE_SHUTDOWN) ? Optional.of(message) : Optional.empty();
+            // An eviction for the pod's own storage limits is no disruption: a Job must count it as a failure.
+            boolean isNodePressure = isEviction() && message.startsWith("The node ");
+            return isNodePressure || equals(NODE_SHUTDOWN) ? Optional.of(message) : Optional.empty();
         }
 
         boolean isEviction() {

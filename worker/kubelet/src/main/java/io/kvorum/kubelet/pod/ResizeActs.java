@@ -41,8 +41,9 @@ final class ResizeActs {
             long used = limit == 0 ? 0 : memoryOf(running);
             // The kernel would end a process of the container for it.
             if (used > limit) {
-                return Optional.of("container %s uses %d bytes of memory, more than its new limit of %d"
-                        .formatted(container.getName(), used, limit));
+                return Optional.of(
+                        "cannot decrease memory limits: attempting to set container \"%s\" memory limit (%d) below current usage (%d)"
+                                .formatted(container.getName(), limit, used));
             }
             environment.cri().updateContainerResources(running.id(), explicit(pod, container));
             return Optional.empty();

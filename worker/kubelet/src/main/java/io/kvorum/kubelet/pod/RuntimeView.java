@@ -136,12 +136,15 @@ final class RuntimeView {
         if (!written.isEmpty()) {
             return written;
         }
+        if (status.getExitCode() == 128 && !status.getMessage().isEmpty()) {
+            return status.getMessage(); // the container did not start, so it has no log
+        }
         boolean fromLog =
                 status.getAnnotationsOrDefault(PodLabels.MESSAGE_POLICY, "").equals("FallbackToLogsOnError");
         if (fromLog && status.getExitCode() != 0) {
             return LogLines.tail(Path.of(status.getLogPath()), LONGEST_LOG_EXTRACT_BYTES);
         }
-        return status.getReason().equals("StartError") || status.getExitCode() == 128 ? status.getMessage() : "";
+        return "";
     }
 
     private static String tail(Path file) {

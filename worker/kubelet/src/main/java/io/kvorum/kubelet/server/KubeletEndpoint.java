@@ -76,7 +76,7 @@ public final class KubeletEndpoint implements Endpoint {
     public KubeletEndpoint(
             CriClient cri, NodeAgentConfig config, NodeFacts facts, KubernetesClient client, InstantSource clock) {
         this.cri = cri;
-        this.directory = new ContainerDirectory(cri);
+        this.directory = new ContainerDirectory(cri, facts.pods());
         this.config = config;
         this.metrics = new ResourceMetrics(cri, new MachineFacts());
         VolumeMetrics volumes = new VolumeMetrics(facts.claimFolders(), facts.drivers()::of);
@@ -207,7 +207,7 @@ public final class KubeletEndpoint implements Endpoint {
         if (status.isEmpty()) {
             String why = request.previous()
                     ? "previous terminated container \"%s\" in pod \"%s\" not found".formatted(container, pod)
-                    : "container \"%s\" in pod \"%s\" is waiting to start: %s"
+                    : "container \"%s\" in pod \"%s\" is %s"
                             .formatted(container, pod, PodWait.reason(pods.get(), path.get(1), pod, container));
             text(exchange, 400, why);
             return;

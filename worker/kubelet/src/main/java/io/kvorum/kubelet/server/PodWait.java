@@ -8,13 +8,18 @@ import java.util.stream.Stream;
 
 /** Why a container has not started, in the words of its pod's status. Pure. */
 final class PodWait {
+    private static final String WAITING = "waiting to start: ";
+
     private PodWait() {}
 
     static String reason(List<Pod> pods, String namespace, String name, String container) {
         return statusOf(pods, namespace, name, container)
-                .filter(status -> status.getState().getWaiting() != null)
-                .map(PodWait::words)
-                .orElse("ContainerCreating");
+                .map(ContainerStatus::getState)
+                .filter(state -> state.getWaiting() != null || state.getTerminated() != null)
+                .map(state -> state.getWaiting() == null
+                        ? "terminated"
+                        : WAITING + words(state.getWaiting().getReason()))
+                .orElse(WAITING + "ContainerCreating");
     }
 
     static Optional<ContainerStatus> statusOf(List<Pod> pods, String namespace, String name, String container) {
@@ -31,11 +36,11 @@ final class PodWait {
                 .findFirst();
     }
 
-    private static String words(ContainerStatus status) {
-        String reason = status.getState().getWaiting().getReason();
+    private static String words(String reason) {
         return switch (reason) {
-            case "ErrImagePull", "ImagePullBackOff" -> "trying and failing to pull image";
-            case "InvalidImageName" -> "invalid image name";
+            case "ErrImagePull" -> "image can't be pulled";
+            case "ImagePullBackOff" -> "trying and failing to pull image";
+
             default -> reason;
         };
     }

@@ -4,6 +4,7 @@ import io.fabric8.kubernetes.api.model.HostPathVolumeSource;
 import io.kvorum.kubelet.desired.SetupFailed;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Optional;
 
@@ -17,28 +18,36 @@ final class HostPaths {
 
     private HostPaths() {}
 
+    /** Creates a missing path if its type allows that, and checks the type. */
     static Path of(HostPathVolumeSource source) throws IOException {
-        Path path = Path.of(source.getPath());
+        Path path = createIfWanted(source);
         String type = Optional.ofNullable(source.getType()).orElse("");
         switch (type) {
-            case "" -> {
-                // The container runtime makes a missing folder itself.
-                if (!Files.exists(path)) {
-                    Files.createDirectories(path);
-                }
-            }
-            case "DirectoryOrCreate" -> Files.createDirectories(path);
-            case "FileOrCreate" -> {
-                if (!Files.exists(path)) {
-                    Files.createFile(path);
-                }
-            }
-            case "Directory" -> require(path, DIRECTORY_BITS, "directory");
-            case "File" -> requireFile(path);
+            case "" -> {}
+            case "Directory", "DirectoryOrCreate" -> require(path, DIRECTORY_BITS, "directory");
+            case "File", "FileOrCreate" -> requireFile(path);
             case "Socket" -> require(path, SOCKET_BITS, "socket file");
             case "CharDevice" -> require(path, CHARACTER_BITS, "character device");
             case "BlockDevice" -> require(path, BLOCK_BITS, "block device");
             default -> throw new SetupFailed("FailedMount", "hostPath type " + type + " is not known");
+        }
+        return path;
+    }
+
+    static Path createIfWanted(HostPathVolumeSource source) throws IOException {
+        Path path = Path.of(source.getPath());
+        String type = Optional.ofNullable(source.getType()).orElse("");
+        if (Files.exists(path)) {
+            return path;
+        }
+        if (type.isEmpty() || type.equals("DirectoryOrCreate")) {
+            Files.createDirectories(path);
+        } else if (type.equals("FileOrCreate")) {
+            try {
+                Files.createFile(path);
+            } catch (NoSuchFileException noParent) {
+                throw new SetupFailed("FailedMount", "open %s: no such file or directory".formatted(path));
+            }
         }
         return path;
     }

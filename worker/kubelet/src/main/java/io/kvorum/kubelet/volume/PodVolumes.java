@@ -1,5 +1,6 @@
 package io.kvorum.kubelet.volume;
 
+import io.fabric8.kubernetes.api.model.HostPathVolumeSource;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Volume;
 import io.fabric8.kubernetes.api.model.VolumeMount;
@@ -23,6 +24,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -32,6 +34,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -88,12 +91,16 @@ public final class PodVolumes {
     /** Sets up every volume of a pod that has no running container, after checking that it may have them here. */
     public void setUp(PodFields fields) {
         refuseDevices(fields.pod());
-        prepare(fields, Stage.BEGINS);
+        prepare(fields, Stage.BEGINS, _ -> {});
     }
 
-    /** Brings the volumes of a pod up to date, which was set up before, and says where each is. */
-    public SortedMap<String, PreparedVolume> refresh(PodFields fields) {
-        return prepare(fields, Stage.RUNS);
+    /**
+     * Updates the volumes of a pod that was set up before, and returns where each is.
+     *
+     * @param outdated receives the failure of each volume that keeps its earlier content
+     */
+    public SortedMap<String, PreparedVolume> refresh(PodFields fields, Consumer<SetupFailed> outdated) {
+        return prepare(fields, Stage.RUNS, outdated);
     }
 
     /** What is a block device, a claim alone can say. */
@@ -114,30 +121,61 @@ public final class PodVolumes {
                         }));
     }
 
-    private SortedMap<String, PreparedVolume> prepare(PodFields fields, Stage stage) {
+    /** One failed volume does not keep the local ones from their update; further failures are suppressed by the first. */
+    private SortedMap<String, PreparedVolume> prepare(PodFields fields, Stage stage, Consumer<SetupFailed> outdated) {
         String uid = fields.pod().getMetadata().getUid();
         SortedMap<String, PreparedVolume> before = known.getOrDefault(uid, Collections.emptySortedMap());
         SortedMap<String, PreparedVolume> places = new TreeMap<>();
         ProjectionBudget budget = new ProjectionBudget(largeVolumes);
+        List<SetupFailed> failures = new ArrayList<>();
         for (Volume volume : needed(fields.pod())) {
-            try {
-                places.put(volume.getName(), prepareOne(volume, fields, stage, budget));
-            } catch (SetupFailed failure) {
-                throw failed(volume, failure.reason(), failure.message());
-            } catch (IOException | UncheckedIOException | MountFailed failure) {
-                throw failed(volume, REASON, failure.toString());
-            } catch (KubernetesClientException unreachable) {
-                // Containers restart with the volumes that they had, also while no server answers.
-                PreparedVolume place = Optional.ofNullable(before.get(volume.getName()))
-                        .orElseThrow(() -> failed(volume, REASON, String.valueOf(unreachable.getMessage())));
-                places.put(volume.getName(), place);
-            } finally {
-                budget.endVolume();
+            if (!failures.isEmpty() && !isLocal(volume)) {
+                continue; // storage can take minutes to attach
             }
+            try {
+                places.put(volume.getName(), prepareOrReuse(volume, fields, stage, budget, before));
+            } catch (SetupFailed failure) {
+                Path place = place(paths, fields.pod(), volume);
+                if (stage == Stage.RUNS && ProjectedFiles.isProjected(volume) && hasFiles(place)) {
+                    places.put(volume.getName(), new PreparedVolume(place, true));
+                    outdated.accept(failure);
+                } else {
+                    failures.add(failure);
+                }
+            }
+        }
+        if (!failures.isEmpty()) {
+            failures.stream().skip(1).forEach(failures.getFirst()::addSuppressed);
+            throw failures.getFirst();
         }
         known.put(uid, places);
         claimFolders.keep(fields.pod(), places);
         return places;
+    }
+
+    private PreparedVolume prepareOrReuse(
+            Volume volume, PodFields fields, Stage stage, ProjectionBudget budget, Map<String, PreparedVolume> before) {
+        try {
+            return prepareOne(volume, fields, stage, budget);
+        } catch (SetupFailed failure) {
+            throw failed(volume, isLocal(volume) ? REASON : failure.reason(), failure.message());
+        } catch (IOException | UncheckedIOException | MountFailed failure) {
+            throw failed(volume, REASON, failure.toString());
+        } catch (KubernetesClientException unreachable) {
+            // Containers restart with the volumes that they had, also while no server answers.
+            return Optional.ofNullable(before.get(volume.getName()))
+                    .orElseThrow(() -> failed(volume, REASON, String.valueOf(unreachable.getMessage())));
+        } finally {
+            budget.endVolume();
+        }
+    }
+
+    private static boolean isLocal(Volume volume) {
+        return ProjectedFiles.isProjected(volume) || volume.getHostPath() != null;
+    }
+
+    private static boolean hasFiles(Path projectedVolume) {
+        return Files.isSymbolicLink(projectedVolume.resolve("..data"));
     }
 
     /** Storage is mounted even if unused, because it cannot be added for an ephemeral container once the pod runs. */
@@ -149,8 +187,7 @@ public final class PodVolumes {
                 .map(VolumeMount::getName)
                 .collect(Collectors.toSet());
         return pod.getSpec().getVolumes().stream()
-                .filter(volume -> mounted.contains(volume.getName())
-                        || !(ProjectedFiles.isProjected(volume) || volume.getHostPath() != null))
+                .filter(volume -> mounted.contains(volume.getName()) || !isLocal(volume))
                 .toList();
     }
 
@@ -171,7 +208,11 @@ public final class PodVolumes {
             return new PreparedVolume(place, false);
         }
         if (volume.getHostPath() != null) {
-            return new PreparedVolume(HostPaths.of(volume.getHostPath()), false);
+            boolean isChecked = stage == Stage.RUNS
+                    && known.getOrDefault(pod.getMetadata().getUid(), Collections.emptySortedMap())
+                            .containsKey(volume.getName());
+            HostPathVolumeSource source = volume.getHostPath();
+            return new PreparedVolume(isChecked ? HostPaths.createIfWanted(source) : HostPaths.of(source), false);
         }
         if (volume.getPersistentVolumeClaim() != null) {
             boolean readOnly =
@@ -196,6 +237,9 @@ public final class PodVolumes {
                     Boolean.TRUE.equals(volume.getNfs().getReadOnly()));
         }
         if (volume.getIscsi() != null) {
+            if (stage == Stage.BEGINS) {
+                IscsiDisk.checkSupport(volume.getIscsi());
+            }
             IscsiDisk disk = IscsiDisk.of(volume.getIscsi(), pod.getMetadata().getNamespace());
             Path place = disks.mount(pod, volume.getName(), disk);
             return ofDisk(pod, place, disk.fileSystem().readOnly(), stage);
@@ -253,7 +297,7 @@ public final class PodVolumes {
         if (mounts.isMounted(place)) {
             return true;
         }
-        if (stage == Stage.RUNS && Files.isSymbolicLink(place.resolve("..data"))) {
+        if (stage == Stage.RUNS && hasFiles(place)) {
             return false;
         }
         Folders.delete(place);
@@ -330,6 +374,17 @@ public final class PodVolumes {
             unmountAll(ofFibreChannel.places(podUid));
         }
         ofFibreChannel.letGo(podUid); // also of block devices, which are mounted nowhere
+    }
+
+    /** Frees the memory and disk space of a terminated pod's emptyDir and API volumes; safe to repeat. */
+    public void deleteContents(String podUid) throws IOException {
+        for (String kind : List.of("configmap", "secret", "downward-api", "projected", "empty-dir")) {
+            Path directory = places(paths, podUid, kind);
+            if (Files.exists(directory)) {
+                unmountAll(directory);
+                Folders.delete(directory);
+            }
+        }
     }
 
     /** Deleting through a mount would delete what the pod only borrowed, such as the data of a persistent volume. */

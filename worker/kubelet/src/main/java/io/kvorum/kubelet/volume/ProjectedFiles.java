@@ -19,9 +19,11 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Base64;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
@@ -81,8 +83,17 @@ final class ProjectedFiles {
             addFields(source.getItems(), requireNonNullElse(source.getDefaultMode(), USUAL_MODE), fields, files);
         } else {
             int mode = requireNonNullElse(volume.getProjected().getDefaultMode(), USUAL_MODE);
+            Set<String> problems = new LinkedHashSet<>();
             for (VolumeProjection part : volume.getProjected().getSources()) {
-                addProjection(part, volume.getName(), mode, fields, files);
+                try {
+                    addProjection(part, volume.getName(), mode, fields, files);
+                } catch (SetupFailed failure) {
+                    problems.add(failure.message());
+                }
+            }
+            if (!problems.isEmpty()) {
+                String all = String.join(", ", problems);
+                throw new SetupFailed(REASON, problems.size() == 1 ? all : "[" + all + "]");
             }
         }
         return files.byPath();

@@ -3,10 +3,12 @@ package io.kvorum.kubelet.pod;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fabric8.kubernetes.api.model.Container;
+import io.fabric8.kubernetes.api.model.ContainerBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.PodSecurityContext;
 import io.fabric8.kubernetes.api.model.PodSecurityContextBuilder;
+import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.SeccompProfile;
 import io.fabric8.kubernetes.api.model.SecurityContext;
 import io.fabric8.kubernetes.api.model.SecurityContextBuilder;
@@ -129,5 +131,20 @@ class ContainerSpecTest {
                 .isEqualTo(ProfileType.Unconfined);
         assertThat(strict.of(new SeccompProfile("till.json", "Localhost")).getLocalhostRef())
                 .isEqualTo("/profiles/till.json");
+    }
+
+    @Test
+    void aSidecarHasAtMostTheOomScoreOfTheSmallestContainer() {
+        Container main = new ContainerBuilder(PodFixture.container("main"))
+                .withNewResources()
+                .addToRequests("memory", new Quantity("512Mi"))
+                .endResources()
+                .build();
+        Pod pod = new PodFixture().sidecar("side").main(main).pod();
+
+        assertThat(new ContainerSpec(pod, pod.getSpec().getInitContainers().getFirst())
+                        .resources(1L << 30)
+                        .getOomScoreAdj())
+                .isEqualTo(500);
     }
 }

@@ -25,4 +25,12 @@ class LogFilesTest {
         assertThat(folder.resolve("11.log")).exists();
         assertThat(folder.resolve("2.log")).exists();
     }
+
+    @Test
+    void theEndOfALongLineIsCutByBytes(@TempDir Path directory) throws IOException {
+        Path log = Files.writeString(
+                directory.resolve("0.log"), "2026-01-02T03:04:05Z stdout F " + "é".repeat(3000) + "x\n");
+
+        assertThat(LogLines.tail(log, 6)).isEqualTo("ééx\n");
+    }
 }

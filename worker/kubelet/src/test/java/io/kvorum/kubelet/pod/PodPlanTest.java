@@ -2,7 +2,10 @@ package io.kvorum.kubelet.pod;
 
 import static io.kvorum.kubelet.pod.PodFixture.NOW;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.fabric8.kubernetes.api.model.Container;
+import io.fabric8.kubernetes.api.model.ContainerBuilder;
 import io.fabric8.kubernetes.api.model.ContainerStateBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
@@ -302,5 +305,53 @@ class PodPlanTest {
 
     private static Action start(String name, int attempt, Duration nextBackoff) {
         return new Action.StartContainer(name, attempt, "sandbox-0", nextBackoff);
+    }
+
+    @Test
+    void aNewImageRestartsASidecarButNotARunningInitContainer() {
+        Container changed = new ContainerBuilder(PodFixture.container("i"))
+                .withImage("busybox:2")
+                .build();
+        assertThat(new PodFixture()
+                        .init(changed)
+                        .main("a")
+                        .sandbox(0, true)
+                        .running("i", 0)
+                        .plan()
+                        .actions())
+                .isEmpty();
+
+        changed.setRestartPolicy("Always");
+        assertThat(new PodFixture()
+                        .init(changed)
+                        .main("a")
+                        .sandbox(0, true)
+                        .running("i", 0)
+                        .plan()
+                        .actions())
+                .singleElement()
+                .isInstanceOfSatisfying(
+                        Action.ReplaceContainer.class,
+                        replace -> assertThat(replace.stop().why()).isEqualTo("Init container i definition changed"));
+    }
+
+    @Test
+    void aContainerWhoseBackoffWasEndedStartsAtOnce() {
+        PodFixture pod = new PodFixture().main("a").sandbox(0, true).exited("a", 5, 1);
+        pod.notes.put(
+                "a",
+                ContainerNote.EMPTY.notBefore(PodFixture.NOW.plusSeconds(60)).withoutBackoff());
+
+        assertThat(pod.plan().actions())
+                .containsExactly(new Action.StartContainer("a", 6, "sandbox-0", RestartBackoff.FIRST));
+    }
+
+    @Test
+    void anEphemeralContainerWaitsUntilItsTargetExists() {
+        Pod pod = new PodFixture().main("a").debugger("d").pod();
+        pod.getSpec().getEphemeralContainers().getFirst().setTargetContainerName("a");
+
+        assertThatThrownBy(() -> EphemeralContainers.targetId(pod, "d", PodObservation.NOTHING))
+                .hasMessage("unable to find target container a");
     }
 }

@@ -204,4 +204,19 @@ class PodResizeTest {
                 .extracting(PodCondition::getType)
                 .doesNotContain("PodResizeInProgress");
     }
+
+    @Test
+    void anEventListsTheResourcesOfEachContainer() {
+        Pod pod = new PodFixture().main("a").pod();
+        pod.getSpec()
+                .getContainers()
+                .getFirst()
+                .setResources(new ResourceRequirementsBuilder()
+                        .addToRequests("cpu", new Quantity("20m"))
+                        .build());
+
+        assertThat(ResizeMessage.of("completed", pod, ""))
+                .isEqualTo(
+                        "Pod resize completed: {\"containers\":[{\"name\":\"a\",\"resources\":{\"requests\":{\"cpu\":\"20m\"}}}]}");
+    }
 }

@@ -176,4 +176,16 @@ class PodStatusViewTest {
                 .findFirst()
                 .orElseThrow();
     }
+
+    @Test
+    void anEvictionForThePodsOwnLimitIsNoDisruption() {
+        PodFixture pod = new PodFixture().main("a").sandbox(0, true).exited("a", 0, 137);
+        var why = new PodStatusView.Ending("Evicted", "Usage of EmptyDir volume \"v\" exceeds the limit \"1Mi\". ");
+
+        assertThat(new PodStatusView(pod.situation(), PodFixture.HOST, Optional.of(why))
+                        .compute()
+                        .getConditions())
+                .extracting(PodCondition::getType)
+                .doesNotContain("DisruptionTarget");
+    }
 }

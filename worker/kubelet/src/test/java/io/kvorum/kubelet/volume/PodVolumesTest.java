@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.SecretBuilder;
 import io.fabric8.kubernetes.api.model.Volume;
+import io.fabric8.kubernetes.api.model.VolumeBuilder;
 import io.kvorum.kubelet.desired.SetupFailed;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -178,5 +179,88 @@ class PodVolumesTest {
         assertThatThrownBy(() -> node.volumes.tearDown(VolumeFixture.UID)).isInstanceOf(IOException.class);
 
         assertThat(place.resolve("a")).hasContent("1");
+    }
+
+    @Test
+    void aVolumeWhoseSourceIsDeletedKeepsItsFilesAndOthersAreStillUpdated() {
+        Volume secret = new VolumeBuilder(SECRET).withName("second").build();
+        Pod pod = pod(CONFIG_MAP, secret).build();
+        PreparedVolume before = node.begin(pod);
+        node.objects.configMaps.clear();
+        node.objects.secrets.put(
+                "keys", new SecretBuilder().addToData("a", "Mg==").build());
+
+        assertThat(node.refresh(pod)).isEqualTo(before);
+
+        assertThat(before.path().resolve("a")).hasContent("1");
+        assertThat(PodVolumes.place(node.paths, pod, secret).resolve("a")).hasContent("2");
+        assertThat(node.outdated)
+                .singleElement()
+                .extracting(SetupFailed::message)
+                .asString()
+                .endsWith("configmap \"settings\" not found");
+    }
+
+    @Test
+    void everyMissingSourceIsReported() {
+        Volume projected = volume().withName("both")
+                .withNewProjected()
+                .addNewSource()
+                .withNewSecret()
+                .withName("x")
+                .endSecret()
+                .endSource()
+                .addNewSource()
+                .withNewConfigMap()
+                .withName("y")
+                .endConfigMap()
+                .endSource()
+                .endProjected()
+                .build();
+        node.objects.secrets.clear();
+
+        assertThatThrownBy(() -> node.begin(pod(projected, SECRET).build()))
+                .hasMessageEndingWith("[secret \"x\" not found, configmap \"y\" not found]")
+                .satisfies(failure -> assertThat(failure.getSuppressed()).hasSize(1));
+    }
+
+    @Test
+    void theTypeOfAHostPathIsCheckedOnlyAtTheStart() throws IOException {
+        Path file = Files.createFile(folder.resolve("file"));
+        assertThatThrownBy(() -> node.begin(volume().withNewHostPath(file.toString(), "DirectoryOrCreate")
+                        .build()))
+                .hasMessageEndingWith("is not a directory");
+        Pod pod = pod(volume().withNewHostPath(file.toString(), "File").build()).build();
+        node.begin(pod);
+        Files.delete(file);
+
+        assertThat(node.refresh(pod).path()).isEqualTo(file);
+    }
+
+    @Test
+    void aTerminatedPodLosesItsSecretsAndEmptyDirs() throws IOException {
+        Path secret = node.begin(SECRET).path();
+        Path scratch =
+                node.begin(volume().withNewEmptyDir().endEmptyDir().build()).path();
+
+        node.volumes.deleteContents(VolumeFixture.UID);
+
+        assertThat(node.mounts.below(folder)).isEmpty();
+        assertThat(secret).doesNotExist();
+        assertThat(scratch).doesNotExist();
+    }
+
+    @Test
+    void iscsiDiscoveryAndOtherInterfacesAreRejected() {
+        assertThatThrownBy(() -> node.begin(volume().withNewIscsi()
+                        .withChapAuthDiscovery(true)
+                        .endIscsi()
+                        .build()))
+                .hasMessageContaining("chapAuthDiscovery is not supported");
+        assertThatThrownBy(() -> node.begin(volume().withNewIscsi()
+                        .withIscsiInterface("eth1")
+                        .endIscsi()
+                        .build()))
+                .hasMessageContaining("iscsiInterface \"eth1\" is not supported");
     }
 }

@@ -12,9 +12,11 @@ import io.kvorum.kubelet.config.NodePaths;
 import io.kvorum.kubelet.csi.DriverVolumes;
 import io.kvorum.kubelet.csi.StorageDrivers;
 import io.kvorum.kubelet.desired.PodFields;
+import io.kvorum.kubelet.desired.SetupFailed;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -26,6 +28,7 @@ public final class VolumeFixture {
     final HeldObjects objects = new HeldObjects();
     final NoMounts mounts = new NoMounts();
     final HeldImages images = new HeldImages(mounts);
+    final List<SetupFailed> outdated = new ArrayList<>();
     final NodePaths paths;
     final PodVolumes volumes;
 
@@ -81,7 +84,7 @@ public final class VolumeFixture {
     }
 
     PreparedVolume refresh(Pod pod) {
-        return volumes.refresh(fields(pod))
+        return volumes.refresh(fields(pod), outdated::add)
                 .get(pod.getSpec().getVolumes().getFirst().getName());
     }
 }
