@@ -55,3 +55,5 @@ observations:
   reason: 'Since 1.35, a failed rule shows a scalar value instead of its type, and nothing for an object or list.'}
 - {name: '^volume_scheduling/bound_volume_on_another_node: conflict$', reason: The message also names the nodes that can reach the volume.,
   source: control/scheduler/src/main/java/io/kvorum/scheduler/placement/VolumeFilters.java}
+- {name: '^pod_changes/resize_events: started$', reason: 'Further resize events exist since 1.35; 1.34 records only ResizeCompleted.',
+  source: 'announcement "Kubernetes 1.35: In-Place Pod Resize Graduates to Stable"'}

@@ -23,12 +23,13 @@ from workloads.runner import scenario
 
 @scenario
 def sidecar_restarts_in_a_pod_that_never_does(c):
-    c.pod("p", spec={"nodeName": c.nodes[0], **NEVER, "initContainers": [container("true", name="init"), sidecar(UNTIL_TOLD)]})
+    """The sidecar's lastState is not observed: upstream removes the exited container at a varying time."""
+    c.pod("p", spec={**NEVER, "initContainers": [container("true", name="init"), sidecar(UNTIL_TOLD)]})
     initialized = condition(c.ready("p"), "Initialized")
     end(c, 0, "side")
     restarted(c, "side")
     pod = c.ready("p")
-    observe_status(c, "restarted", pod)
+    c.observe("restarted", [summary(pod), conditions(pod)])
     c.observe("Initialized is unchanged", condition(pod, "Initialized") == initialized)
 
 
