@@ -61,6 +61,7 @@ def manual_changes_to_the_replica_set(c):
     rolled_out(c, "one", 1)
     first = c.list("ReplicaSet")[0]
     c.patch("ReplicaSet", name_of(first), "spec: {replicas: 3}", "scale")
+    c.until(lambda: any("Scaled down" in event["message"] for event in c.events("w")), 40)
     c.observe("scaled back", [sizes(c, one=1), await_events(c, "w", "ScalingReplicaSet")])
     c.delete("ReplicaSet", name_of(first))
     again = c.wait_for("ReplicaSet", name_of(first), lambda thing: thing["metadata"]["uid"] != first["metadata"]["uid"], 40)
