@@ -82,13 +82,14 @@ class ClaimRetentionTest {
     }
 
     @Test
-void anotherControllerOverrulesOnlyAPolicyThatDeletes() {
-PersistentVolumeClaim claim = claimOf(new OwnerReference("v1", true, true, "ConfigMap", "operator", "other-uid"));
-assertThat(ClaimRetention.isOverruled(set("Delete", "Retain"), claim)).isTrue();
-assertThat(ClaimRetention.isOverruled(set("Retain", "Retain"), claim)).isFalse();
-}
+    void anotherControllerOverrulesOnlyAPolicyThatDeletes() {
+        PersistentVolumeClaim claim =
+                claimOf(new OwnerReference("v1", true, true, "ConfigMap", "operator", "other-uid"));
+        assertThat(ClaimRetention.isOverruled(set("Delete", "Retain"), claim)).isTrue();
+        assertThat(ClaimRetention.isOverruled(set("Retain", "Retain"), claim)).isFalse();
+    }
 
-private static PersistentVolumeClaim claimOf(OwnerReference... owners) {
+    private static PersistentVolumeClaim claimOf(OwnerReference... owners) {
         return new PersistentVolumeClaimBuilder()
                 .withNewMetadata()
                 .withName("data-db-1")
