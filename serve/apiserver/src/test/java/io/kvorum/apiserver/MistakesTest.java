@@ -72,7 +72,7 @@ class MistakesTest {
         Answer answer = admin.post(MAPS, "{'metadata':{'name':'" + "a".repeat(254) + "'}}");
 
         assertThat(answer.code()).isEqualTo(422);
-        assertThat(answer.at("/details/causes/0/message").asString()).endsWith("must be no more than 253 bytes");
+        assertThat(answer.at("/details/causes/0/message").asString()).endsWith("must be no more than 253 characters");
     }
 
     @Test

@@ -97,7 +97,7 @@ public final class Names {
         if (last.isEmpty()) {
             complaints.add("name part must be non-empty");
         } else if (length(last) > 63) {
-            complaints.add("name part must be no more than 63 bytes");
+            complaints.add("name part must be no more than 63 characters");
         }
         if (!NameSyntax.isQualified(last)) {
             complaints.add("name part must " + text);
@@ -160,7 +160,7 @@ public final class Names {
     public static List<String> portName(String name) {
         List<String> complaints = new ArrayList<>();
         if (length(name) > 15) {
-            complaints.add("must be no more than 15 bytes");
+            complaints.add("must be no more than 15 characters");
         }
         if (!IS_PORT_NAME.matcher(name).matches()) {
             complaints.add("must contain only alpha-numeric characters (a-z, 0-9), and hyphens (-)");
@@ -180,7 +180,7 @@ public final class Names {
     private static List<String> check(String name, int maxBytes, Predicate<String> shape, String complaint) {
         List<String> complaints = new ArrayList<>();
         if (length(name) > maxBytes) {
-            complaints.add("must be no more than " + maxBytes + " bytes");
+            complaints.add("must be no more than " + maxBytes + " characters");
         }
         if (!shape.test(name)) {
             complaints.add(complaint);
