@@ -276,6 +276,7 @@ final class KindRulesTest {
         String after = before.replace("{'name':'v1'", "{'name':'v2'").replace("['v1']", "['v1','v2']");
 
         assertThat(update("apiextensions.k8s.io/v1/customresourcedefinitions", before, after))
-                .containsExactly("status.storedVersions[0]: Invalid value: \"v1\": must appear in spec.versions");
+                .containsExactly(
+                        "status.storedVersions[0]: Invalid value: \"v1\": missing from spec.versions; v1 was previously a storage version, and must remain in spec.versions until a storage migration ensures no data remains persisted in v1 and removes v1 from status.storedVersions");
     }
 }

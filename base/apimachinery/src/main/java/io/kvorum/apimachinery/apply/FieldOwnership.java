@@ -49,14 +49,17 @@ public final class FieldOwnership {
         if (base.isEmpty() && Tree.has(before, "metadata", "uid")) {
             return base;
         }
-        Comparison comparison =
-                Comparison.of(before.isEmpty() ? zeroObject(type) : before, after, Shape.of(catalogue, type.schema()));
+        Shape shape = Shape.of(catalogue, type.schema());
+        Comparison comparison = Comparison.of(before.isEmpty() ? zeroObject(type) : before, after, shape);
         FieldSet changed = tracked(type, manager, comparison.changed());
         FieldSet removed = tracked(type, manager, comparison.removed());
         if (changed.isEmpty() && removed.isEmpty()) {
             return base;
         }
         Owners owners = Owners.parse(base);
+        if (shape.isCustom()) {
+            owners.follow(type.groupVersion().apiVersion(), shape);
+        }
         owners.release(removed);
         if (!changed.isEmpty()) {
             owners.release(changed);
@@ -160,6 +163,7 @@ public final class FieldOwnership {
             String time) {
         Shape shape = Shape.of(catalogue, type.schema());
         Owners owners = owners(type, live, manager, time);
+        owners.follow(type.groupVersion().apiVersion(), shape);
         FieldSet wanted = tracked(type, manager, Comparison.fieldsOf(configuration, shape));
         Owners.Entry mine = Owners.apply(manager, type.groupVersion().apiVersion(), time, wanted);
         Owners.Entry last = owners.like(mine);

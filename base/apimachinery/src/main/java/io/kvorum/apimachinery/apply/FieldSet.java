@@ -98,6 +98,22 @@ final class FieldSet {
         children.remove(element);
     }
 
+    /** Replaces the parts of a list or map that the schema has made atomic by the whole. */
+    void collapseAtomic(Shape shape) {
+        children.forEach((element, child) -> {
+            if (!child.hasChildren()) {
+                return;
+            }
+            Shape below = Element.isField(element) ? shape.field(Element.fieldName(element)) : shape.item();
+            if (below.isGranular() || below.isAssociative()) {
+                child.collapseAtomic(below);
+            } else {
+                child.children.clear();
+                child.holdsSelf = true;
+            }
+        });
+    }
+
     FieldSet copy() {
         FieldSet copy = new FieldSet();
         copy.addAll(this);

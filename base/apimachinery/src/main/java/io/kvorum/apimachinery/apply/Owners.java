@@ -86,6 +86,13 @@ final class Owners {
         return entries.stream().filter(entry -> !entry.isSameAs(one)).toList();
     }
 
+    /** Adapts the entries of one version to its schema, which may have changed since they were written. */
+    void follow(String apiVersion, Shape shape) {
+        entries.stream()
+                .filter(entry -> entry.apiVersion().equals(apiVersion))
+                .forEach(entry -> entry.fields().collapseAtomic(shape));
+    }
+
     /** Takes fields from all managers. */
     void release(FieldSet fields) {
         entries.forEach(entry -> entry.fields().removeAll(fields));

@@ -66,6 +66,16 @@ final class FieldOwnershipTest {
     }
 
     @Test
+    void ownerOfAPartOwnsTheWholeOnceItIsAtomic() {
+        ObjectNode pod = Samples.json("""
+            {'metadata':{'managedFields':[{'manager':'earlier','operation':'Apply','apiVersion':'v1','fieldsType':'FieldsV1',
+              'fieldsV1':{'f:spec':{'f:nodeSelector':{'f:a':{}}}}}]},'spec':{'nodeSelector':{'a':'1'}}}""");
+
+        assertThatThrownBy(() -> applied(PODS, pod, "{'spec':{'nodeSelector':{'b':'1'}}}", ANNE))
+                .hasMessageEndingWith("conflict with \"earlier\": .spec.nodeSelector");
+    }
+
+    @Test
     void whatTheApplierNoLongerNamesGoesAway() {
         ObjectNode map = applied(MAPS, Tree.object(), "{'data':{'one':'1','two':'2'}}", ANNE);
 

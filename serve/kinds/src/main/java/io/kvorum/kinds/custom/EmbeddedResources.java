@@ -28,7 +28,7 @@ final class EmbeddedResources {
 
     private static boolean isText(Field field) {
         if (!field.isPresent()) {
-            field.required("must not be empty");
+            field.required("");
         } else if (!field.value().isString() || field.isEmpty()) {
             field.invalid(field.isEmpty() ? "must not be empty" : "must be a string");
         }

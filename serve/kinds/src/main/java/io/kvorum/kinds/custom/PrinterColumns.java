@@ -61,9 +61,15 @@ final class PrinterColumns {
         List<Printed> printed = new ArrayList<>();
         for (ObjectNode each : definitions) {
             String type = Tree.text(each, "type");
+            String description = Tree.text(each, "description");
             columns.add(new Column(
-                    Tree.text(each, "name"), type, Tree.text(each, "format"), Tree.text(each, "description"), (int)
-                            Tree.number(each, "priority")));
+                    Tree.text(each, "name"),
+                    type,
+                    Tree.text(each, "format"),
+                    description.isEmpty()
+                            ? "Custom resource definition column (in JSONPath format): " + Tree.text(each, "jsonPath")
+                            : description,
+                    (int) Tree.number(each, "priority")));
             printed.add(new Printed(type, JsonPath.parse(Tree.text(each, "jsonPath"))));
         }
         return new Layout(columns, row -> {

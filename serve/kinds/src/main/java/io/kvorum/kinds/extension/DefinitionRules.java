@@ -114,7 +114,11 @@ final class DefinitionRules implements KindRules {
         }
         stored.items().stream()
                 .filter(each -> undefined.contains(each.text()))
-                .forEach(each -> each.invalid("must appear in spec.versions"));
+                .forEach(each -> each.invalid(
+                        ("missing from spec.versions; %1$s was previously a storage version, and must remain in"
+                                        + " spec.versions until a storage migration ensures no data remains persisted in %1$s and"
+                                        + " removes %1$s from status.storedVersions")
+                                .formatted(each.text())));
     }
 
     @Override

@@ -96,7 +96,7 @@ final class CustomKindTest {
                 "{'type':'string','enum':['x','y']}|'z'|spec.a: Unsupported value: \"z\": supported values: \"x\", \"y\"",
                 "{'type':'array','x-kubernetes-list-type':'set','items':{'type':'string'}}|['x','x']|spec.a[1]: Duplicate value: \"x\"",
                 "{'type':'array','x-kubernetes-list-type':'map','x-kubernetes-list-map-keys':['k','p'],'items':{'type':'object','properties':{'k':{'type':'integer'},'p':{'type':'string','default':'TCP'}}}}|[{'k':1},{'k':2},{'k':1,'p':'TCP'}]|spec.a[2]: Duplicate value: {\"k\":1,\"p\":\"TCP\"}",
-                "{'type':'object','x-kubernetes-embedded-resource':true}|{'kind':'Pod'}|spec.a.apiVersion: Required value: must not be empty",
+                "{'type':'object','x-kubernetes-embedded-resource':true}|{'kind':'Pod'}|spec.a.apiVersion: Required value",
                 "{'type':'object','minProperties':1}|{}|spec.a: Invalid value: 0: spec.a in body should have at least 1 properties",
                 "{'type':'string','maxLength':2}|'\uD83D\uDE00\uD83D\uDE00\uD83D\uDE00'|spec.a: Too long: may not be more than 2 bytes",
                 "{'type':'string','pattern':'(?=x)'}|'x'|spec.a: Invalid value: \"x\": spec.a in body should match '(?=x)', but pattern is invalid: error parsing regexp: invalid or unsupported Perl syntax: `(?=`",
