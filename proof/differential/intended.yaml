@@ -51,9 +51,12 @@ cases:
 # Workload observations, by "area/scenario: observation".
 observations:
 - {name: '^auth/token_secret: extra$', reason: The token of a Secret is a bound token and has a credential ID., source: docs/operating/k3s.md}
-- {name: '^operator_resources/transition_rules: (create|size|ports)', source: changelog of 1.35,
+- {name: '^operator_resources/transition_rules: (create|size|ports)', source: 'Kubernetes 1.35, not confirmed on a running cluster',
   reason: 'Since 1.35, a failed rule shows a scalar value instead of its type, and nothing for an object or list.'}
 - {name: '^volume_scheduling/bound_volume_on_another_node: conflict$', reason: The message also names the nodes that can reach the volume.,
   source: control/scheduler/src/main/java/io/kvorum/scheduler/placement/VolumeFilters.java}
 - {name: '^pod_changes/resize_events: started$', reason: 'Further resize events exist since 1.35; 1.34 records only ResizeCompleted.',
   source: 'announcement "Kubernetes 1.35: In-Place Pod Resize Graduates to Stable"'}
+- {name: '^field_ownership/owners_in_a_removed_version: applied$', reason: Upstream fails with a 500; Kvorum reports the conflict., source: the recorded response}
+- {name: '^operator_resources/scale_with_a_selector: selector of another type$', source: the recorded response,
+  reason: "Both reject the same field with a 422, but upstream's message names Go types."}

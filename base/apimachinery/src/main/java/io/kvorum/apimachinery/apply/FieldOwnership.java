@@ -62,7 +62,7 @@ public final class FieldOwnership {
         }
         owners.release(removed);
         if (!changed.isEmpty()) {
-            owners.release(changed);
+            owners.release(ConvertedFields.inAllVersions(type, changed));
             Owners.Entry mine = Owners.update(manager, type.groupVersion().apiVersion(), time, changed);
             Owners.Entry known = owners.like(mine);
             owners.put(known == null ? mine : mine.with(changed.addAll(known.fields()), time));
@@ -175,7 +175,7 @@ public final class FieldOwnership {
             Merging.prune(merged, last.fields(), owned, shape);
         }
         Comparison comparison = Comparison.of(live, merged, shape);
-        FieldSet changed = tracked(type, manager, comparison.changed());
+        FieldSet changed = ConvertedFields.inAllVersions(type, tracked(type, manager, comparison.changed()));
         boolean isKubectl = manager.name().equals(LastApplied.MANAGER);
         if (!isForced) {
             Conflicts.reject(

@@ -5,6 +5,7 @@ import io.kvorum.apimachinery.codec.GoFields.Struct;
 import io.kvorum.apimachinery.schema.ObjectSchema.FieldType;
 import io.kvorum.apimachinery.schema.ObjectSchema.FieldType.Scalar;
 import io.kvorum.apimachinery.schema.ObjectSchema.Form;
+import io.kvorum.apimachinery.tree.WholeNumbers;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -32,8 +33,12 @@ public final class Normalizer {
         this.isForRequest = isForRequest;
     }
 
-    /** Gives the object the form in which it is stored and served; one of a custom type stays as it is. */
+    /** Gives the object the form in which it is stored and served; in a custom type, only 1.0 becomes 1. */
     public static void normalize(String schema, ObjectNode object) {
+        if (GoFields.BUILT_IN.struct(schema) == null) {
+            WholeNumbers.in(object);
+            return;
+        }
         // Upstream stores definitions as JSON, which unlike protobuf distinguishes an empty list from null.
         (schema.startsWith(DEFINITION_TYPES) ? FOR_REQUESTS : FOR_STORAGE).object(schema, object);
     }

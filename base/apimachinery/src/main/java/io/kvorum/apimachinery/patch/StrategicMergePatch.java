@@ -2,6 +2,7 @@ package io.kvorum.apimachinery.patch;
 
 import io.kvorum.apimachinery.status.ApiException;
 import io.kvorum.apimachinery.tree.Tree;
+import io.kvorum.apimachinery.tree.WholeNumbers;
 import io.kvorum.apimachinery.type.Catalogue;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;

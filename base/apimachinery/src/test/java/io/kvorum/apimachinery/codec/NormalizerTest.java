@@ -48,6 +48,15 @@ final class NormalizerTest {
     }
 
     @Test
+    void aCustomResourceStoresWholeNumbersAsIntegers() {
+        ObjectNode object = json("{'spec':{'a':1.0,'b':[2.5],'c':''}}");
+
+        Normalizer.normalize("com.example.v1.Widget", object);
+
+        assertThat(object).isEqualTo(json("{'spec':{'a':1,'b':[2.5],'c':''}}"));
+    }
+
+    @Test
     void aRequestKeepsAnEmptyListThatIsAlwaysWritten() {
         ObjectNode selector = json("{'nodeSelectorTerms':[]}");
 

@@ -1,20 +1,19 @@
-package io.kvorum.apimachinery.patch;
+package io.kvorum.apimachinery.tree;
 
-import io.kvorum.apimachinery.tree.Tree;
 import java.util.Map;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /** Writes numbers without a fraction as integers: some clients hold all numbers as doubles and send {@code 1.0}. */
-final class WholeNumbers {
+public final class WholeNumbers {
     /** Beyond it, doubles skip integers. */
     private static final double LARGEST = 1L << 53;
 
     private WholeNumbers() {}
 
     /** Changes containers in place. */
-    static JsonNode in(JsonNode node) {
+    public static JsonNode in(JsonNode node) {
         switch (node) {
             case ObjectNode object -> {
                 for (Map.Entry<String, JsonNode> entry : object.properties()) {
