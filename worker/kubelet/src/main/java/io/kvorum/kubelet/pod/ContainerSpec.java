@@ -146,6 +146,9 @@ final class ContainerSpec {
                                         ? ofPod.getSeccompProfile()
                                         : security.getSeccompProfile()));
         AppArmor.of(pod, container).ifPresent(context::setApparmor);
+        SandboxSpec.seLinux(security.getSeLinuxOptions())
+                .or(() -> SandboxSpec.seLinux(ofPod.getSeLinuxOptions()))
+                .ifPresent(context::setSelinuxOptions);
         if (security.getCapabilities() != null) {
             context.setCapabilities(Capability.newBuilder()
                     .addAllAddCapabilities(

@@ -120,6 +120,14 @@ final class ContainerStatusView {
                 .withAllocatedResources(allocated(container))
                 .withResources(situation.resize().resourcesOf(container, Optional.of(latest)))
                 .withVolumeMounts(mounts(container));
+        latest.user()
+                .ifPresent(user -> status.withNewUser()
+                        .withNewLinux()
+                        .withUid(user.getUid())
+                        .withGid(user.getGid())
+                        .withSupplementalGroups(user.getSupplementalGroupsList())
+                        .endLinux()
+                        .endUser());
         if (isWaiting(container, latest)) {
             status.withLastState(terminated(latest));
         } else if (!isPodOver && history.size() > 1 && history.get(1).isExited()) {

@@ -1,8 +1,10 @@
 package io.kvorum.kubelet.pod;
 
+import io.kvorum.cri.runtime.LinuxContainerUser;
 import java.time.Instant;
+import java.util.Optional;
 
-/** A container as the runtime reports it. */
+/** A container as the runtime reports it. Runtimes before containerd 2.0 report no {@code user}. */
 record ObservedContainer(
         String id,
         String sandboxId,
@@ -18,7 +20,8 @@ record ObservedContainer(
         String image,
         String imageRef,
         String definition,
-        String logPath) {
+        String logPath,
+        Optional<LinuxContainerUser> user) {
 
     /** Where it is in its life. */
     enum State {

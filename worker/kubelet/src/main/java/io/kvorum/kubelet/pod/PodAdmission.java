@@ -45,10 +45,7 @@ final class PodAdmission {
         }
     }
 
-    /**
-     * What the pod goes without and its owner should know: upstream too gives SELinux labels only where the runtime is told
-     * to, so a pod that asks for one runs.
-     */
+    /** A warning for a pod with SELinux options. They are passed to containerd, whose default configuration ignores them. */
     Optional<String> shortcoming(Pod pod) {
         boolean isLabelled = security.seLinux()
                 && (PodPhase.allContainers(pod).stream()
@@ -57,7 +54,7 @@ final class PodAdmission {
                         || (pod.getSpec().getSecurityContext() != null
                                 && pod.getSpec().getSecurityContext().getSeLinuxOptions() != null));
         return isLabelled
-                ? Optional.of("seLinuxOptions have no effect: this node runs containers without SELinux labels")
+                ? Optional.of("seLinuxOptions take effect only if the containerd configuration sets enable_selinux")
                 : Optional.empty();
     }
 

@@ -116,7 +116,8 @@ final class RuntimeView {
                 status.getImage().getImage(),
                 status.getImageRef(),
                 status.getAnnotationsOrDefault(PodLabels.DEFINITION, ""),
-                status.getLogPath());
+                status.getLogPath(),
+                status.getUser().hasLinux() ? Optional.of(status.getUser().getLinux()) : Optional.empty());
     }
 
     private static Instant instant(long nanoseconds) {

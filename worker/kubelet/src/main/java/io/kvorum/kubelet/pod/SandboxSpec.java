@@ -5,6 +5,7 @@ import io.fabric8.kubernetes.api.model.ContainerPort;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodSecurityContext;
 import io.fabric8.kubernetes.api.model.PodSpec;
+import io.fabric8.kubernetes.api.model.SELinuxOptions;
 import io.kvorum.cri.runtime.Int64Value;
 import io.kvorum.cri.runtime.LinuxPodSandboxConfig;
 import io.kvorum.cri.runtime.LinuxSandboxSecurityContext;
@@ -14,6 +15,7 @@ import io.kvorum.cri.runtime.PodSandboxConfig;
 import io.kvorum.cri.runtime.PodSandboxMetadata;
 import io.kvorum.cri.runtime.PortMapping;
 import io.kvorum.cri.runtime.Protocol;
+import io.kvorum.cri.runtime.SELinuxOption;
 import io.kvorum.cri.runtime.SupplementalGroupsPolicy;
 import io.kvorum.kubelet.config.NodePaths;
 import io.kvorum.kubelet.desired.PodRef;
@@ -21,7 +23,9 @@ import io.kvorum.kubelet.desired.SetupFailed;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** A pod's sandbox in the runtime's terms. Pure. */
 final class SandboxSpec {
@@ -171,8 +175,19 @@ final class SandboxSpec {
                 }
             }
             security.addAllSupplementalGroups(groups(context));
+            seLinux(context.getSeLinuxOptions()).ifPresent(security::setSelinuxOptions);
         }
         return security.setSupplementalGroupsPolicy(groupsPolicy(pod)).build();
+    }
+
+    static Optional<SELinuxOption> seLinux(@Nullable SELinuxOptions options) {
+        return Optional.ofNullable(options)
+                .map(given -> SELinuxOption.newBuilder()
+                        .setUser(Objects.requireNonNullElse(given.getUser(), ""))
+                        .setRole(Objects.requireNonNullElse(given.getRole(), ""))
+                        .setType(Objects.requireNonNullElse(given.getType(), ""))
+                        .setLevel(Objects.requireNonNullElse(given.getLevel(), ""))
+                        .build());
     }
 
     /** Whether the groups that the image adds to its user are to be left out. */

@@ -15,6 +15,7 @@ import io.fabric8.kubernetes.api.model.SecurityContextBuilder;
 import io.kvorum.cri.runtime.Image;
 import io.kvorum.cri.runtime.Int64Value;
 import io.kvorum.cri.runtime.LinuxContainerSecurityContext;
+import io.kvorum.cri.runtime.SELinuxOption;
 import io.kvorum.cri.runtime.SecurityProfile.ProfileType;
 import io.kvorum.cri.runtime.SupplementalGroupsPolicy;
 import java.nio.file.Path;
@@ -146,5 +147,24 @@ class ContainerSpecTest {
                         .resources(1L << 30)
                         .getOomScoreAdj())
                 .isEqualTo(500);
+    }
+
+    @Test
+    void seLinuxOptionsOfAContainerReplaceThoseOfThePod() {
+        PodSecurityContext ofPod = new PodSecurityContextBuilder()
+                .withNewSeLinuxOptions()
+                .withLevel("s0:c1")
+                .endSeLinuxOptions()
+                .build();
+        SecurityContext own = new SecurityContextBuilder()
+                .withNewSeLinuxOptions()
+                .withType("spc_t")
+                .endSeLinuxOptions()
+                .build();
+
+        assertThat(security(ofPod, new SecurityContext()).getSelinuxOptions().getLevel())
+                .isEqualTo("s0:c1");
+        assertThat(security(ofPod, own).getSelinuxOptions())
+                .isEqualTo(SELinuxOption.newBuilder().setType("spc_t").build());
     }
 }

@@ -6,11 +6,13 @@ import io.fabric8.kubernetes.api.model.EphemeralContainer;
 import io.fabric8.kubernetes.api.model.EphemeralContainerBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
+import io.kvorum.cri.runtime.LinuxContainerUser;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** A pod and what the runtime has of it, put together step by step. */
 final class PodFixture {
@@ -124,7 +126,12 @@ final class PodFixture {
                 "docker.io/library/busybox:1",
                 "sha256:1",
                 ContainerDefinition.of(container(name)),
-                "/var/log/x"));
+                "/var/log/x",
+                Optional.of(LinuxContainerUser.newBuilder()
+                        .setUid(1000)
+                        .setGid(2000)
+                        .addSupplementalGroups(3000)
+                        .build())));
         return this;
     }
 

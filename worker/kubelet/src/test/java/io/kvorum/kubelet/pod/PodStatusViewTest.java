@@ -188,4 +188,16 @@ class PodStatusViewTest {
                 .extracting(PodCondition::getType)
                 .doesNotContain("DisruptionTarget");
     }
+
+    @Test
+    void theUserThatTheRuntimeReportsIsInTheStatus() {
+        var user = status(new PodFixture().main("a").sandbox(0, true).running("a", 0))
+                .getContainerStatuses()
+                .getFirst()
+                .getUser()
+                .getLinux();
+
+        assertThat(List.of(user.getUid(), user.getGid())).containsExactly(1000L, 2000L);
+        assertThat(user.getSupplementalGroups()).containsExactly(3000L);
+    }
 }
