@@ -41,11 +41,6 @@ class WorkloadFieldsTest {
     private static final Set<String> NOT_EXPANDED =
             Set.of("ObjectMeta", "PersistentVolumeClaim", "PersistentVolumeClaimSpec", "EphemeralContainer");
 
-    /** Fields that the kubelet reads only to reject a value that it does not support. */
-    private static final Map<String, String> REJECTED_VALUES = Map.of(
-            "ISCSIVolumeSource.chapAuthDiscovery", "`true`",
-            "ISCSIVolumeSource.iscsiInterface", "any value but `default`");
-
     private static final Map<String, String> COMPONENTS = Map.of(
             "kubelet", "kubelet",
             "scheduler", "scheduler",
@@ -110,10 +105,7 @@ class WorkloadFieldsTest {
             if (components == null) {
                 effects.put(name, listed.getOrDefault(name, ""));
             } else {
-                String rejection = REJECTED_VALUES.containsKey(name)
-                        ? ", which rejects %s with a `FailedMount` event".formatted(REJECTED_VALUES.get(name))
-                        : "";
-                effects.put(name, "read by: " + String.join(", ", components) + rejection);
+                effects.put(name, "read by: " + String.join(", ", components));
                 visit(field.type());
             }
         }

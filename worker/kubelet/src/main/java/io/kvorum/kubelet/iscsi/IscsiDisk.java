@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param portals each is a way to the same disk
  * @param initiatorName as whom the node logs in, if not as it always does
+ * @param interfaceName the open-iscsi interface to log in through; an initiator name takes precedence
  * @param secret where user and password are that the target wants
  */
 public record IscsiDisk(
@@ -22,6 +23,7 @@ public record IscsiDisk(
         String iqn,
         int lun,
         Optional<String> initiatorName,
+        Optional<String> interfaceName,
         Optional<SecretName> secret,
         FileSystem fileSystem) {
     /** open-iscsi makes folders of such names. */
@@ -32,27 +34,13 @@ public record IscsiDisk(
 
     public IscsiDisk {
         portals = List.copyOf(portals);
-        Stream.concat(Stream.of(iqn), initiatorName.stream())
+        Stream.of(Optional.of(iqn), initiatorName, interfaceName)
+                .flatMap(Optional::stream)
                 .filter(name -> !NAME.matcher(name).matches())
                 .findFirst()
                 .ifPresent(name -> {
                     throw new SetupFailed("FailedMount", "\"%s\" is no name of an iSCSI disk's source".formatted(name));
                 });
-    }
-
-    /** @throws SetupFailed if the volume needs discovery or an interface other than the default one */
-    public static void checkSupport(ISCSIVolumeSource source) {
-        if (Boolean.TRUE.equals(source.getChapAuthDiscovery())) {
-            throw new SetupFailed(
-                    "FailedMount",
-                    "chapAuthDiscovery is not supported, because the kubelet logs in without discovery; remove the field");
-        }
-        if (!text(source.getIscsiInterface()).orElse("default").equals("default")) {
-            throw new SetupFailed(
-                    "FailedMount",
-                    "iscsiInterface \"%s\" is not supported; use \"default\" or a CSI driver"
-                            .formatted(source.getIscsiInterface()));
-        }
     }
 
     /** @param namespace the pod's */
@@ -62,6 +50,7 @@ public record IscsiDisk(
                 source.getIqn(),
                 source.getLun(),
                 text(source.getInitiatorName()),
+                text(source.getIscsiInterface()),
                 Optional.ofNullable(source.getSecretRef())
                         .filter(_ -> Boolean.TRUE.equals(source.getChapAuthSession()))
                         .map(secret -> new SecretName(namespace, secret.getName())),
@@ -75,6 +64,7 @@ public record IscsiDisk(
                 source.getIqn(),
                 source.getLun(),
                 text(source.getInitiatorName()),
+                text(source.getIscsiInterface()),
                 Optional.ofNullable(source.getSecretRef())
                         .filter(_ -> Boolean.TRUE.equals(source.getChapAuthSession()))
                         .map(secret ->

@@ -45,7 +45,10 @@ final class IscsiSessions {
      * @return false when somebody else has logged in there already
      */
     boolean login(IscsiDisk disk, Portal portal, Map<String, String> secret) throws IOException {
-        String through = disk.initiatorName().map(this::interfaceOf).orElse(USUAL_INTERFACE);
+        String through = disk.initiatorName()
+                .map(this::interfaceOf)
+                .or(disk::interfaceName)
+                .orElse(USUAL_INTERFACE);
         List<String> node = List.of("-m", "node", "-T", disk.iqn(), "-p", portal.toString(), "-I", through);
         if (run(node, "-o", "new").exitCode() == EXISTS) {
             return false;

@@ -237,9 +237,6 @@ public final class PodVolumes {
                     Boolean.TRUE.equals(volume.getNfs().getReadOnly()));
         }
         if (volume.getIscsi() != null) {
-            if (stage == Stage.BEGINS) {
-                IscsiDisk.checkSupport(volume.getIscsi());
-            }
             IscsiDisk disk = IscsiDisk.of(volume.getIscsi(), pod.getMetadata().getNamespace());
             Path place = disks.mount(pod, volume.getName(), disk);
             return ofDisk(pod, place, disk.fileSystem().readOnly(), stage);

@@ -261,6 +261,13 @@ class IscsiVolumesTest {
     }
 
     @Test
+    void theLoginUsesTheNamedInterface() throws IOException {
+        mount(source().withIscsiInterface("storage0").build(), "a");
+
+        assertThat(said()).contains("-I storage0 --login");
+    }
+
+    @Test
     void aPortalMayHaveAnIpv6Address() throws IOException {
         mount(
                 source().withTargetPortal("fd00::7")

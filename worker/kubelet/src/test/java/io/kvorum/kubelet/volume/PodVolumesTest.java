@@ -249,18 +249,4 @@ class PodVolumesTest {
         assertThat(secret).doesNotExist();
         assertThat(scratch).doesNotExist();
     }
-
-    @Test
-    void iscsiDiscoveryAndOtherInterfacesAreRejected() {
-        assertThatThrownBy(() -> node.begin(volume().withNewIscsi()
-                        .withChapAuthDiscovery(true)
-                        .endIscsi()
-                        .build()))
-                .hasMessageContaining("chapAuthDiscovery is not supported");
-        assertThatThrownBy(() -> node.begin(volume().withNewIscsi()
-                        .withIscsiInterface("eth1")
-                        .endIscsi()
-                        .build()))
-                .hasMessageContaining("iscsiInterface \"eth1\" is not supported");
-    }
 }
