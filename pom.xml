@@ -35,46 +35,46 @@
     <module>store/engine</module>
     <module>store/snapshot</module>
     <module>store/sql</module>
-    <module>store/outside-etcd</module>
-    <module>serve/expressions</module>
-    <module>serve/kinds</module>
-    <module>serve/registry</module>
-    <module>serve/apiserver</module>
-    <module>serve/supervisor</module>
-    <module>serve/etcd-server</module>
-    <module>access/client</module>
+    <module>store/external-etcd</module>
+    <module>api/cel</module>
+    <module>api/kinds</module>
+    <module>api/registry</module>
+    <module>api/apiserver</module>
+    <module>api/supervisor</module>
+    <module>api/etcd-server</module>
+    <module>client</module>
     <module>control/controllers</module>
     <module>control/scheduler</module>
-    <module>worker/cri</module>
-    <module>worker/network</module>
-    <module>worker/kubelet</module>
-    <module>worker/agent</module>
-    <module>packaged/local-storage</module>
-    <module>packaged/load-balancer</module>
-    <module>packaged/helm-charts</module>
-    <module>packaged/ingress</module>
-    <module>packaged/metrics</module>
-    <module>operate/cluster</module>
-    <module>operate/secrets-encryption</module>
-    <module>operate/certificates</module>
-    <module>operate/snapshots</module>
-    <module>operate/addons</module>
-    <module>product/control-plane</module>
-    <module>product/server</module>
-    <module>product/etcdctl</module>
-    <module>product/crictl</module>
-    <module>product/cli</module>
-    <module>product/junit</module>
+    <module>node/cri</module>
+    <module>node/network</module>
+    <module>node/kubelet</module>
+    <module>node/server-connection</module>
+    <module>addons/local-path</module>
+    <module>addons/servicelb</module>
+    <module>addons/helm-controller</module>
+    <module>addons/ingress</module>
+    <module>addons/metrics</module>
+    <module>cluster/membership</module>
+    <module>cluster/secrets-encryption</module>
+    <module>cluster/certificates</module>
+    <module>cluster/snapshots</module>
+    <module>cluster/manifests</module>
+    <module>app/control-plane</module>
+    <module>app/server</module>
+    <module>app/etcdctl</module>
+    <module>app/crictl</module>
+    <module>app/cli</module>
+    <module>testkit</module>
     <module>dist</module>
-    <module>proof/house-rules</module>
-    <module>proof/conformance</module>
-    <module>proof/simulation</module>
-    <module>proof/fuzz</module>
-    <module>proof/member</module>
-    <module>proof/jetcd</module>
-    <module>proof/s3</module>
-    <module>proof/bench</module>
-    <module>proof/torture</module>
+    <module>tests/architecture</module>
+    <module>tests/e2e</module>
+    <module>tests/simulation</module>
+    <module>tests/fuzz</module>
+    <module>tests/member</module>
+    <module>tests/jetcd</module>
+    <module>tests/s3</module>
+    <module>tests/bench</module>
+    <module>tests/torture</module>
   </modules>
 
   <properties>
@@ -504,12 +504,12 @@
       </dependency>
       <dependency>
         <groupId>io.kvorum</groupId>
-        <artifactId>outside-etcd</artifactId>
+        <artifactId>external-etcd</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>io.kvorum</groupId>
-        <artifactId>expressions</artifactId>
+        <artifactId>cel</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -575,12 +575,12 @@
       </dependency>
       <dependency>
         <groupId>io.kvorum</groupId>
-        <artifactId>agent</artifactId>
+        <artifactId>server-connection</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>io.kvorum</groupId>
-        <artifactId>cluster</artifactId>
+        <artifactId>membership</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -600,17 +600,17 @@
       </dependency>
       <dependency>
         <groupId>io.kvorum</groupId>
-        <artifactId>local-storage</artifactId>
+        <artifactId>local-path</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>io.kvorum</groupId>
-        <artifactId>load-balancer</artifactId>
+        <artifactId>servicelb</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>io.kvorum</groupId>
-        <artifactId>helm-charts</artifactId>
+        <artifactId>helm-controller</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -625,7 +625,7 @@
       </dependency>
       <dependency>
         <groupId>io.kvorum</groupId>
-        <artifactId>addons</artifactId>
+        <artifactId>manifests</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -655,7 +655,7 @@
       </dependency>
       <dependency>
         <groupId>io.kvorum</groupId>
-        <artifactId>junit</artifactId>
+        <artifactId>testkit</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -1,0 +1,159 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>io.kvorum</groupId>
+    <artifactId>kvorum</artifactId>
+    <version>0.1.0-SNAPSHOT</version>
+    <relativePath>../../pom.xml</relativePath>
+  </parent>
+  <artifactId>e2e</artifactId>
+  <description>Foreign clients against a running Kvorum on lab hosts.</description>
+
+  <dependencyManagement>
+    <dependencies>
+      <!-- There is none of the version that the others have. -->
+      <dependency>
+        <groupId>tools.jackson.dataformat</groupId>
+        <artifactId>jackson-dataformat-xml</artifactId>
+        <version>3.2.2</version>
+      </dependency>
+    </dependencies>
+  </dependencyManagement>
+
+  <dependencies>
+    <dependency>
+      <groupId>io.kvorum</groupId>
+      <artifactId>pki</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <!-- A bucket for lab hosts; it runs in a process of its own. -->
+    <dependency>
+      <groupId>org.gaul</groupId>
+      <artifactId>s3proxy</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <!-- Clients that people use, each with its defaults. -->
+    <dependency>
+      <groupId>io.fabric8</groupId>
+      <artifactId>kubernetes-client</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.fabric8</groupId>
+      <artifactId>kubernetes-httpclient-jdk</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.fabric8</groupId>
+      <artifactId>kubernetes-httpclient-okhttp</artifactId>
+      <version>8.0.0</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.fabric8</groupId>
+      <artifactId>kubernetes-httpclient-vertx-5</artifactId>
+      <version>8.0.0</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.kubernetes</groupId>
+      <artifactId>client-java</artifactId>
+      <version>27.0.1</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.kubernetes</groupId>
+      <artifactId>client-java-extended</artifactId>
+      <version>27.0.1</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.jspecify</groupId>
+      <artifactId>jspecify</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.junit.jupiter</groupId>
+      <artifactId>junit-jupiter</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.assertj</groupId>
+      <artifactId>assertj-core</artifactId>
+      <scope>test</scope>
+    </dependency>
+  </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <groups>${e2e.groups}</groups>
+          <excludedGroups>${e2e.excluded}</excludedGroups>
+          <redirectTestOutputToFile>${e2e.quiet}</redirectTestOutputToFile>
+          <environmentVariables>
+            <KVORUM_JVM_OPTIONS>${e2e.jvm}</KVORUM_JVM_OPTIONS>
+            <KVORUM_RELEASE_LEVEL>1</KVORUM_RELEASE_LEVEL>
+          </environmentVariables>
+          <properties>
+            <!-- Few suites at a time, each on hosts of its own: most of a suite's time is waiting. The usual pool would start
+                 another one whenever a suite waits. -->
+            <configurationParameters>
+              junit.jupiter.execution.parallel.enabled = true
+              junit.jupiter.execution.parallel.mode.default = same_thread
+              junit.jupiter.execution.parallel.mode.classes.default = concurrent
+              junit.jupiter.execution.parallel.config.executor-service = WORKER_THREAD_POOL
+              junit.jupiter.execution.parallel.config.strategy = fixed
+              junit.jupiter.execution.parallel.config.fixed.parallelism = ${e2e.suites}
+              junit.jupiter.testclass.order.default = org.junit.jupiter.api.ClassOrderer$OrderAnnotation
+              junit.jupiter.execution.timeout.default = ${test.limit}
+              junit.jupiter.execution.timeout.threaddump.enabled = true
+            </configurationParameters>
+          </properties>
+        </configuration>
+      </plugin>
+    </plugins>
+  </build>
+
+  <properties>
+    <e2e.groups/>
+    <!-- The long suites: ./dev ha, ./dev clients, ./dev runbook, ./dev pages and ./dev traefik run them. -->
+    <e2e.excluded>ha | languages | runbook | pages | traefik</e2e.excluded>
+    <e2e.quiet>true</e2e.quiet>
+    <!-- Servers here live for minutes and are never measured: the second compiler would take half of their processor time. -->
+    <e2e.jvm>-XX:TieredStopAtLevel=1</e2e.jvm>
+    <e2e.suites>3</e2e.suites>
+    <test.limit>20 m</test.limit>
+    <!-- Steps build on each other. -->
+    <surefire.rerunFailingTestsCount>0</surefire.rerunFailingTestsCount>
+  </properties>
+
+  <profiles>
+    <profile>
+      <!-- What the hosts run has to be there first. With -Ddistribution.built it is, and nothing is built again for it. -->
+      <id>distribution-first</id>
+      <activation>
+        <property>
+          <name>!distribution.built</name>
+        </property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>io.kvorum</groupId>
+          <artifactId>dist</artifactId>
+          <version>${project.version}</version>
+          <type>pom</type>
+          <scope>test</scope>
+          <exclusions>
+            <exclusion>
+              <groupId>*</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
+</project>
