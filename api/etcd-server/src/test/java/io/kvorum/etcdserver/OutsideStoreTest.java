@@ -1,8 +1,8 @@
 package io.kvorum.etcdserver;
 
 import io.kvorum.engine.EngineConfig;
-import io.kvorum.outsideetcd.OutsideEtcd;
-import io.kvorum.outsideetcd.OutsideEtcdConfig;
+import io.kvorum.externaletcd.OutsideEtcd;
+import io.kvorum.externaletcd.OutsideEtcdConfig;
 import io.kvorum.store.Store;
 import io.kvorum.store.testing.StoreConformance;
 import io.kvorum.store.testing.WatchConformance;

@@ -2,10 +2,10 @@ package io.kvorum.controlplane;
 
 import io.fabric8.kubernetes.api.model.resource.v1.Device;
 import io.fabric8.kubernetes.api.model.resource.v1.DeviceAttribute;
-import io.kvorum.expressions.Budget;
-import io.kvorum.expressions.DeviceExpression;
-import io.kvorum.expressions.EvaluationFailed;
-import io.kvorum.expressions.ExpressionRefused;
+import io.kvorum.cel.Budget;
+import io.kvorum.cel.DeviceExpression;
+import io.kvorum.cel.EvaluationFailed;
+import io.kvorum.cel.ExpressionRefused;
 import io.kvorum.scheduler.devices.AllocationFailed;
 import io.kvorum.scheduler.devices.DeviceSelectors;
 import java.util.LinkedHashMap;

@@ -1,11 +1,11 @@
 package io.kvorum.controlplane;
 
-import io.kvorum.cluster.MemberIdentity;
 import io.kvorum.engine.EmbeddedStore;
 import io.kvorum.etcdserver.EtcdServer;
 import io.kvorum.etcdserver.EtcdServerConfig;
 import io.kvorum.http.Tls;
 import io.kvorum.http.Tls.ClientCertificates;
+import io.kvorum.membership.MemberIdentity;
 import io.kvorum.pki.ServerCertificates;
 import io.kvorum.pki.Trust;
 import java.net.InetSocketAddress;

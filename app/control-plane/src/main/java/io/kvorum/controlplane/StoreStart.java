@@ -1,10 +1,6 @@
 package io.kvorum.controlplane;
 
 import io.kvorum.backend.BackendException;
-import io.kvorum.cluster.MemberAnnouncement;
-import io.kvorum.cluster.MemberIdentity;
-import io.kvorum.cluster.MemberSearch;
-import io.kvorum.cluster.StoreOrigin;
 import io.kvorum.engine.EmbeddedStore;
 import io.kvorum.jraft.JRaftLog;
 import io.kvorum.jraft.JRaftLogConfig;
@@ -13,6 +9,10 @@ import io.kvorum.jraft.LogUnusable;
 import io.kvorum.jraft.log.LogCorrupt;
 import io.kvorum.jraft.wire.PeerIdentity;
 import io.kvorum.jraft.wire.PeerSecurity;
+import io.kvorum.membership.MemberAnnouncement;
+import io.kvorum.membership.MemberIdentity;
+import io.kvorum.membership.MemberSearch;
+import io.kvorum.membership.StoreOrigin;
 import io.kvorum.model.Key;
 import io.kvorum.model.KeyRange;
 import io.kvorum.model.OperatorError;

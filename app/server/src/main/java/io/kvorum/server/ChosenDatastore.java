@@ -1,9 +1,9 @@
 package io.kvorum.server;
 
-import io.kvorum.cluster.StoreOrigin;
+import io.kvorum.externaletcd.OutsideEtcd;
+import io.kvorum.externaletcd.OutsideEtcdConfig;
+import io.kvorum.membership.StoreOrigin;
 import io.kvorum.model.OperatorError;
-import io.kvorum.outsideetcd.OutsideEtcd;
-import io.kvorum.outsideetcd.OutsideEtcdConfig;
 import io.kvorum.server.config.ServerConfig;
 import io.kvorum.sql.Datastore;
 import io.kvorum.sql.DatastoreFlags;

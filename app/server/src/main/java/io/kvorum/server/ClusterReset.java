@@ -1,11 +1,11 @@
 package io.kvorum.server;
 
 import io.kvorum.certificates.NumericTokenCorrection;
-import io.kvorum.cluster.MemberIdentity;
-import io.kvorum.cluster.StoreOrigin;
 import io.kvorum.controlplane.DataFolderLock;
 import io.kvorum.files.AtomicFile;
 import io.kvorum.jraft.RestoredLog;
+import io.kvorum.membership.MemberIdentity;
+import io.kvorum.membership.StoreOrigin;
 import io.kvorum.model.OperatorError;
 import io.kvorum.model.Revision;
 import io.kvorum.pki.BootstrapCipher;

@@ -1,10 +1,10 @@
 package io.kvorum.server;
 
 import io.kvorum.certificates.SharedBootstrapData;
-import io.kvorum.cluster.StoreOrigin;
 import io.kvorum.controlplane.ControlPlaneSettings;
 import io.kvorum.files.AtomicFile;
 import io.kvorum.files.Folders;
+import io.kvorum.membership.StoreOrigin;
 import io.kvorum.model.OperatorError;
 import io.kvorum.server.config.ServerConfig;
 import io.kvorum.snapshot.restore.StoreCopy;

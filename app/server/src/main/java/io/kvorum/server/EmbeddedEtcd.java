@@ -1,15 +1,15 @@
 package io.kvorum.server;
 
-import io.kvorum.cluster.ClusterMembership;
-import io.kvorum.cluster.EtcdMembership;
-import io.kvorum.cluster.MemberIdentity;
-import io.kvorum.cluster.ServerJoin;
-import io.kvorum.cluster.StoreOrigin;
 import io.kvorum.controlplane.ControlPlane;
 import io.kvorum.controlplane.ControlPlaneSettings;
 import io.kvorum.controlplane.EtcdStart;
 import io.kvorum.controlplane.StoreStart;
 import io.kvorum.engine.EmbeddedStore;
+import io.kvorum.membership.ClusterMembership;
+import io.kvorum.membership.EtcdMembership;
+import io.kvorum.membership.MemberIdentity;
+import io.kvorum.membership.ServerJoin;
+import io.kvorum.membership.StoreOrigin;
 import io.kvorum.model.Parts;
 import io.kvorum.server.config.ServerConfig;
 import io.kvorum.snapshot.FrozenContent;

@@ -1,15 +1,15 @@
 package io.kvorum.server;
 
 import io.kvorum.certificates.SharedBootstrapData;
-import io.kvorum.cluster.ClusterMembership;
-import io.kvorum.cluster.DatastoreMembership;
-import io.kvorum.cluster.MemberIdentity;
 import io.kvorum.controlplane.ControlPlane;
 import io.kvorum.controlplane.ControlPlaneSettings;
 import io.kvorum.controlplane.EtcdStart;
 import io.kvorum.etcdserver.EtcdServerConfig;
 import io.kvorum.etcdserver.EtcdShim;
 import io.kvorum.files.Folders;
+import io.kvorum.membership.ClusterMembership;
+import io.kvorum.membership.DatastoreMembership;
+import io.kvorum.membership.MemberIdentity;
 import io.kvorum.model.OperatorError;
 import io.kvorum.model.Parts;
 import io.kvorum.server.config.ServerConfig;

@@ -2,11 +2,11 @@ package io.kvorum.server;
 
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.kvorum.client.Informers;
-import io.kvorum.loadbalancer.AddressPool;
-import io.kvorum.loadbalancer.NodeAddresses;
-import io.kvorum.loadbalancer.VirtualAddressesInUse;
 import io.kvorum.model.Parts;
 import io.kvorum.network.virtualip.VirtualAddresses;
+import io.kvorum.servicelb.AddressPool;
+import io.kvorum.servicelb.NodeAddresses;
+import io.kvorum.servicelb.VirtualAddressesInUse;
 import io.kvorum.store.Store;
 import java.net.InetAddress;
 import java.time.Duration;

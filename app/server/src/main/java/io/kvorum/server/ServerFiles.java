@@ -1,7 +1,7 @@
 package io.kvorum.server;
 
 import io.kvorum.certificates.TokenFiles;
-import io.kvorum.cluster.MemberIdentity;
+import io.kvorum.membership.MemberIdentity;
 import io.kvorum.pki.ServerCertificates;
 import io.kvorum.pki.ServerToken;
 import io.kvorum.secretsencryption.SecretsEncryption;

@@ -1,7 +1,7 @@
 package io.kvorum.server;
 
-import io.kvorum.cluster.ClusterMembership;
 import io.kvorum.controlplane.ControlPlane;
+import io.kvorum.membership.ClusterMembership;
 import io.kvorum.snapshot.FrozenContent;
 import io.kvorum.store.Store;
 import io.kvorum.supervisor.ClusterApi;

@@ -1,7 +1,7 @@
 package io.kvorum.server;
 
-import io.kvorum.cluster.MemberIdentity;
 import io.kvorum.jraft.wire.PeerIdentity;
+import io.kvorum.membership.MemberIdentity;
 import io.kvorum.pki.ServerCertificates;
 import io.kvorum.server.config.ServerConfig;
 import java.util.ArrayList;

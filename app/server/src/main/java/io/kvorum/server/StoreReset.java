@@ -1,13 +1,13 @@
 package io.kvorum.server;
 
 import io.kvorum.backend.BackendException;
-import io.kvorum.cluster.MemberIdentity;
-import io.kvorum.cluster.StoreOrigin;
 import io.kvorum.controlplane.StoreStart;
 import io.kvorum.engine.EmbeddedStore;
 import io.kvorum.jraft.JRaftLog;
 import io.kvorum.jraft.LogUnusable;
 import io.kvorum.jraft.log.LogCorrupt;
+import io.kvorum.membership.MemberIdentity;
+import io.kvorum.membership.StoreOrigin;
 import io.kvorum.model.OperatorError;
 import io.kvorum.pki.ServerCertificates;
 import io.kvorum.raft.LogUnavailable;

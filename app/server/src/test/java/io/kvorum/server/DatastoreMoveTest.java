@@ -3,11 +3,11 @@ package io.kvorum.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.kvorum.cluster.MemberIdentity;
-import io.kvorum.cluster.StoreOrigin;
 import io.kvorum.controlplane.StoreStart;
 import io.kvorum.engine.EmbeddedStore;
 import io.kvorum.files.Folders;
+import io.kvorum.membership.MemberIdentity;
+import io.kvorum.membership.StoreOrigin;
 import io.kvorum.model.Bytes;
 import io.kvorum.model.Key;
 import io.kvorum.model.KeyRange;

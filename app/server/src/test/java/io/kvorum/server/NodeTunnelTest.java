@@ -2,8 +2,6 @@ package io.kvorum.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kvorum.agent.balancer.ServerAddress;
-import io.kvorum.agent.tunnel.ServerTunnels;
 import io.kvorum.http.HttpConfig;
 import io.kvorum.http.HttpsServer;
 import io.kvorum.http.Tls;
@@ -14,6 +12,8 @@ import io.kvorum.pki.PinnedServerTrust;
 import io.kvorum.pki.ReloadableKeyManager;
 import io.kvorum.pki.ServerCertificates;
 import io.kvorum.pki.Trust;
+import io.kvorum.serverconnection.balancer.ServerAddress;
+import io.kvorum.serverconnection.tunnel.ServerTunnels;
 import io.kvorum.supervisor.ClusterApi;
 import io.kvorum.supervisor.ClusterSettings;
 import io.kvorum.supervisor.JoinTokens;

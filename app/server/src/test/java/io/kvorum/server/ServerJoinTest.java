@@ -3,11 +3,11 @@ package io.kvorum.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.kvorum.cluster.ServerJoin;
 import io.kvorum.http.HttpConfig;
 import io.kvorum.http.HttpsServer;
 import io.kvorum.http.Tls;
 import io.kvorum.http.Tls.ClientCertificates;
+import io.kvorum.membership.ServerJoin;
 import io.kvorum.model.OperatorError;
 import io.kvorum.pki.ReloadableKeyManager;
 import io.kvorum.pki.ServerCertificates;

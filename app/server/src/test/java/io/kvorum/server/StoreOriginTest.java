@@ -2,8 +2,8 @@ package io.kvorum.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kvorum.cluster.EngineMembers;
-import io.kvorum.cluster.StoreOrigin;
+import io.kvorum.membership.EngineMembers;
+import io.kvorum.membership.StoreOrigin;
 import io.kvorum.server.config.ConfigurationFiles;
 import io.kvorum.server.config.Machine;
 import io.kvorum.server.config.OptionTable;

@@ -2,10 +2,10 @@ package io.kvorum.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kvorum.cluster.MemberIdentity;
-import io.kvorum.cluster.StoreOrigin;
 import io.kvorum.controlplane.StoreStart;
 import io.kvorum.engine.EmbeddedStore;
+import io.kvorum.membership.MemberIdentity;
+import io.kvorum.membership.StoreOrigin;
 import io.kvorum.model.Bytes;
 import io.kvorum.model.Key;
 import io.kvorum.model.KeyRange;

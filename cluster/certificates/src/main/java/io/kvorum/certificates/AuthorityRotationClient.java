@@ -1,7 +1,7 @@
 package io.kvorum.certificates;
 
-import io.kvorum.cluster.SupervisorClient;
-import io.kvorum.cluster.SupervisorRefused;
+import io.kvorum.membership.SupervisorClient;
+import io.kvorum.membership.SupervisorRefused;
 import io.kvorum.model.OperatorError;
 import io.kvorum.pki.CertificateAuthority;
 import io.kvorum.pki.ServerToken;

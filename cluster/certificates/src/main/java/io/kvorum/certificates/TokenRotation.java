@@ -1,10 +1,10 @@
 package io.kvorum.certificates;
 
-import io.kvorum.cluster.SupervisorClient;
-import io.kvorum.cluster.SupervisorRefused;
 import io.kvorum.files.AtomicFile;
 import io.kvorum.http.Endpoint;
 import io.kvorum.http.Exchange;
+import io.kvorum.membership.SupervisorClient;
+import io.kvorum.membership.SupervisorRefused;
 import io.kvorum.model.Bytes;
 import io.kvorum.model.Key;
 import io.kvorum.model.KeyRange;

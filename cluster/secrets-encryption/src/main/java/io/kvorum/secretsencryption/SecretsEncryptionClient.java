@@ -1,7 +1,7 @@
 package io.kvorum.secretsencryption;
 
-import io.kvorum.cluster.SupervisorClient;
-import io.kvorum.cluster.SupervisorRefused;
+import io.kvorum.membership.SupervisorClient;
+import io.kvorum.membership.SupervisorRefused;
 import io.kvorum.model.OperatorError;
 import io.kvorum.pki.PkiException;
 import io.kvorum.pki.ServerToken;

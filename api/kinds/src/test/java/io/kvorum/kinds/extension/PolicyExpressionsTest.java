@@ -3,10 +3,10 @@ package io.kvorum.kinds.extension;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.apimachinery.validation.Problems;
-import io.kvorum.expressions.Budget;
-import io.kvorum.expressions.EvaluationFailed;
-import io.kvorum.expressions.LazyValues;
-import io.kvorum.expressions.ValueType;
+import io.kvorum.cel.Budget;
+import io.kvorum.cel.EvaluationFailed;
+import io.kvorum.cel.LazyValues;
+import io.kvorum.cel.ValueType;
 import io.kvorum.kinds.Samples;
 import java.util.Map;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -1,12 +1,12 @@
 package io.kvorum.server.config;
 
 import io.kvorum.certificates.Certificates;
-import io.kvorum.cluster.JoinSettings;
 import io.kvorum.controlplane.ClusterNetwork;
 import io.kvorum.controlplane.ControlPlaneSettings;
 import io.kvorum.controlplane.FailOverProfile;
 import io.kvorum.kubelet.containerd.ContainerDefaults;
-import io.kvorum.loadbalancer.AddressPool;
+import io.kvorum.membership.JoinSettings;
+import io.kvorum.servicelb.AddressPool;
 import io.kvorum.snapshots.SnapshotSettings;
 import io.kvorum.sql.DatastoreFlags;
 import java.net.InetSocketAddress;

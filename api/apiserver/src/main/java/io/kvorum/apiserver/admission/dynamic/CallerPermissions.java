@@ -4,7 +4,7 @@ import io.kvorum.apiserver.authn.Caller;
 import io.kvorum.apiserver.authz.Access;
 import io.kvorum.apiserver.authz.Authorizer;
 import io.kvorum.apiserver.authz.Decision;
-import io.kvorum.expressions.Permissions;
+import io.kvorum.cel.Permissions;
 import java.util.List;
 import java.util.Map;
 

@@ -2,8 +2,8 @@ package io.kvorum.apiserver.admission.dynamic;
 
 import io.kvorum.apimachinery.validation.Place;
 import io.kvorum.apimachinery.validation.Problems;
-import io.kvorum.expressions.Budget;
-import io.kvorum.expressions.EvaluationFailed;
+import io.kvorum.cel.Budget;
+import io.kvorum.cel.EvaluationFailed;
 import io.kvorum.kinds.extension.PolicyExpressions;
 import io.kvorum.kinds.extension.PolicyExpressions.Condition;
 import java.util.List;

@@ -2,8 +2,8 @@ package io.kvorum.apiserver.admission.dynamic;
 
 import io.kvorum.apiserver.admission.AdmissionRequest;
 import io.kvorum.apiserver.authz.Authorizer;
-import io.kvorum.expressions.Permissions;
-import io.kvorum.expressions.ValueType;
+import io.kvorum.cel.Permissions;
+import io.kvorum.cel.ValueType;
 import io.kvorum.kinds.extension.PolicyExpressions;
 import java.util.HashMap;
 import java.util.Map;

@@ -8,7 +8,7 @@ import io.kvorum.apiserver.admission.dynamic.RequestValues;
 import io.kvorum.apiserver.authz.Authorizer;
 import io.kvorum.apiserver.webhook.WebhookCalls;
 import io.kvorum.apiserver.webhook.WebhookFailure;
-import io.kvorum.expressions.EvaluationFailed;
+import io.kvorum.cel.EvaluationFailed;
 import java.time.Duration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -1,8 +1,8 @@
 package io.kvorum.apiserver.authn.external;
 
-import io.kvorum.expressions.Budget;
-import io.kvorum.expressions.EvaluationFailed;
-import io.kvorum.expressions.Expression;
+import io.kvorum.cel.Budget;
+import io.kvorum.cel.EvaluationFailed;
+import io.kvorum.cel.Expression;
 import java.util.Map;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.MissingNode;

@@ -2,11 +2,11 @@ package io.kvorum.apiserver.authn.external;
 
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apiserver.authn.Caller;
-import io.kvorum.expressions.Budget;
-import io.kvorum.expressions.EvaluationFailed;
-import io.kvorum.expressions.Expression;
-import io.kvorum.expressions.Scope;
-import io.kvorum.expressions.ValueType;
+import io.kvorum.cel.Budget;
+import io.kvorum.cel.EvaluationFailed;
+import io.kvorum.cel.Expression;
+import io.kvorum.cel.Scope;
+import io.kvorum.cel.ValueType;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package io.kvorum.kinds.custom.rule;
 
 import io.kvorum.apimachinery.validation.Problems;
-import io.kvorum.expressions.Budget;
+import io.kvorum.cel.Budget;
 
 /** One object being checked by its expressions, which share a budget. One thread. */
 final class Evaluation {

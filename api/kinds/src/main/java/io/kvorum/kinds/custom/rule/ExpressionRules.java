@@ -3,7 +3,7 @@ package io.kvorum.kinds.custom.rule;
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.validation.Place;
 import io.kvorum.apimachinery.validation.Problems;
-import io.kvorum.expressions.ValueType;
+import io.kvorum.cel.ValueType;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -2,7 +2,7 @@ package io.kvorum.kinds.custom.rule;
 
 import io.kvorum.apimachinery.validation.Place;
 import io.kvorum.apimachinery.validation.Problems;
-import io.kvorum.expressions.SchemaSizes;
+import io.kvorum.cel.SchemaSizes;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

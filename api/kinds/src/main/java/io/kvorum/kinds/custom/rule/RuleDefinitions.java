@@ -4,7 +4,7 @@ import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.validation.Field;
 import io.kvorum.apimachinery.validation.Place;
 import io.kvorum.apimachinery.validation.Problems;
-import io.kvorum.expressions.SchemaSizes;
+import io.kvorum.cel.SchemaSizes;
 import io.kvorum.kinds.custom.rule.ExpressionRules.SelfType;
 import java.util.List;
 import java.util.Map;

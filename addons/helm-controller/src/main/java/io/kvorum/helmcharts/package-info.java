@@ -1,5 +1,0 @@
-/** HelmChart and HelmChartConfig, as K3s has them: a Job runs Helm for each. */
-@NullMarked
-package io.kvorum.helmcharts;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,92 @@
+package io.kvorum.localpath;
+
+import io.fabric8.kubernetes.api.model.ConfigMap;
+import io.fabric8.kubernetes.api.model.PersistentVolume;
+import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
+import io.fabric8.kubernetes.api.model.apps.Deployment;
+import io.fabric8.kubernetes.api.model.storage.StorageClass;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.kvorum.client.ControlLoop;
+import io.kvorum.client.EventRecorder;
+import io.kvorum.client.Informers;
+import io.kvorum.client.ObjectApi;
+import io.kvorum.client.ObjectKey;
+import io.kvorum.client.Result;
+import io.kvorum.client.VolumeMatch;
+import java.time.InstantSource;
+
+/**
+ * The class {@code local-path} and its volumes. One per leadership, begun before the informers start. Reads claims, classes,
+ * volumes, nodes and its ConfigMap; writes volumes, the folders they are, and the class and ConfigMap where they are missing.
+ */
+public final class LocalStorage implements AutoCloseable {
+    /** As {@code --disable} names it. */
+    public static final String NAME = "local-storage";
+
+    private static final int WORKERS = 4;
+
+    private final EventRecorder events;
+    private final ControlLoop firstObjects;
+    private final ControlLoop makers;
+    private final ControlLoop removers;
+    private final ControlLoop growers;
+
+    /**
+     * @param client may ask nodes' agents
+     * @param folder where nodes keep volumes of which the ConfigMap says nothing
+     * @param host the server that leads, for events
+     */
+    public LocalStorage(KubernetesClient client, Informers informers, String folder, String host, InstantSource clock) {
+        var api = new ObjectApi(client);
+        var paths = new StoragePaths(api, folder);
+        var folders = new NodeFolders(client, paths);
+        events = new EventRecorder(api, LocalPathClass.PROVISIONER, host, clock);
+        var maker = new VolumeMaker(api, informers, paths, folders, events);
+        var remover = new VolumeRemover(api, informers, folders, events, clock);
+        makers = new ControlLoop("local-path-provisioner", WORKERS, maker::make);
+        removers = new ControlLoop("local-path-remover", WORKERS, remover::remove);
+        growers = new ControlLoop("local-path-resizer", 1, new VolumeGrower(api, informers, folders, events)::grow);
+        firstObjects = new ControlLoop("local-path-objects", 1, key -> {
+            new FirstObjects(api, paths).settle();
+            return Result.done();
+        });
+        informers.of(PersistentVolumeClaim.class).onChange((before, after) -> {
+            if (after != null && VolumeMaker.isAsked(after)) {
+                makers.enqueue(ObjectKey.of(after));
+            } else if (after != null && VolumeMatch.wantsToGrow(after)) {
+                growers.enqueue(ObjectKey.of(after));
+            }
+        });
+        informers.of(PersistentVolume.class).onChange((before, after) -> {
+            if (after != null && VolumeRemover.concerns(after, before == null)) {
+                removers.enqueue(ObjectKey.of(after));
+            }
+        });
+    }
+
+    /** Whether the cluster has the class and its settings already, and nobody else's provisioner beside them. */
+    public static boolean isThere(KubernetesClient client) {
+        var api = new ObjectApi(client);
+        return api.find(StorageClass.class, ObjectKey.ofCluster(LocalPathClass.NAME))
+                        .isPresent()
+                && api.find(ConfigMap.class, StoragePaths.CONFIG).isPresent()
+                && api.find(Deployment.class, FirstObjects.DEPLOYMENT).isEmpty();
+    }
+
+    public void start() {
+        firstObjects.start();
+        firstObjects.enqueue(ObjectKey.ofCluster(LocalPathClass.NAME));
+        makers.start();
+        removers.start();
+        growers.start();
+    }
+
+    @Override
+    public void close() {
+        growers.close();
+        removers.close();
+        makers.close();
+        firstObjects.close();
+        events.close();
+    }
+}

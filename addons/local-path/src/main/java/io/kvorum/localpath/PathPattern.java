@@ -1,0 +1,97 @@
+package io.kvorum.localpath;
+
+import io.fabric8.kubernetes.api.model.ObjectMeta;
+import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
+import io.fabric8.kubernetes.api.model.storage.StorageClass;
+import io.kvorum.client.VolumeAnnotations;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/**
+ * The parameter {@code pathPattern} of a class, which names a volume's folder after its claim, such as
+ * {@code {{ .PVC.Namespace }}/{{ .PVC.Name }}}: of Go's templates what names one value each. Any thread.
+ *
+ * @param mayBeginOtherwise whether the administrator answers for it that two claims never get the same folder
+ */
+record PathPattern(String text, boolean mayBeginOtherwise) {
+    private static final String UNSAFE = "allowUnsafePathPattern";
+    private static final Pattern ACTION =
+            Pattern.compile("(\\s*\\{\\{-\\s|\\{\\{)(.*?)(\\s-}}\\s*|}})", Pattern.DOTALL);
+    private static final Pattern ENTRY = Pattern.compile(
+            "\\.PVC\\.(Labels|Annotations)\\.(\\w+)|index\\s+\\.PVC\\.(Labels|Annotations)\\s+[\"`]([^\"`\\\\]+)[\"`]");
+
+    static Optional<PathPattern> of(StorageClass storageClass) {
+        Map<String, String> parameters =
+                Optional.ofNullable(storageClass.getParameters()).orElse(Map.of());
+        String unsafe = Optional.ofNullable(parameters.get(UNSAFE))
+                .or(() -> VolumeAnnotations.of(storageClass, UNSAFE))
+                .orElse("false");
+        return Optional.ofNullable(parameters.get("pathPattern"))
+                .map(text ->
+                        new PathPattern(text, List.of("1", "t", "true").contains(unsafe.toLowerCase(Locale.ROOT))));
+    }
+
+    /**
+     * The folder for a claim, relative to the one for all volumes.
+     *
+     * @throws IllegalStateException when it would be elsewhere, or could be another claim's
+     */
+    String folder(String volume, PersistentVolumeClaim claim) {
+        ObjectMeta metadata = claim.getMetadata();
+        String plain = ACTION.matcher(text).replaceAll("");
+        if (plain.contains("{{") || plain.contains("}}")) {
+            throw refused("its braces do not match");
+        }
+        String written = ACTION.matcher(text)
+                .replaceAll(
+                        action -> Matcher.quoteReplacement(value(action.group(2).strip(), volume, metadata)));
+        List<String> names = Arrays.stream(written.split("/"))
+                .filter(name -> !name.isEmpty() && !name.equals("."))
+                .toList();
+        if (written.startsWith("/") || names.isEmpty() || names.contains("..")) {
+            throw refused("\"%s\" is no folder below the one for volumes".formatted(written));
+        }
+        List<String> own = List.of(metadata.getNamespace(), metadata.getName());
+        if (!mayBeginOtherwise && (names.size() < 2 || !names.subList(0, 2).equals(own))) {
+            throw refused(("\"%s\" may be another claim's folder, too; begin with {{ .PVC.Namespace }}/{{ .PVC.Name }},"
+                            + " or set %s to \"true\" in a class whose pattern never names a folder twice")
+                    .formatted(written, UNSAFE));
+        }
+        return names.stream().collect(Collectors.joining("/"));
+    }
+
+    private String value(String action, String volume, ObjectMeta claim) {
+        return switch (action) {
+            case ".PVName" -> volume;
+            case ".PVC.Namespace" -> claim.getNamespace();
+            case ".PVC.Name" -> claim.getName();
+            case ".PVC.UID" -> claim.getUid();
+            default -> entry(action, claim);
+        };
+    }
+
+    /** One that is missing is empty, as in Go. */
+    private String entry(String action, ObjectMeta claim) {
+        Matcher entry = ENTRY.matcher(action);
+        if (!entry.matches()) {
+            throw refused(
+                    "\"%s\" is not known; there are .PVName, .PVC.Namespace, .PVC.Name, .PVC.Labels and .PVC.Annotations"
+                            .formatted(action));
+        }
+        boolean isField = entry.group(1) != null;
+        String map = isField ? entry.group(1) : entry.group(3);
+        String key = isField ? entry.group(2) : entry.group(4);
+        Map<String, String> entries = map.equals("Labels") ? claim.getLabels() : claim.getAnnotations();
+        return Optional.ofNullable(entries).map(found -> found.get(key)).orElse("");
+    }
+
+    private IllegalStateException refused(String why) {
+        return new IllegalStateException("the class's pathPattern %s cannot be used: %s".formatted(text, why));
+    }
+}

@@ -1,0 +1,174 @@
+package io.kvorum.localpath;
+
+import io.fabric8.kubernetes.api.model.ConfigMap;
+import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
+import io.fabric8.kubernetes.api.model.storage.StorageClass;
+import io.kvorum.client.ObjectApi;
+import io.kvorum.client.ObjectKey;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.MissingNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/** Where each node keeps its volumes, as the ConfigMap says that people edit. Any thread. */
+final class StoragePaths {
+    static final ObjectKey CONFIG = new ObjectKey("kube-system", "local-path-config");
+    private static final String FILE = "config.json";
+    private static final String OTHER_NODES = "DEFAULT_PATH_FOR_NON_LISTED_NODES";
+    private static final JsonMapper JSON = JsonMapper.builder().build();
+
+    private final ObjectApi api;
+    private final String preset;
+
+    /** @param preset where the ConfigMap says nothing */
+    StoragePaths(ObjectApi api, String preset) {
+        this.api = api;
+        this.preset = preset;
+    }
+
+    /**
+     * The folder that all nodes share, such as one of an NFS server, if the class is to use one.
+     *
+     * @throws IllegalStateException when nobody can read what the ConfigMap says
+     */
+    Optional<String> shared(StorageClass storageClass) {
+        JsonNode config = config(storageClass);
+        String path = field(config, "sharedFileSystemPath").asString("");
+        if (!path.isEmpty() && !field(config, "nodePathMap").isEmpty()) {
+            throw new IllegalStateException(
+                    "the ConfigMap %s has both nodePathMap and sharedFileSystemPath; leave one empty"
+                            .formatted(CONFIG));
+        }
+        return path.isEmpty() ? Optional.empty() : Optional.of(absolute(path));
+    }
+
+    /**
+     * The folder that the class names, else one of the node's, always the same for the same volume.
+     *
+     * @throws IllegalStateException when the node is to have no volumes, or nobody can read what the ConfigMap says
+     */
+    String of(String node, String volume, StorageClass storageClass) {
+        JsonNode map = field(config(storageClass), "nodePathMap");
+        List<String> folders = paths(map, node).or(() -> paths(map, OTHER_NODES)).orElse(List.of(preset)).stream()
+                .map(StoragePaths::absolute)
+                .toList();
+        if (folders.isEmpty()) {
+            throw new IllegalStateException(
+                    "node \"%s\" is to have no volumes, as the ConfigMap %s says".formatted(node, CONFIG));
+        }
+        Optional<String> wanted = Optional.ofNullable(storageClass.getParameters())
+                .flatMap(parameters -> Optional.ofNullable(parameters.get("nodePath")))
+                .map(StoragePaths::absolute);
+        if (wanted.isPresent() && !folders.contains(wanted.get())) {
+            throw new IllegalStateException("the class wants %s, and the ConfigMap %s has %s for node \"%s\""
+                    .formatted(wanted.get(), CONFIG, folders, node));
+        }
+        return wanted.orElse(folders.get(Math.floorMod(volume.hashCode(), folders.size())));
+    }
+
+    /**
+     * Where a volume of before is.
+     *
+     * @throws IllegalStateException when its folder has not the volume's name, and is in none of the folders for volumes
+     */
+    Place placeOf(String path) {
+        int slash = path.lastIndexOf('/');
+        Place itself = new Place(slash == 0 ? "/" : path.substring(0, slash), path.substring(slash + 1));
+        return itself.isNamedAfterVolume()
+                ? itself
+                : Stream.concat(Stream.of(preset), folders(config()))
+                        .filter(root -> path.startsWith(root + "/"))
+                        .max(Comparator.comparingInt(String::length))
+                        .map(root -> new Place(root, path.substring(root.length() + 1)))
+                        .orElseThrow(() -> new IllegalStateException(
+                                "%s is in no folder for volumes; name that in the ConfigMap %s again, or remove it by hand"
+                                        .formatted(path, CONFIG)));
+    }
+
+    /** Whatever node or class they are for. */
+    private static Stream<String> folders(JsonNode config) {
+        return config.isContainer()
+                ? config.values().stream().flatMap(StoragePaths::folders)
+                : Stream.of(config.asString(""))
+                        .filter(text -> text.startsWith("/") && text.length() > 1)
+                        .map(StoragePaths::absolute);
+    }
+
+    private JsonNode config() {
+        return api.find(ConfigMap.class, CONFIG)
+                .flatMap(found -> Optional.ofNullable(found.getData()))
+                .flatMap(data -> Optional.ofNullable(data.get(FILE)))
+                .map(StoragePaths::parsed)
+                .orElseGet(JSON::createObjectNode);
+    }
+
+    /** What is said for the class, else for all. */
+    private JsonNode config(StorageClass storageClass) {
+        JsonNode config = config();
+        JsonNode ofClass = field(config, "storageClassConfigs")
+                .path(storageClass.getMetadata().getName());
+        return ofClass.isObject() ? ofClass : config;
+    }
+
+    /** Whatever its case, as K3s's provisioner reads it; its own pages write some in two ways. */
+    private static JsonNode field(JsonNode object, String name) {
+        return object.properties().stream()
+                .filter(each -> each.getKey().equalsIgnoreCase(name))
+                .findFirst()
+                .map(Map.Entry::getValue)
+                .orElseGet(MissingNode::getInstance);
+    }
+
+    private static JsonNode parsed(String text) {
+        try {
+            return JSON.readTree(text);
+        } catch (JacksonException e) {
+            throw new IllegalStateException(
+                    "%s in the ConfigMap %s is not JSON: %s".formatted(FILE, CONFIG, e.getOriginalMessage()), e);
+        }
+    }
+
+    private static String absolute(String path) {
+        if (!path.startsWith("/") || path.equals("/")) {
+            throw new IllegalStateException(
+                    "\"%s\" is no folder for volumes; write an absolute path in the ConfigMap %s"
+                            .formatted(path, CONFIG));
+        }
+        return path.endsWith("/") ? path.substring(0, path.length() - 1) : path;
+    }
+
+    private static Optional<List<String>> paths(JsonNode map, String node) {
+        for (JsonNode entry : map) {
+            if (field(entry, "node").asString("").equals(node)) {
+                List<String> paths = new ArrayList<>();
+                field(entry, "paths").forEach(path -> paths.add(path.asString("")));
+                return Optional.of(paths);
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** What K3s has there at first. */
+    ConfigMap first() {
+        ObjectNode config = JSON.createObjectNode();
+        config.putArray("nodePathMap")
+                .addObject()
+                .put("node", OTHER_NODES)
+                .putArray("paths")
+                .add(preset);
+        return new ConfigMapBuilder()
+                .withNewMetadata()
+                .withNamespace(CONFIG.namespace())
+                .withName(CONFIG.name())
+                .endMetadata()
+                .addToData(FILE, config.toPrettyString())
+                .build();
+    }
+}

@@ -1,0 +1,77 @@
+package io.kvorum.localpath;
+
+import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.api.model.PersistentVolume;
+import io.fabric8.kubernetes.api.model.PersistentVolumeBuilder;
+import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
+import io.fabric8.kubernetes.api.model.PersistentVolumeClaimBuilder;
+import io.fabric8.kubernetes.api.model.Quantity;
+import io.kvorum.client.EventRecorder;
+import io.kvorum.client.Informer;
+import io.kvorum.client.Informers;
+import io.kvorum.client.ObjectApi;
+import io.kvorum.client.ObjectKey;
+import io.kvorum.client.Result;
+import io.kvorum.client.VolumeMatch;
+import java.util.Optional;
+
+/**
+ * Gives a claim the size that it has come to ask for. Where the node's file system knows no limits for folders, this is a matter of
+ * what volume and claim say. One thread per claim.
+ */
+final class VolumeGrower {
+    private static final String STORAGE = "storage";
+
+    private final ObjectApi api;
+    private final NodeFolders folders;
+    private final EventRecorder events;
+    private final Informer<PersistentVolumeClaim> claims;
+
+    VolumeGrower(ObjectApi api, Informers informers, NodeFolders folders, EventRecorder events) {
+        this.api = api;
+        this.folders = folders;
+        this.events = events;
+        this.claims = informers.of(PersistentVolumeClaim.class);
+    }
+
+    Result grow(ObjectKey key) {
+        claims.find(key).filter(VolumeMatch::wantsToGrow).ifPresent(this::grow);
+        return Result.done();
+    }
+
+    /** Where the node has gone for good, so has the folder. */
+    private boolean limit(PersistentVolume volume, long bytes) {
+        Optional<String> path = VolumeRemover.pathOf(volume);
+        Optional<Node> node = VolumeMatch.requiredNodes(volume).isEmpty() ? Optional.empty() : folders.nodeOf(volume);
+        return path.isPresent()
+                && node.isPresent()
+                && folders.resize(node.get().getMetadata().getName(), path.get(), bytes);
+    }
+
+    private void grow(PersistentVolumeClaim claim) {
+        ObjectKey name = ObjectKey.ofCluster(claim.getSpec().getVolumeName());
+        Optional<PersistentVolume> ours = api.find(PersistentVolume.class, name)
+                .filter(volume -> VolumeRemover.isOurs(volume) && VolumeMatch.isFor(volume, claim));
+        if (ours.isEmpty()) {
+            return;
+        }
+        boolean isLimited = limit(ours.get(), VolumeMaker.bytes(claim));
+        Quantity size = claim.getSpec().getResources().getRequests().get(STORAGE);
+        api.change(
+                PersistentVolume.class,
+                name,
+                volume -> new PersistentVolumeBuilder(volume)
+                        .editSpec()
+                        .addToCapacity(STORAGE, size)
+                        .endSpec()
+                        .build());
+        api.changeStatus(
+                claim,
+                live -> new PersistentVolumeClaimBuilder(live)
+                        .editStatus()
+                        .addToCapacity(STORAGE, size)
+                        .endStatus()
+                        .build());
+        events.normal(claim, "VolumeResizeSuccessful", "Resize volume succeeded; " + VolumeMaker.aboutSize(isLimited));
+    }
+}

@@ -1,0 +1,241 @@
+package io.kvorum.localpath;
+
+import io.fabric8.kubernetes.api.model.HostPathVolumeSource;
+import io.fabric8.kubernetes.api.model.LocalVolumeSource;
+import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.api.model.PersistentVolume;
+import io.fabric8.kubernetes.api.model.PersistentVolumeBuilder;
+import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
+import io.fabric8.kubernetes.api.model.PersistentVolumeClaimBuilder;
+import io.fabric8.kubernetes.api.model.Quantity;
+import io.fabric8.kubernetes.api.model.storage.StorageClass;
+import io.kvorum.client.EventRecorder;
+import io.kvorum.client.Informer;
+import io.kvorum.client.Informers;
+import io.kvorum.client.ObjectApi;
+import io.kvorum.client.ObjectKey;
+import io.kvorum.client.Result;
+import io.kvorum.client.VolumeAnnotations;
+import io.kvorum.client.VolumeMatch;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/** Makes the volume that a claim waits for: a folder on the node of its pod. One thread per claim. */
+final class VolumeMaker {
+    /** On a volume: the node that has its folder. */
+    static final String ON_NODE = "local.path.provisioner/selected-node";
+
+    private static final String HOST_NAME = "kubernetes.io/hostname";
+    private static final int LONGEST_NAME = 255;
+    private static final Set<String> MODES = Set.of("ReadWriteOnce", "ReadWriteOncePod");
+
+    private final ObjectApi api;
+    private final StoragePaths paths;
+    private final NodeFolders folders;
+    private final EventRecorder events;
+    private final Informer<PersistentVolumeClaim> claims;
+
+    VolumeMaker(ObjectApi api, Informers informers, StoragePaths paths, NodeFolders folders, EventRecorder events) {
+        this.api = api;
+        this.paths = paths;
+        this.folders = folders;
+        this.events = events;
+        this.claims = informers.of(PersistentVolumeClaim.class);
+    }
+
+    static boolean isAsked(PersistentVolumeClaim claim) {
+        return claim.getMetadata().getDeletionTimestamp() == null
+                && !VolumeMatch.hasVolume(claim)
+                && VolumeAnnotations.of(claim, VolumeAnnotations.PROVISIONER)
+                        .filter(LocalPathClass.PROVISIONER::equals)
+                        .isPresent();
+    }
+
+    Result make(ObjectKey key) {
+        Optional<PersistentVolumeClaim> claim =
+                claims.find(key).filter(found -> isAsked(found) && !isWaitingForItsPod(found));
+        if (claim.isPresent()) {
+            try {
+                make(claim.get());
+            } catch (RuntimeException e) {
+                giveUp(claim.get(), String.valueOf(e.getMessage()));
+                boolean comesAgain = VolumeAnnotations.of(claim.get(), VolumeAnnotations.SELECTED_NODE)
+                        .isPresent();
+                if (!comesAgain) { // the scheduler has no part in it
+                    throw e;
+                }
+            }
+        }
+        return Result.done();
+    }
+
+    private boolean isWaitingForItsPod(PersistentVolumeClaim claim) {
+        return VolumeAnnotations.of(claim, VolumeAnnotations.SELECTED_NODE).isEmpty()
+                && classOf(claim).filter(VolumeMatch::waitsForPod).isPresent();
+    }
+
+    private void make(PersistentVolumeClaim claim) {
+        String name = "pvc-" + claim.getMetadata().getUid();
+        if (api.find(PersistentVolume.class, ObjectKey.ofCluster(name)).isPresent()) {
+            return;
+        }
+        StorageClass storageClass = classOf(claim)
+                .orElseThrow(() ->
+                        new IllegalStateException("there is no such class, which would say what becomes of the data"));
+        Optional<String> shared = paths.shared(storageClass);
+        refuseWhatNoFolderCanGive(claim, shared.isPresent());
+        Node node = VolumeAnnotations.of(claim, VolumeAnnotations.SELECTED_NODE)
+                .flatMap(selected -> api.find(Node.class, ObjectKey.ofCluster(selected)))
+                .or(() -> shared.isPresent() ? folders.anyNode() : Optional.empty())
+                .orElseThrow(() -> new IllegalStateException(
+                        "there is no node to make it on; use a class whose volumeBindingMode is WaitForFirstConsumer"));
+        String on = node.getMetadata().getName();
+        Optional<PathPattern> named = PathPattern.of(storageClass);
+        String folder = named.map(pattern -> pattern.folder(name, claim))
+                .orElseGet(() -> folderName(name, ObjectKey.of(claim)));
+        Place place = new Place(shared.orElseGet(() -> paths.of(on, name, storageClass)), folder);
+        if (named.isPresent()) {
+            refuseWhatIsToBeRemoved(claim, node, place);
+        }
+        PersistentVolumeBuilder volume = volume(name, claim, storageClass, on);
+        var target = new HelperPods.Target(name, on, place, bytes(claim), shared.isPresent());
+        boolean isLimited = false;
+        if (shared.isPresent()) {
+            volume.editSpec()
+                    .withHostPath(new HostPathVolumeSource(place.path(), "Directory"))
+                    .endSpec();
+            folders.makeOnShare(target);
+        } else {
+            place(volume, claim, storageClass, node, place);
+            isLimited = folders.make(target);
+        }
+        api.createIfAbsent(volume.build());
+        events.normal(
+                claim,
+                "ProvisioningSucceeded",
+                "Successfully provisioned volume %s on node %s; %s".formatted(name, on, aboutSize(isLimited)));
+    }
+
+    /**
+     * A claim that is made anew may get the folder of the one before, by its name. What is written there would go with what that
+     * one has left.
+     */
+    private void refuseWhatIsToBeRemoved(PersistentVolumeClaim claim, Node node, Place place) {
+        api.client().persistentVolumes().list().getItems().stream()
+                .filter(volume ->
+                        VolumeRemover.isOfEarlierClaim(volume, claim) && VolumeMatch.isReachable(volume, node))
+                .filter(volume -> VolumeRemover.pathOf(volume)
+                        .filter(path -> (place.path() + "/").startsWith(path + "/"))
+                        .isPresent())
+                .findFirst()
+                .ifPresent(volume -> {
+                    throw new IllegalStateException(
+                            "the folder %s is removed with the volume %s first; then it is made anew"
+                                    .formatted(
+                                            place.path(), volume.getMetadata().getName()));
+                });
+    }
+
+    static long bytes(PersistentVolumeClaim claim) {
+        return Quantity.getAmountInBytes(
+                        claim.getSpec().getResources().getRequests().get("storage"))
+                .longValue();
+    }
+
+    /** For people who take the size for a limit, which it is on some file systems only. */
+    static String aboutSize(boolean isLimited) {
+        return isLimited ? "it can hold no more than its size" : "its size is no limit: it shares the disk of its node";
+    }
+
+    private Optional<StorageClass> classOf(PersistentVolumeClaim claim) {
+        return api.find(StorageClass.class, ObjectKey.ofCluster(VolumeMatch.className(claim)));
+    }
+
+    private static void refuseWhatNoFolderCanGive(PersistentVolumeClaim claim, boolean isShared) {
+        if (!isShared && !MODES.containsAll(claim.getSpec().getAccessModes())) {
+            throw new IllegalStateException(
+                    "a folder of one node can only be had as ReadWriteOnce or ReadWriteOncePod, not as "
+                            + claim.getSpec().getAccessModes());
+        }
+        if ("Block".equals(claim.getSpec().getVolumeMode())) {
+            throw new IllegalStateException("a folder is no block device; leave volumeMode out");
+        }
+        if (claim.getSpec().getSelector() != null) {
+            throw new IllegalStateException("claim.spec.selector is not supported: volumes are made anew");
+        }
+    }
+
+    /** As K3s names them, so that people find a claim's data by its name. */
+    private static String folderName(String volume, ObjectKey claim) {
+        String full = volume + "_" + claim.namespace() + "_" + claim.name();
+        return full.length() > LONGEST_NAME ? volume : full;
+    }
+
+    /** All but where the data lies. */
+    private static PersistentVolumeBuilder volume(
+            String name, PersistentVolumeClaim claim, StorageClass storageClass, String on) {
+        String policy = Optional.ofNullable(storageClass.getReclaimPolicy()).orElse("Delete");
+        return new PersistentVolumeBuilder()
+                .withNewMetadata()
+                .withName(name)
+                .withFinalizers(policy.equals("Delete") ? List.of(VolumeRemover.FINALIZER) : List.of())
+                .addToAnnotations(VolumeAnnotations.PROVISIONED_BY, LocalPathClass.PROVISIONER)
+                .addToAnnotations(ON_NODE, on)
+                .endMetadata()
+                .withNewSpec()
+                .withAccessModes(claim.getSpec().getAccessModes())
+                .withCapacity(claim.getSpec().getResources().getRequests())
+                .withClaimRef(EventRecorder.reference(claim))
+                .withStorageClassName(VolumeMatch.className(claim))
+                .withPersistentVolumeReclaimPolicy(policy)
+                .withVolumeMode("Filesystem")
+                .endSpec();
+    }
+
+    private static void place(
+            PersistentVolumeBuilder volume,
+            PersistentVolumeClaim claim,
+            StorageClass storageClass,
+            Node node,
+            Place place) {
+        boolean isLocal = VolumeAnnotations.of(claim, "volumeType")
+                .or(() -> VolumeAnnotations.of(storageClass, LocalPathClass.VOLUME_TYPE))
+                .filter("local"::equalsIgnoreCase)
+                .isPresent();
+        String hostName = Optional.ofNullable(node.getMetadata().getLabels())
+                .orElse(Map.of())
+                .getOrDefault(HOST_NAME, node.getMetadata().getName());
+        volume.editSpec()
+                .withLocal(isLocal ? new LocalVolumeSource(null, place.path()) : null)
+                .withHostPath(isLocal ? null : new HostPathVolumeSource(place.path(), "DirectoryOrCreate"))
+                .withNewNodeAffinity()
+                .withNewRequired()
+                .addNewNodeSelectorTerm()
+                .addNewMatchExpression()
+                .withKey(HOST_NAME)
+                .withOperator("In")
+                .withValues(hostName)
+                .endMatchExpression()
+                .endNodeSelectorTerm()
+                .endRequired()
+                .endNodeAffinity()
+                .endSpec();
+    }
+
+    /** Without its node the claim tells the scheduler to choose again. */
+    private void giveUp(PersistentVolumeClaim claim, String why) {
+        events.warning(
+                claim,
+                "ProvisioningFailed",
+                "failed to provision volume with StorageClass \"%s\": %s".formatted(VolumeMatch.className(claim), why));
+        api.change(
+                claim,
+                live -> new PersistentVolumeClaimBuilder(live)
+                        .editMetadata()
+                        .removeFromAnnotations(VolumeAnnotations.SELECTED_NODE)
+                        .endMetadata()
+                        .build());
+    }
+}

@@ -1,0 +1,96 @@
+package io.kvorum.localpath;
+
+import static io.kvorum.client.Eventually.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fabric8.kubernetes.api.model.ConfigMap;
+import io.fabric8.kubernetes.api.model.ManagedFieldsEntryBuilder;
+import io.fabric8.kubernetes.api.model.apps.Deployment;
+import io.fabric8.kubernetes.api.model.apps.DeploymentBuilder;
+import io.kvorum.client.ObjectApi;
+import java.util.List;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Whose the class local-path is where K3s, or somebody else, has had a provisioner. */
+@Timeout(60)
+class K3sProvisionerTest {
+    @AutoClose
+    private final StorageCluster cluster = new StorageCluster();
+
+    private final ObjectApi api = cluster.api;
+
+    @Test
+    void theProvisionerThatCameWithASnapshotOfK3sIsReplaced() {
+        api.create(deployment("local-path-provisioner", "local-storage"));
+        api.create(deployment("other", "local-storage"));
+
+        settle();
+
+        assertThat(deployments()).containsExactly("other");
+        api.create(deployment("local-path-provisioner", "somebody"));
+        settle();
+        assertThat(deployments()).hasSize(2);
+    }
+
+    @Test
+    void theProvisionerThatAnEarlierVersionAppliedFromK3sFilesIsReplaced() {
+        api.create(new DeploymentBuilder()
+                .withNewMetadata()
+                .withNamespace("kube-system")
+                .withName("local-path-provisioner")
+                .withManagedFields(new ManagedFieldsEntryBuilder()
+                        .withManager("k3s-manifests")
+                        .withOperation("Apply")
+                        .build())
+                .endMetadata()
+                .build());
+
+        settle();
+
+        assertThat(deployments()).isEmpty();
+    }
+
+    /** A file {@code local-storage.yaml.skip} keeps it from coming, not from going on. */
+    @Test
+    void theClassBesideSomebodyElsesProvisionerIsNotOurs() {
+        eventually(() -> assertThat(LocalStorage.isThere(cluster.client)).isTrue());
+
+        api.create(deployment("local-path-provisioner", "somebody"));
+
+        assertThat(LocalStorage.isThere(cluster.client)).isFalse();
+    }
+
+    /** As its project installs it, in a namespace of its own. */
+    @Test
+    void theClassOfAProvisionerInAnotherNamespaceIsNotOurs() {
+        eventually(() -> assertThat(LocalStorage.isThere(cluster.client)).isTrue());
+
+        api.delete(api.find(ConfigMap.class, StoragePaths.CONFIG).orElseThrow(), ObjectApi.Dependents.BACKGROUND);
+
+        assertThat(LocalStorage.isThere(cluster.client)).isFalse();
+    }
+
+    /** As when the leader starts. */
+    private void settle() {
+        new FirstObjects(api, new StoragePaths(api, "/data/volumes")).settle();
+    }
+
+    /** The names of what runs beside Kubernetes. */
+    private List<String> deployments() {
+        return cluster.client.apps().deployments().inNamespace("kube-system").list().getItems().stream()
+                .map(found -> found.getMetadata().getName())
+                .toList();
+    }
+
+    private static Deployment deployment(String name, String addon) {
+        return new DeploymentBuilder()
+                .withNewMetadata()
+                .withNamespace("kube-system")
+                .withName(name)
+                .addToAnnotations("objectset.rio.cattle.io/owner-name", addon)
+                .endMetadata()
+                .build();
+    }
+}

@@ -1,0 +1,65 @@
+package io.kvorum.localpath;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
+import io.fabric8.kubernetes.api.model.PersistentVolumeClaimBuilder;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class PathPatternTest {
+    private static final PersistentVolumeClaim CLAIM = new PersistentVolumeClaimBuilder()
+            .withNewMetadata()
+            .withNamespace("shop")
+            .withName("db")
+            .addToLabels("tier", "gold")
+            .addToAnnotations("example.com/folder", "../..")
+            .endMetadata()
+            .build();
+
+    @ParameterizedTest
+    @CsvSource({
+        "{{ .PVC.Namespace }}/{{ .PVC.Name }}, shop/db",
+        "{{.PVC.Namespace}}/{{.PVC.Name}}/{{.PVName}}/, shop/db/pvc-1",
+        "{{ .PVC.Namespace }}/{{ .PVC.Name }}/{{ .PVC.Labels.tier }}, shop/db/gold",
+        "{{ .PVC.Namespace }}/{{ .PVC.Name }}/{{ index .PVC.Labels \"tier\" }}-{{ .PVC.Labels.none }}, shop/db/gold-",
+        "{{ .PVC.Namespace }} {{- \"\" }}, is not known",
+        "{{ .PVC.Namespace }}/{{ .PVC.Name, its braces do not match",
+        "{{ .PVC.Namespace }}_{{ .PVC.Name }}, may be another claim's folder",
+        "{{ .PVC.Namespace }}/{{ .PVC.Name }}2, may be another claim's folder",
+    })
+    void aFolderIsNamedAsGosTemplateSays(String pattern, String answer) {
+        String said;
+        try {
+            said = new PathPattern(pattern, false).folder("pvc-1", CLAIM);
+        } catch (IllegalStateException refused) {
+            said = refused.getMessage();
+        }
+
+        assertThat(said).contains(answer);
+    }
+
+    @Test
+    void anAdministratorMayAnswerForOtherNames() {
+        assertThat(new PathPattern("{{ .PVC.Namespace }}_{{ .PVC.Name }}", true).folder("pvc-1", CLAIM))
+                .isEqualTo("shop_db");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "/etc",
+                "",
+                ".",
+                "../{{ .PVName }}",
+                "{{ .PVC.Namespace }}/{{ .PVC.Name }}/{{ index .PVC.Annotations \"example.com/folder\" }}/../x"
+            })
+    void noPatternLeavesTheFolderForVolumes(String pattern) {
+        assertThatThrownBy(() -> new PathPattern(pattern, true).folder("pvc-1", CLAIM))
+                .isInstanceOf(IllegalStateException.class)
+                .hasMessageContaining("is no folder below the one for volumes");
+    }
+}

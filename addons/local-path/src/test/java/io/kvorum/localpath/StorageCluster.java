@@ -1,0 +1,191 @@
+package io.kvorum.localpath;
+
+import static io.kvorum.client.Eventually.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fabric8.kubernetes.api.model.ConfigMap;
+import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
+import io.fabric8.kubernetes.api.model.Event;
+import io.fabric8.kubernetes.api.model.NamespaceBuilder;
+import io.fabric8.kubernetes.api.model.NodeBuilder;
+import io.fabric8.kubernetes.api.model.PersistentVolume;
+import io.fabric8.kubernetes.api.model.PersistentVolumeBuilder;
+import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
+import io.fabric8.kubernetes.api.model.PersistentVolumeClaimBuilder;
+import io.fabric8.kubernetes.api.model.Quantity;
+import io.fabric8.kubernetes.api.model.storage.StorageClass;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.kvorum.client.Clients;
+import io.kvorum.client.Informers;
+import io.kvorum.client.MemoryApi;
+import io.kvorum.client.ObjectApi;
+import io.kvorum.client.ObjectKey;
+import io.kvorum.client.VolumeAnnotations;
+import io.kvorum.http.Exchange;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/** An in-memory API with local storage running, and a node whose agent writes down what it is asked for. */
+final class StorageCluster implements AutoCloseable {
+    private static final String AGENT = "/proxy/localVolumes/";
+
+    private final MemoryApi server = new MemoryApi(InstantSource.system());
+    /** What nodes' agents were asked for. */
+    final List<String> asked = new CopyOnWriteArrayList<>();
+
+    /** How many of the next ones fail. */
+    final AtomicInteger failures = new AtomicInteger();
+
+    final KubernetesClient client = Clients.inProcess(this::answer, List.of());
+    final ObjectApi api = new ObjectApi(client);
+    private final Informers informers = new Informers(client);
+    private final LocalStorage storage =
+            new LocalStorage(client, informers, "/data/volumes", "test", InstantSource.system());
+
+    StorageCluster() {
+        api.create(new NamespaceBuilder()
+                .withNewMetadata()
+                .withName("kube-system")
+                .endMetadata()
+                .build());
+        api.create(new NodeBuilder()
+                .withNewMetadata()
+                .withName("a")
+                .addToLabels("kubernetes.io/hostname", "box-a")
+                .endMetadata()
+                .withNewStatus()
+                .addNewCondition()
+                .withType("Ready")
+                .withStatus("True")
+                .endCondition()
+                .endStatus()
+                .build());
+        storage.start();
+        try {
+            assertThat(informers.start(Duration.ofSeconds(20))).isTrue();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IllegalStateException("interrupted while the informers start", e);
+        }
+        eventually(() -> assertThat(api.find(StorageClass.class, ObjectKey.ofCluster("local-path")))
+                .hasValueSatisfying(
+                        found -> assertThat(found.getVolumeBindingMode()).isEqualTo("WaitForFirstConsumer")));
+    }
+
+    @Override
+    public void close() {
+        storage.close();
+        informers.close();
+        client.close();
+        server.shutDown();
+    }
+
+    private void answer(Exchange exchange) throws IOException {
+        if (exchange.path().contains(AGENT)) {
+            if (failures.getAndDecrement() > 0) {
+                exchange.respond(500, "text/plain", "mount the share".getBytes(StandardCharsets.UTF_8));
+                return;
+            }
+            Optional<String> root = exchange.query().first("root");
+            asked.add(
+                    root.isPresent()
+                            ? "%s %s below %s"
+                                    .formatted(
+                                            exchange.method(),
+                                            exchange.query().first("folder").orElse(""),
+                                            root.get())
+                            : "%s %s in %s"
+                                    .formatted(
+                                            exchange.method(),
+                                            exchange.path(),
+                                            exchange.query().first("in").orElse("")));
+            exchange.respond(200, "application/json", "{}".getBytes(StandardCharsets.UTF_8));
+        } else {
+            server.handle(exchange);
+        }
+    }
+
+    static PersistentVolumeClaim claim(String name, String mode) {
+        return new PersistentVolumeClaimBuilder()
+                .withNewMetadata()
+                .withNamespace("default")
+                .withName(name)
+                .addToAnnotations(VolumeAnnotations.PROVISIONER, "rancher.io/local-path")
+                .addToAnnotations(VolumeAnnotations.SELECTED_NODE, "a")
+                .endMetadata()
+                .withNewSpec()
+                .withAccessModes(mode)
+                .withStorageClassName("local-path")
+                .withNewResources()
+                .addToRequests("storage", new Quantity("1Gi"))
+                .endResources()
+                .endSpec()
+                .build();
+    }
+
+    ObjectKey volumeOf(PersistentVolumeClaim claim) {
+        ObjectKey name = ObjectKey.ofCluster("pvc-" + claim.getMetadata().getUid());
+        eventually(() -> assertThat(api.find(PersistentVolume.class, name)).isPresent());
+        return name;
+    }
+
+    void configure(String json) {
+        eventually(
+                () -> assertThat(api.find(ConfigMap.class, StoragePaths.CONFIG)).isPresent());
+        api.change(
+                ConfigMap.class,
+                StoragePaths.CONFIG,
+                config -> new ConfigMapBuilder(config)
+                        .addToData("config.json", json.replace('\'', '"'))
+                        .build());
+    }
+
+    /** As the controller of volumes does when it has found one for a claim. */
+    void bind(ObjectKey claim, ObjectKey volume) {
+        api.change(
+                PersistentVolumeClaim.class,
+                claim,
+                live -> new PersistentVolumeClaimBuilder(live)
+                        .editSpec()
+                        .withVolumeName(volume.name())
+                        .endSpec()
+                        .build());
+    }
+
+    /** Waits for an event in the claims' namespace with this reason, whose message holds these words. */
+    void awaitEvent(String reason, String words) {
+        eventually(() -> assertThat(
+                        client.v1().events().inNamespace("default").list().getItems())
+                .filteredOn(event -> event.getReason().equals(reason))
+                .extracting(Event::getMessage)
+                .anyMatch(message -> message.contains(words)));
+    }
+
+    /** Waits until the claim has no node any more, so that the scheduler looks for another one. */
+    void awaitNoNode(ObjectKey claim) {
+        eventually(() -> assertThat(api.find(PersistentVolumeClaim.class, claim))
+                .hasValueSatisfying(found -> assertThat(VolumeAnnotations.of(found, VolumeAnnotations.SELECTED_NODE))
+                        .isEmpty()));
+    }
+
+    void release(ObjectKey name) {
+        say(name, "Released");
+    }
+
+    void say(ObjectKey name, String phase) {
+        api.changeStatus(
+                PersistentVolume.class,
+                name,
+                volume -> new PersistentVolumeBuilder(volume)
+                        .editOrNewStatus()
+                        .withPhase(phase)
+                        .endStatus()
+                        .build());
+    }
+}

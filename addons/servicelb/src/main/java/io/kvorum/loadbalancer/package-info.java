@@ -1,5 +1,0 @@
-/** Gives Services of type LoadBalancer the addresses of nodes, whose service proxies then open their ports. */
-@NullMarked
-package io.kvorum.loadbalancer;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,141 @@
+package io.kvorum.servicelb;
+
+import io.fabric8.kubernetes.api.model.Container;
+import io.fabric8.kubernetes.api.model.ContainerPort;
+import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.api.model.NodeAddress;
+import io.fabric8.kubernetes.api.model.ObjectMeta;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.Service;
+import io.fabric8.kubernetes.api.model.ServicePort;
+import io.kvorum.client.ObjectKey;
+import io.kvorum.client.PodState;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Ports of nodes that are in use already: by pods, by programs of the machine, and by Services in other ways. */
+final class HostPorts {
+    private static final String SERVED_BY_K3S = "svccontroller.k3s.cattle.io/svcname";
+
+    private static final String LISTENING = "kvorum.io/listening-ports";
+
+    private HostPorts() {}
+
+    /** @param holder for people */
+    record Taken(String node, NodePort port, String holder) {}
+
+    static boolean areIn(Pod pod) {
+        for (Container container : pod.getSpec().getContainers()) {
+            if (container.getPorts() != null && !container.getPorts().isEmpty()) {
+                return ports(pod).findAny().isPresent();
+            }
+        }
+        return false;
+    }
+
+    /** Whether the Service has node ports or external addresses. */
+    static boolean areUsedBy(Service service) {
+        return !Optional.ofNullable(service.getSpec().getExternalIPs())
+                        .orElse(List.of())
+                        .isEmpty()
+                || Optional.ofNullable(service.getSpec().getPorts()).orElse(List.of()).stream()
+                        .anyMatch(port -> port.getNodePort() != null && port.getNodePort() > 0);
+    }
+
+    /** Whether these are K3s's own pods for a Service. */
+    static boolean isOfK3s(@Nullable ObjectMeta metadata) {
+        return metadata != null
+                && Optional.ofNullable(metadata.getLabels()).orElse(Map.of()).containsKey(SERVED_BY_K3S);
+    }
+
+    /** Whether a node says what its programs listen on; one of an earlier version does not, until it is updated. */
+    static boolean areToldBy(Node node) {
+        return Optional.ofNullable(node.getMetadata().getAnnotations())
+                .orElse(Map.of())
+                .containsKey(LISTENING);
+    }
+
+    /** What programs of the nodes themselves listen on, as each node says. */
+    static List<Taken> ofNodes(List<Node> nodes) {
+        List<Taken> taken = new ArrayList<>();
+        for (Node node : nodes) {
+            String listening = Optional.ofNullable(node.getMetadata().getAnnotations())
+                    .orElse(Map.of())
+                    .getOrDefault(LISTENING, "");
+            for (String port : listening.split(",")) {
+                int slash = port.indexOf('/');
+                if (slash > 0) {
+                    taken.add(new Taken(
+                            node.getMetadata().getName(),
+                            NodePort.of(port.substring(0, slash), Integer.parseInt(port.substring(slash + 1))),
+                            "a program of the node"));
+                }
+            }
+        }
+        return taken;
+    }
+
+    /** What Services have as node ports, or by external addresses that are nodes' own. */
+    static List<Taken> ofServices(List<Service> services, List<Node> nodes) {
+        List<Taken> taken = new ArrayList<>();
+        for (Service service : services) {
+            for (Node node : nodes) {
+                String name = node.getMetadata().getName();
+                portsAt(node, service).forEach(port -> taken.add(new Taken(name, port, holder(service))));
+            }
+        }
+        return taken;
+    }
+
+    private static Stream<NodePort> portsAt(Node node, Service service) {
+        List<ServicePort> ports =
+                Optional.ofNullable(service.getSpec().getPorts()).orElse(List.of());
+        List<String> external =
+                Optional.ofNullable(service.getSpec().getExternalIPs()).orElse(List.of());
+        Stream<NodePort> ofNode = ports.stream()
+                .filter(port -> port.getNodePort() != null && port.getNodePort() > 0)
+                .map(port -> NodePort.of(port.getProtocol(), port.getNodePort()));
+        return hasAnyOf(external, node)
+                ? Stream.concat(ofNode, ports.stream().map(port -> NodePort.of(port.getProtocol(), port.getPort())))
+                : ofNode;
+    }
+
+    static String holder(Service service) {
+        return "Service " + ObjectKey.of(service);
+    }
+
+    private static boolean hasAnyOf(List<String> addresses, Node node) {
+        return node.getStatus() != null
+                && Optional.ofNullable(node.getStatus().getAddresses()).orElse(List.of()).stream()
+                        .map(NodeAddress::getAddress)
+                        .anyMatch(addresses::contains);
+    }
+
+    static List<Taken> of(List<Pod> pods) {
+        List<Taken> taken = new ArrayList<>();
+        for (Pod pod : pods) {
+            String node = pod.getSpec().getNodeName();
+            if (node != null && !PodState.isFinished(pod) && !isOfK3s(pod.getMetadata())) {
+                String holder = "pod %s/%s"
+                        .formatted(
+                                pod.getMetadata().getNamespace(),
+                                pod.getMetadata().getName());
+                ports(pod)
+                        .forEach(port -> taken.add(
+                                new Taken(node, NodePort.of(port.getProtocol(), port.getHostPort()), holder)));
+            }
+        }
+        return taken;
+    }
+
+    private static Stream<ContainerPort> ports(Pod pod) {
+        return pod.getSpec().getContainers().stream()
+                .map(Container::getPorts)
+                .flatMap(ports -> Optional.ofNullable(ports).orElse(List.of()).stream())
+                .filter(port -> port.getHostPort() != null && port.getHostPort() > 0);
+    }
+}

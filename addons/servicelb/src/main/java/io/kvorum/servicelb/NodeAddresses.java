@@ -1,0 +1,72 @@
+package io.kvorum.servicelb;
+
+import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.api.model.NodeAddress;
+import io.kvorum.client.Informer;
+import io.kvorum.client.Informers;
+import io.kvorum.model.IpNetwork;
+import java.net.InetAddress;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps virtual addresses away from the nodes that have them as their own: to take one would cut its node off. Made before the
+ * informers start; any thread.
+ */
+public final class NodeAddresses {
+    private static final Logger LOG = LoggerFactory.getLogger(NodeAddresses.class);
+
+    private static final String BY_ADDRESS = "virtual-ip-address";
+
+    private final Informer<Node> nodes;
+    /** Said once for each node and address. */
+    private final Set<String> told = ConcurrentHashMap.newKeySet();
+
+    /** @param changed told when the nodes are known, and when one has another address; must not block */
+    public NodeAddresses(Informers informers, Runnable changed) {
+        this.nodes = informers.of(Node.class).onChange((before, after) -> {
+            if (!of(before).equals(of(after))) {
+                changed.run();
+            }
+        });
+        nodes.addIndex(
+                BY_ADDRESS,
+                node -> of(node).stream()
+                        .flatMap(each -> IpNetwork.address(each.getAddress()).stream())
+                        .map(IpNetwork::addressText)
+                        .distinct()
+                        .toList());
+        nodes.onListed(changed);
+    }
+
+    static List<NodeAddress> of(@Nullable Node node) {
+        return node == null || node.getStatus() == null
+                ? List.of()
+                : node.getStatus().getAddresses();
+    }
+
+    /** Those that no node has; none while the nodes are not known. */
+    public List<InetAddress> without(List<InetAddress> wanted) {
+        return nodes.isListed() ? wanted.stream().filter(this::isFree).toList() : List.of();
+    }
+
+    private boolean isFree(InetAddress address) {
+        String text = IpNetwork.of(address).addressText(); // IPv6 addresses have many spellings
+        Optional<String> owner = nodes.byIndex(BY_ADDRESS, text).stream()
+                .map(node -> node.getMetadata().getName())
+                .findFirst();
+        if (owner.isPresent() && told.add(owner.get() + " " + text)) {
+            LOG.atError()
+                    .addKeyValue("address", text)
+                    .addKeyValue("node", owner.get())
+                    .log("the virtual address is a node's own, so no server takes it; start the servers with a"
+                            + " --virtual-ip and a --virtual-ip-pool that no machine has");
+        }
+        return owner.isEmpty();
+    }
+}

@@ -1,0 +1,272 @@
+package io.kvorum.servicelb;
+
+import io.fabric8.kubernetes.api.model.LoadBalancerIngress;
+import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.api.model.NodeAddress;
+import io.fabric8.kubernetes.api.model.ObjectMeta;
+import io.fabric8.kubernetes.api.model.Service;
+import io.fabric8.kubernetes.api.model.Taint;
+import io.fabric8.kubernetes.api.model.discovery.v1.Endpoint;
+import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSlice;
+import io.kvorum.client.NodeState;
+import io.kvorum.client.ObjectKey;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Which nodes serve each Service: those that are ready, whose labels and taints let them, and that say its ports are free. A
+ * Service keeps the ports it has; else the older one gets them. One use, by one thread.
+ */
+final class PortAssignment {
+    private static final String ENABLED = "svccontroller.k3s.cattle.io/enablelb";
+    private static final String POOL = "svccontroller.k3s.cattle.io/lbpool";
+    private static final String SERVICE_NAME = "kubernetes.io/service-name";
+    /** Taints with which K3s serves all the same, beside those that the node's state brings. */
+    private static final Set<String> TOLERATED =
+            Set.of("node-role.kubernetes.io/control-plane", "node-role.kubernetes.io/master", "CriticalAddonsOnly");
+
+    private static final String SERVER = "node-role.kubernetes.io/control-plane";
+    private static final String OF_STATE = "node.kubernetes.io/";
+
+    /** @param obstacle why it has none, or not all */
+    record Outcome(List<String> addresses, Optional<String> obstacle) {
+        static final Outcome NONE = new Outcome(List.of(), Optional.empty());
+    }
+
+    private final List<Node> nodes;
+    private final boolean isByLabel;
+    private final Map<ObjectKey, Set<String>> nodesOfEndpoints;
+    private final Offer offer;
+    private final VirtualAssignment virtual;
+    /** Who holds a port, by node. */
+    private final Map<String, Map<NodePort, String>> taken = new HashMap<>();
+    /** The ports that Services were given, by node. */
+    private final Map<String, List<NodePort>> served = new HashMap<>();
+
+    /** @param services all that may be served */
+    PortAssignment(List<Node> all, List<EndpointSlice> slices, List<Service> services, Offer offer) {
+        this.offer = offer;
+        this.virtual = new VirtualAssignment(offer.pool(), all, services);
+        this.nodes = all.stream()
+                .filter(PortAssignment::isFit)
+                .sorted(Comparator.comparing(PortAssignment::name))
+                .toList();
+        this.isByLabel =
+                all.stream().anyMatch(node -> label(node.getMetadata(), ENABLED).isPresent());
+        this.nodesOfEndpoints = nodesOfEndpoints(slices);
+    }
+
+    /** Whether the Service asks for a load balancer, and for no other's. */
+    static boolean isBalanced(Service service) {
+        return "LoadBalancer".equals(service.getSpec().getType())
+                && isOurs(service)
+                && service.getMetadata().getDeletionTimestamp() == null;
+    }
+
+    /** Another controller's Services name its class. */
+    static boolean isOurs(Service service) {
+        return service.getSpec().getLoadBalancerClass() == null || VirtualAssignment.isOfClass(service);
+    }
+
+    static boolean isLocal(Service service) {
+        return "Local".equals(service.getSpec().getExternalTrafficPolicy());
+    }
+
+    static Optional<ObjectKey> serviceOf(EndpointSlice slice) {
+        return label(slice.getMetadata(), SERVICE_NAME)
+                .map(name -> new ObjectKey(slice.getMetadata().getNamespace(), name));
+    }
+
+    /** Whether two states of a node lead to the same assignment and reservations. */
+    static boolean areAlike(Node one, Node other) {
+        return NodeState.isReady(one) == NodeState.isReady(other)
+                && isFit(one) == isFit(other)
+                && Objects.equals(
+                        one.getMetadata().getLabels(), other.getMetadata().getLabels())
+                && Objects.equals(
+                        one.getMetadata().getAnnotations(), other.getMetadata().getAnnotations())
+                && NodeAddresses.of(one).equals(NodeAddresses.of(other));
+    }
+
+    void take(HostPorts.Taken port) {
+        taken.computeIfAbsent(port.node(), each -> new HashMap<>()).putIfAbsent(port.port(), port.holder());
+    }
+
+    /** In the order in which they got their ports. */
+    Map<Service, Outcome> serve(List<Service> services) {
+        Map<Service, Outcome> outcomes = new LinkedHashMap<>();
+        services.stream()
+                .filter(PortAssignment::isBalanced)
+                .sorted(Comparator.comparing(
+                                (Service service) -> addresses(service).isEmpty())
+                        .thenComparing(service -> service.getMetadata().getCreationTimestamp())
+                        .thenComparing(ObjectKey::of))
+                .forEach(service -> outcomes.put(
+                        service,
+                        VirtualAssignment.isMeant(offer.pool(), service) ? virtual.serve(service) : serve(service)));
+        return outcomes;
+    }
+
+    /** After {@link #serve(List)}. */
+    List<NodePort> servedAt(Node node) {
+        return served.getOrDefault(name(node), List.of());
+    }
+
+    private Outcome serve(Service service) {
+        List<NodePort> ports = service.getSpec().getPorts().stream()
+                .map(port -> NodePort.of(port.getProtocol(), port.getPort()))
+                .toList();
+        Optional<NodePort> ofNodes = ports.stream()
+                .filter(port -> offer.portsOfNodes().contains(port.number()))
+                .findFirst();
+        if (ofNodes.isPresent()) {
+            return new Outcome(
+                    List.of(),
+                    Optional.of("port %s is what the nodes themselves are reached by; give the Service another port"
+                            .formatted(ofNodes.get())));
+        }
+        Set<String> addresses = new TreeSet<>(Comparator.comparing(PortAssignment::sortable));
+        Set<String> obstacles = new TreeSet<>();
+        String self = HostPorts.holder(service);
+        for (Node node : nodes) {
+            if (isMeant(node, service)) {
+                Map<NodePort, String> held = taken.computeIfAbsent(name(node), each -> new HashMap<>());
+                Optional<NodePort> busy = ports.stream()
+                        .filter(port -> !held.getOrDefault(port, self).equals(self))
+                        .findFirst();
+                if (busy.isPresent()) {
+                    obstacles.add("%s has port %s of node %s".formatted(held.get(busy.get()), busy.get(), name(node)));
+                } else {
+                    ports.forEach(port -> held.put(port, self));
+                    served.computeIfAbsent(name(node), _ -> new ArrayList<>()).addAll(ports);
+                    address(node).filter(address -> isOpen(node, service)).ifPresent(addresses::add);
+                }
+            }
+        }
+        if (!addresses.isEmpty()) {
+            offer.virtualAddress()
+                    .filter(address -> isOpenAtServers(address, service) && areFree(ports, address, self))
+                    .ifPresent(addresses::add);
+        }
+        String why = obstacles.isEmpty() ? "no node may serve it, or has its pods" : String.join("; ", obstacles);
+        return new Outcome(
+                List.copyOf(addresses),
+                addresses.isEmpty() ? Optional.of("no load balancer: " + why) : Optional.empty());
+    }
+
+    /**
+     * Any server may have the virtual address next, so a Local Service must have pods at all of them; from then on one that
+     * restarts takes nothing away.
+     */
+    private boolean isOpenAtServers(String virtualAddress, Service service) {
+        Stream<Node> servers =
+                nodes.stream().filter(node -> label(node.getMetadata(), SERVER).isPresent());
+        return addresses(service).contains(virtualAddress)
+                ? servers.anyMatch(node -> isOpen(node, service))
+                : servers.allMatch(node -> isOpen(node, service));
+    }
+
+    /** Services of different nodes may have the same port, but the virtual address has each port once. */
+    private boolean areFree(List<NodePort> ports, String virtualAddress, String holder) {
+        Map<NodePort, String> held = taken.computeIfAbsent(virtualAddress, each -> new HashMap<>());
+        return ports.stream()
+                .allMatch(port ->
+                        held.merge(port, holder, (before, now) -> before).equals(holder));
+    }
+
+    private boolean isMeant(Node node, Service service) {
+        if (isByLabel) {
+            Optional<String> pool = label(service.getMetadata(), POOL);
+            if (!label(node.getMetadata(), ENABLED).equals(Optional.of("true"))
+                    || (pool.isPresent() && !pool.equals(label(node.getMetadata(), POOL)))) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** A Local Service is reached where its pods are; it keeps its ports elsewhere too, since pods come back. */
+    private boolean isOpen(Node node, Service service) {
+        return !isLocal(service)
+                || nodesOfEndpoints
+                        .getOrDefault(ObjectKey.of(service), Set.of())
+                        .contains(name(node));
+    }
+
+    private static boolean isFit(Node node) {
+        return NodeState.isReady(node)
+                && HostPorts.areToldBy(node)
+                && Optional.ofNullable(node.getSpec().getTaints()).orElse(List.of()).stream()
+                        .allMatch(PortAssignment::isTolerated);
+    }
+
+    private static boolean isTolerated(Taint taint) {
+        return "PreferNoSchedule".equals(taint.getEffect())
+                || TOLERATED.contains(taint.getKey())
+                || taint.getKey().startsWith(OF_STATE);
+    }
+
+    private static Map<ObjectKey, Set<String>> nodesOfEndpoints(List<EndpointSlice> slices) {
+        Map<ObjectKey, Set<String>> nodes = new HashMap<>();
+        for (EndpointSlice slice : slices) {
+            serviceOf(slice).ifPresent(service -> {
+                Set<String> ready = nodes.computeIfAbsent(service, _ -> new TreeSet<>());
+                Optional.ofNullable(slice.getEndpoints()).orElse(List.of()).stream()
+                        .filter(endpoint -> endpoint.getConditions() == null
+                                || !Boolean.FALSE.equals(
+                                        endpoint.getConditions().getReady()))
+                        .map(Endpoint::getNodeName)
+                        .filter(Objects::nonNull)
+                        .forEach(ready::add);
+            });
+        }
+        return nodes;
+    }
+
+    /** Where the Service is reached, as its status says; null for one that has a name instead. */
+    static List<@Nullable String> addresses(Service service) {
+        return Optional.ofNullable(service.getStatus())
+                .flatMap(status -> Optional.ofNullable(status.getLoadBalancer()))
+                .flatMap(balancer -> Optional.ofNullable(balancer.getIngress()))
+                .orElse(List.of())
+                .stream()
+                .map(LoadBalancerIngress::getIp)
+                .toList();
+    }
+
+    /** Where others than nodes reach it, if it has such an address. */
+    private static Optional<String> address(Node node) {
+        List<NodeAddress> all =
+                Optional.ofNullable(node.getStatus().getAddresses()).orElse(List.of());
+        return Stream.of("ExternalIP", "InternalIP")
+                .flatMap(type -> all.stream().filter(address -> type.equals(address.getType())))
+                .map(NodeAddress::getAddress)
+                .filter(address -> !address.contains(":"))
+                .findFirst();
+    }
+
+    /** 10.0.0.9 before 10.0.0.10. */
+    private static String sortable(String address) {
+        return Stream.of(address.split("\\.", -1))
+                .map(part -> "0".repeat(Math.max(0, 3 - part.length())) + part)
+                .reduce("", String::concat);
+    }
+
+    private static Optional<String> label(ObjectMeta metadata, String name) {
+        return Optional.ofNullable(metadata.getLabels()).map(labels -> labels.get(name));
+    }
+
+    private static String name(Node node) {
+        return node.getMetadata().getName();
+    }
+}

@@ -1,0 +1,63 @@
+package io.kvorum.servicelb;
+
+import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.kvorum.client.ApiResource;
+import io.kvorum.client.ControlLoop;
+import io.kvorum.client.Json;
+import io.kvorum.client.LoadBalancerPorts;
+import io.kvorum.client.ObjectApi;
+import io.kvorum.client.ObjectKey;
+import io.kvorum.client.Result;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import tools.jackson.databind.node.ObjectNode;
+
+/** Records on each Node which of its ports Services hold, so that pods with such a hostPort are not scheduled there. Thread-safe. */
+public final class PortReservations {
+    private final ObjectApi api;
+
+    PortReservations(ObjectApi api) {
+        this.api = api;
+    }
+
+    /** Starts removing all reservations, for {@code --disable servicelb}. */
+    public static ControlLoop startRelease(KubernetesClient client) {
+        var reservations = new PortReservations(new ObjectApi(client));
+        var loop = new ControlLoop("servicelb-removal", 1, _ -> {
+            client.nodes().list().getItems().forEach(node -> reservations.write(node, List.of()));
+            return Result.done();
+        });
+        loop.start();
+        loop.enqueue(ObjectKey.ofCluster(ServiceLoadBalancer.NAME));
+        return loop;
+    }
+
+    /** Leaves out the ports of pods that were bound to a node where a Service already held them. */
+    static List<HostPorts.Taken> withoutReserved(List<HostPorts.Taken> ofPods, List<Node> nodes) {
+        Map<String, Set<String>> reserved = new HashMap<>();
+        nodes.forEach(node -> reserved.put(node.getMetadata().getName(), LoadBalancerPorts.of(node)));
+        return ofPods.stream()
+                .filter(taken -> !reserved.getOrDefault(taken.node(), Set.of()).contains(entry(taken.port())))
+                .toList();
+    }
+
+    void write(Node node, List<NodePort> ports) {
+        SortedSet<String> wanted =
+                new TreeSet<>(ports.stream().map(PortReservations::entry).toList());
+        if (!wanted.equals(LoadBalancerPorts.of(node))) {
+            ObjectNode patch = Json.object();
+            patch.withObject("/metadata/annotations")
+                    .put(LoadBalancerPorts.ANNOTATION, wanted.isEmpty() ? null : String.join(",", wanted));
+            api.mergePatchAt(ApiResource.of(Node.class).path(ObjectKey.of(node)), patch.toString());
+        }
+    }
+
+    private static String entry(NodePort port) {
+        return LoadBalancerPorts.entry(port.protocol(), port.number());
+    }
+}

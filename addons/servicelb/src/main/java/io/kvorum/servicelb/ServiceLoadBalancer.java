@@ -1,0 +1,250 @@
+package io.kvorum.servicelb;
+
+import io.fabric8.kubernetes.api.model.LoadBalancerIngress;
+import io.fabric8.kubernetes.api.model.LoadBalancerIngressBuilder;
+import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.Service;
+import io.fabric8.kubernetes.api.model.ServiceBuilder;
+import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSlice;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.kvorum.client.ControlLoop;
+import io.kvorum.client.EventRecorder;
+import io.kvorum.client.Informer;
+import io.kvorum.client.Informers;
+import io.kvorum.client.NodeState;
+import io.kvorum.client.ObjectApi;
+import io.kvorum.client.ObjectKey;
+import io.kvorum.client.Result;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Writes into each Service of type LoadBalancer at which nodes it is reached. One per leadership, begun before the informers
+ * start. Reads Services, nodes, EndpointSlices and pods; writes the status of Services and {@link PortReservations}.
+ */
+public final class ServiceLoadBalancer implements AutoCloseable {
+    /** As {@code --disable} names it. */
+    public static final String NAME = "servicelb";
+
+    /** One Service's ports decide about another's, so there is one thing to do whatever changed. */
+    private static final ObjectKey ALL = ObjectKey.ofCluster("services");
+
+    /** An assignment visits every node, so a larger cluster handles more changes in each. */
+    private static final Duration PAUSE_PER_NODE = Duration.ofMillis(1);
+
+    private static final String INDEX = "servicelb";
+    private static final String USES_PORTS = "uses-ports";
+    private static final Duration UNTIL_LISTED = Duration.ofMillis(100);
+
+    private static final ObjectKey OLD_PODS = ObjectKey.ofCluster("pods-of-k3s");
+
+    private final ObjectApi api;
+    private final Offer offer;
+    private final PortReservations reservations;
+    private final Informer<Service> services;
+    private final Informer<Node> nodes;
+    private final Informer<EndpointSlice> slices;
+    private final Informer<Pod> pods;
+    private final EventRecorder events;
+    private final ControlLoop loop;
+    /** What was said last about a Service that has no address; the loop's thread alone uses it. */
+    private final Map<ObjectKey, String> told = new HashMap<>();
+    /** What each Service was given last, by the same thread. */
+    private final Map<ObjectKey, Given> given = new HashMap<>();
+
+    private long pauseEndNanos = System.nanoTime();
+
+    /** @param revision of the Service that says so */
+    private record Given(List<String> addresses, long revision) {}
+
+    /** @param host the server that leads, for events */
+    public ServiceLoadBalancer(
+            KubernetesClient client, Informers informers, Offer offer, String host, InstantSource clock) {
+        this.api = new ObjectApi(client);
+        this.offer = offer;
+        this.reservations = new PortReservations(api);
+        this.events = new EventRecorder(api, "service-lb-controller", host, clock);
+        this.loop = new ControlLoop(NAME, 1, this::reconcile);
+        this.services = informers.of(Service.class);
+        this.nodes = informers.of(Node.class);
+        this.slices = informers.of(EndpointSlice.class);
+        this.pods = informers.of(Pod.class);
+        services.addIndex(INDEX, service -> usesPorts(service) ? List.of(USES_PORTS) : List.of());
+        pods.addIndex(INDEX, pod -> HostPorts.areIn(pod) ? List.of(USES_PORTS) : List.of());
+        slices.addIndex(
+                INDEX,
+                slice -> PortAssignment.serviceOf(slice).map(ObjectKey::toString).stream()
+                        .toList());
+        services.onChange((before, after) -> changed(usesPorts(before) || usesPorts(after)));
+        nodes.onChange(
+                (before, after) -> changed(before == null || after == null || !PortAssignment.areAlike(before, after)));
+        slices.onChange((before, after) -> changed(isOfLocalService(before) || isOfLocalService(after)));
+        pods.onChange((before, after) -> changed(!hostPorts(before).equals(hostPorts(after))));
+    }
+
+    private static boolean usesPorts(@Nullable Service service) {
+        return service != null && (isConcerned(service) || HostPorts.areUsedBy(service));
+    }
+
+    private boolean isOfLocalService(@Nullable EndpointSlice slice) {
+        return Optional.ofNullable(slice)
+                .flatMap(PortAssignment::serviceOf)
+                .flatMap(services::find)
+                .filter(PortAssignment::isLocal)
+                .isPresent();
+    }
+
+    private static List<HostPorts.Taken> hostPorts(@Nullable Pod pod) {
+        return pod != null && HostPorts.areIn(pod) ? HostPorts.of(List.of(pod)) : List.of();
+    }
+
+    public void start() {
+        loop.start();
+        loop.enqueue(OLD_PODS);
+        loop.enqueue(ALL);
+    }
+
+    private void changed(boolean matters) {
+        if (matters) {
+            loop.enqueue(ALL);
+        }
+    }
+
+    private static boolean isConcerned(Service service) {
+        return PortAssignment.isBalanced(service)
+                || !PortAssignment.addresses(service).isEmpty();
+    }
+
+    private Result reconcile(ObjectKey key) {
+        if (key.equals(OLD_PODS)) {
+            removePodsOfK3s();
+            return Result.done();
+        }
+        if (!Stream.of(services, nodes, slices, pods).allMatch(Informer::isListed)) {
+            // without the nodes, say, each Service would lose its addresses whenever another server leads
+            return Result.again(UNTIL_LISTED);
+        }
+        Duration pause = Duration.ofNanos(pauseEndNanos - System.nanoTime());
+        if (pause.isPositive()) {
+            return Result.again(pause);
+        }
+        assign();
+        return Result.done();
+    }
+
+    private void assign() {
+        List<Service> withPorts = services.byIndex(INDEX, USES_PORTS);
+        List<Service> concerned =
+                withPorts.stream().filter(ServiceLoadBalancer::isConcerned).toList();
+        Set<ObjectKey> keys = concerned.stream().map(ObjectKey::of).collect(Collectors.toSet());
+        told.keySet().retainAll(keys);
+        given.keySet().retainAll(keys);
+        List<Node> allNodes = nodes.all();
+        pauseEndNanos = System.nanoTime() + PAUSE_PER_NODE.toNanos() * allNodes.size();
+        List<EndpointSlice> ofLocal = concerned.stream()
+                .filter(PortAssignment::isLocal)
+                .flatMap(service -> slices.byIndex(INDEX, ObjectKey.of(service).toString()).stream())
+                .toList();
+        var assignment = new PortAssignment(allNodes, ofLocal, concerned, offer);
+        if (!concerned.isEmpty()) {
+            PortReservations.withoutReserved(HostPorts.of(pods.byIndex(INDEX, USES_PORTS)), allNodes)
+                    .forEach(assignment::take);
+            HostPorts.ofNodes(allNodes).forEach(assignment::take);
+            HostPorts.ofServices(withPorts, allNodes).forEach(assignment::take);
+        }
+        Map<Service, PortAssignment.Outcome> outcomes = assignment.serve(concerned);
+        // a node that is down keeps its reservations, or the pods of a DaemonSet would take the ports meanwhile
+        allNodes.stream()
+                .filter(NodeState::isReady)
+                .forEach(node -> reservations.write(node, assignment.servedAt(node)));
+        outcomes.forEach(this::write);
+        concerned.stream()
+                .filter(service -> !PortAssignment.isBalanced(service) && PortAssignment.isOurs(service))
+                .forEach(service -> write(service, PortAssignment.Outcome.NONE));
+    }
+
+    private void write(Service service, PortAssignment.Outcome outcome) {
+        List<String> before = PortAssignment.addresses(service);
+        if (before.equals(outcome.addresses())) {
+            tell(service, outcome);
+            return;
+        }
+        if (isOverruled(service, before, outcome)) {
+            String message = "another load balancer gives it %s; start the servers with --disable servicelb"
+                    .formatted(String.join(", ", before));
+            tell(service, new PortAssignment.Outcome(before, Optional.of(message)));
+            return;
+        }
+        List<LoadBalancerIngress> ingress = outcome.addresses().stream()
+                .map(address -> new LoadBalancerIngressBuilder()
+                        .withIp(address)
+                        .withIpMode("VIP")
+                        .build())
+                .toList();
+        api.changeStatus(
+                        Service.class,
+                        ObjectKey.of(service),
+                        live -> new ServiceBuilder(live)
+                                .editOrNewStatus()
+                                .withNewLoadBalancer()
+                                .withIngress(ingress)
+                                .endLoadBalancer()
+                                .endStatus()
+                                .build())
+                .ifPresent(after -> given.put(ObjectKey.of(service), new Given(outcome.addresses(), revision(after))));
+        events.normal(
+                service,
+                "UpdatedIngressIP",
+                "LoadBalancer Ingress IP addresses updated: " + String.join(", ", outcome.addresses()));
+        tell(service, outcome);
+    }
+
+    /** Whether somebody else, such as MetalLB, wrote over the same addresses: two who correct each other would never end. */
+    private boolean isOverruled(Service service, List<String> before, PortAssignment.Outcome outcome) {
+        Given last = given.get(ObjectKey.of(service));
+        return !before.isEmpty()
+                && last != null
+                && last.addresses().equals(outcome.addresses())
+                && last.revision() < revision(service)
+                && nodes.all().stream()
+                        .map(Node::getStatus)
+                        .filter(Objects::nonNull)
+                        .flatMap(status -> status.getAddresses().stream())
+                        .noneMatch(address -> before.contains(address.getAddress()));
+    }
+
+    private static long revision(Service service) {
+        return Long.parseLong(service.getMetadata().getResourceVersion());
+    }
+
+    /** Once, not at each change around it. */
+    private void tell(Service service, PortAssignment.Outcome outcome) {
+        String why = outcome.obstacle().orElse("");
+        if (!why.equals(told.put(ObjectKey.of(service), why)) && !why.isEmpty()) {
+            events.warning(service, "SyncLoadBalancerFailed", why);
+        }
+    }
+
+    /** K3s serves by pods that hold the ports of the nodes; a cluster taken over from it brings them along. */
+    private void removePodsOfK3s() {
+        api.client().apps().daemonSets().inAnyNamespace().list().getItems().stream()
+                .filter(set -> HostPorts.isOfK3s(set.getSpec().getTemplate().getMetadata()))
+                .forEach(set -> api.delete(set, ObjectApi.Dependents.BACKGROUND));
+    }
+
+    @Override
+    public void close() {
+        loop.close();
+        events.close();
+    }
+}

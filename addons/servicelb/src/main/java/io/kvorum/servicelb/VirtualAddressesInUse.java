@@ -1,0 +1,57 @@
+package io.kvorum.servicelb;
+
+import io.fabric8.kubernetes.api.model.Service;
+import io.kvorum.client.Informer;
+import io.kvorum.client.Informers;
+import java.net.InetAddress;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The virtual addresses that Services have, as their status says. Made before the informers start; any thread. */
+public final class VirtualAddressesInUse {
+    private static final String IN_USE = "virtual-ip-in-use";
+
+    private final AddressPool pool;
+    private final Informer<Service> services;
+    private volatile List<InetAddress> now = List.of();
+
+    /** @param changed told after each change; must not block */
+    public VirtualAddressesInUse(Informers informers, AddressPool pool, Runnable changed) {
+        this.pool = pool;
+        this.services = informers.of(Service.class).onChange((before, after) -> {
+            if (uses(before) || uses(after)) {
+                look();
+                changed.run();
+            }
+        });
+        services.addIndex(IN_USE, service -> uses(service) ? List.of(IN_USE) : List.of());
+    }
+
+    private boolean uses(@Nullable Service service) {
+        return service != null && addresses(service).findAny().isPresent();
+    }
+
+    private void look() {
+        now = services.byIndex(IN_USE, IN_USE).stream()
+                .flatMap(this::addresses)
+                .distinct()
+                .map(InetAddress::ofLiteral)
+                .toList();
+    }
+
+    /** Other Services have those of nodes, which may be in the pool by mistake. */
+    private Stream<String> addresses(Service service) {
+        return PortAssignment.isBalanced(service) && VirtualAssignment.isMeant(pool, service)
+                ? PortAssignment.addresses(service).stream()
+                        .filter(Objects::nonNull)
+                        .filter(pool::contains)
+                : Stream.empty();
+    }
+
+    /** Each once. */
+    public List<InetAddress> now() {
+        return now;
+    }
+}

@@ -1,0 +1,277 @@
+package io.kvorum.servicelb;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.api.model.NodeBuilder;
+import io.fabric8.kubernetes.api.model.Service;
+import io.fabric8.kubernetes.api.model.ServiceBuilder;
+import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSlice;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+
+class PortAssignmentTest {
+    private static final Node TILL = Site.node("till", "10.0.0.9");
+    private static final Node STORE = Site.node("store", "10.0.0.10");
+
+    private static PortAssignment on(List<Node> nodes, EndpointSlice... slices) {
+        return new PortAssignment(nodes, List.of(slices), List.of(), Site.offer(AddressPool.NONE));
+    }
+
+    private static Map<String, String> served(PortAssignment assignment, Service... services) {
+        Map<String, String> text = new TreeMap<>();
+        assignment
+                .serve(List.of(services))
+                .forEach((service, outcome) -> text.put(
+                        service.getMetadata().getName(),
+                        outcome.obstacle().orElseGet(() -> String.join(" ", outcome.addresses()))));
+        return text;
+    }
+
+    @Test
+    void everyReadyNodeServesByItsAddress() {
+        Node away = new NodeBuilder(Site.node("away", "10.0.0.11"))
+                .editStatus()
+                .editFirstCondition()
+                .withStatus("Unknown")
+                .endCondition()
+                .endStatus()
+                .build();
+
+        assertThat(served(on(List.of(STORE, TILL, away)), Site.service("web", 80)))
+                .containsEntry("web", "10.0.0.9 10.0.0.10");
+    }
+
+    private static PortAssignment withVirtualAddress(EndpointSlice... slices) {
+        var offer = new Offer(Set.of(6443), AddressPool.NONE, Optional.of("10.0.0.100"));
+        return new PortAssignment(List.of(server(TILL), server(STORE)), List.of(slices), List.of(), offer);
+    }
+
+    private static Node server(Node node) {
+        return new NodeBuilder(node)
+                .editMetadata()
+                .addToLabels("node-role.kubernetes.io/control-plane", "true")
+                .endMetadata()
+                .build();
+    }
+
+    @Test
+    void theAddressThatMovesWithTheLeadServesToo() {
+        assertThat(served(withVirtualAddress(), Site.service("web", 80)))
+                .containsEntry("web", "10.0.0.9 10.0.0.10 10.0.0.100");
+    }
+
+    @Test
+    void aLocalServiceIsReachedByThatAddressOnceAllServersHaveItsPods() {
+        Service local = new ServiceBuilder(Site.service("web", 80))
+                .editSpec()
+                .withExternalTrafficPolicy("Local")
+                .endSpec()
+                .build();
+        EndpointSlice till = Site.endpoints("web", "till");
+        assertThat(served(withVirtualAddress(till), local)).containsEntry("web", "10.0.0.9");
+        assertThat(served(withVirtualAddress(till, Site.endpoints("web", "store")), local))
+                .containsEntry("web", "10.0.0.9 10.0.0.10 10.0.0.100");
+
+        Service reached = new ServiceBuilder(local)
+                .withNewStatus()
+                .withNewLoadBalancer()
+                .addNewIngress()
+                .withIp("10.0.0.100")
+                .endIngress()
+                .endLoadBalancer()
+                .endStatus()
+                .build();
+        assertThat(served(withVirtualAddress(till), reached)).containsEntry("web", "10.0.0.9 10.0.0.100");
+    }
+
+    @Test
+    void aNodeIsNamedByTheAddressThatOthersReachItBy() {
+        Node outside = new NodeBuilder(TILL)
+                .editStatus()
+                .addNewAddress("192.0.2.7", "ExternalIP")
+                .endStatus()
+                .build();
+
+        assertThat(served(on(List.of(outside)), Site.service("web", 80))).containsEntry("web", "192.0.2.7");
+    }
+
+    @Test
+    void theOlderOfTwoServicesHasThePortUnlessTheOtherHasItAlready() {
+        Service older = Site.service("older", 80);
+        Service younger = new ServiceBuilder(Site.service("younger", 80))
+                .editMetadata()
+                .withCreationTimestamp("2026-01-02T00:00:00Z")
+                .endMetadata()
+                .build();
+
+        assertThat(served(on(List.of(TILL)), younger, older))
+                .containsEntry("older", "10.0.0.9")
+                .containsEntry("younger", "no load balancer: Service shop/older has port 80/TCP of node till");
+
+        Service holding = new ServiceBuilder(younger)
+                .withNewStatus()
+                .withNewLoadBalancer()
+                .addNewIngress()
+                .withIp("10.0.0.9")
+                .endIngress()
+                .endLoadBalancer()
+                .endStatus()
+                .build();
+        assertThat(served(on(List.of(TILL)), holding, older)).containsEntry("younger", "10.0.0.9");
+    }
+
+    @Test
+    void aPodsOwnPortIsLeftToIt() {
+        PortAssignment assignment = on(List.of(TILL, STORE));
+        HostPorts.of(List.of(Site.podWithHostPort("proxy", "till", 80))).forEach(assignment::take);
+
+        assertThat(served(assignment, Site.service("web", 80))).containsEntry("web", "10.0.0.10");
+    }
+
+    @Test
+    void aWebServerOfTheMachineItselfKeepsItsPort() {
+        Node busy = new NodeBuilder(TILL)
+                .editMetadata()
+                .addToAnnotations("kvorum.io/listening-ports", "TCP/22,TCP/80,UDP/123")
+                .endMetadata()
+                .build();
+        PortAssignment assignment = on(List.of(busy));
+        HostPorts.ofNodes(List.of(busy)).forEach(assignment::take);
+
+        assertThat(served(assignment, Site.service("web", 80), Site.service("time", 123)))
+                .containsEntry("web", "no load balancer: a program of the node has port 80/TCP of node till")
+                .containsEntry("time", "10.0.0.9");
+    }
+
+    @Test
+    void aNodeThatDoesNotSayItsPortsYetKeepsAllOfThem() {
+        Node before = new NodeBuilder(TILL)
+                .editMetadata()
+                .withAnnotations(Map.of())
+                .endMetadata()
+                .build();
+
+        assertThat(served(on(List.of(before, STORE)), Site.service("web", 80))).containsEntry("web", "10.0.0.10");
+    }
+
+    @Test
+    void portsThatServicesHaveAtNodesInOtherWaysAreLeftToThem() {
+        Service byNodePort = new ServiceBuilder(Site.service("shop", 8080))
+                .editSpec()
+                .withType("NodePort")
+                .editFirstPort()
+                .withNodePort(80)
+                .endPort()
+                .endSpec()
+                .build();
+        Service byAddress = new ServiceBuilder(Site.service("scales", 443))
+                .editSpec()
+                .withType("ClusterIP")
+                .withExternalIPs("10.0.0.10")
+                .endSpec()
+                .build();
+        PortAssignment assignment = on(List.of(TILL, STORE));
+        HostPorts.ofServices(List.of(byNodePort, byAddress), List.of(TILL, STORE))
+                .forEach(assignment::take);
+
+        assertThat(served(assignment, Site.service("web", 80), Site.service("secure", 443)))
+                .containsEntry(
+                        "web",
+                        "no load balancer: Service shop/shop has port 80/TCP of node store;"
+                                + " Service shop/shop has port 80/TCP of node till")
+                .containsEntry("secure", "10.0.0.9");
+    }
+
+    @Test
+    void aServiceMayHaveItsOwnPortAsItsNodePort() {
+        Service web = new ServiceBuilder(Site.service("web", 80))
+                .editSpec()
+                .editFirstPort()
+                .withNodePort(80)
+                .endPort()
+                .endSpec()
+                .build();
+        PortAssignment assignment = on(List.of(TILL));
+        HostPorts.ofServices(List.of(web), List.of(TILL)).forEach(assignment::take);
+
+        assertThat(served(assignment, web)).containsEntry("web", "10.0.0.9");
+    }
+
+    @Test
+    void noServiceTakesThePortOfTheApi() {
+        assertThat(served(on(List.of(TILL)), Site.service("web", 6443)))
+                .containsEntry(
+                        "web",
+                        "port 6443/TCP is what the nodes themselves are reached by; give the Service another port");
+    }
+
+    @Test
+    void labelledNodesServeAloneAndPoolsKeepToThemselves() {
+        Node first = Site.labelled(Site.labelled(TILL, "enablelb", "true"), "lbpool", "pool1");
+        Node second = Site.labelled(Site.labelled(STORE, "enablelb", "true"), "lbpool", "pool2");
+        Service pooled = new ServiceBuilder(Site.service("pooled", 443))
+                .editMetadata()
+                .addToLabels("svccontroller.k3s.cattle.io/lbpool", "pool2")
+                .endMetadata()
+                .build();
+
+        assertThat(served(on(List.of(first, second, Site.node("plain", "10.0.0.12"))), pooled, Site.service("web", 80)))
+                .containsEntry("pooled", "10.0.0.10")
+                .containsEntry("web", "10.0.0.9 10.0.0.10");
+    }
+
+    @Test
+    void aTaintKeepsServicesAwayUnlessItOnlyMarksServers() {
+        Node server = tainted(TILL, "node-role.kubernetes.io/control-plane");
+        Node special = tainted(STORE, "example.com/camera");
+
+        assertThat(served(on(List.of(server, special)), Site.service("web", 80)))
+                .containsEntry("web", "10.0.0.9");
+    }
+
+    private static Node tainted(Node node, String key) {
+        return new NodeBuilder(node)
+                .editSpec()
+                .addNewTaint()
+                .withKey(key)
+                .withEffect("NoSchedule")
+                .endTaint()
+                .endSpec()
+                .build();
+    }
+
+    @Test
+    void aLocalServiceKeepsItsPortWhileItsPodsRestart() {
+        Service local = new ServiceBuilder(Site.service("proxy", 80))
+                .editSpec()
+                .withExternalTrafficPolicy("Local")
+                .endSpec()
+                .build();
+        Service younger = new ServiceBuilder(Site.service("web", 80))
+                .editMetadata()
+                .withCreationTimestamp("2026-01-02T00:00:00Z")
+                .endMetadata()
+                .build();
+
+        assertThat(served(on(List.of(TILL)), local, younger))
+                .containsEntry("proxy", "no load balancer: no node may serve it, or has its pods")
+                .containsEntry("web", "no load balancer: Service shop/proxy has port 80/TCP of node till");
+    }
+
+    @Test
+    void aLocalServiceIsReachedWhereItsPodsAre() {
+        Service local = new ServiceBuilder(Site.service("web", 80))
+                .editSpec()
+                .withExternalTrafficPolicy("Local")
+                .endSpec()
+                .build();
+
+        assertThat(served(on(List.of(TILL, STORE), Site.endpoints("web", "store")), local))
+                .containsEntry("web", "10.0.0.10");
+    }
+}

@@ -1,0 +1,153 @@
+package io.kvorum.servicelb;
+
+import static io.kvorum.client.Eventually.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fabric8.kubernetes.api.model.Event;
+import io.fabric8.kubernetes.api.model.LoadBalancerIngress;
+import io.fabric8.kubernetes.api.model.NamespaceBuilder;
+import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.Service;
+import io.fabric8.kubernetes.api.model.ServiceBuilder;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.kvorum.client.Clients;
+import io.kvorum.client.Informers;
+import io.kvorum.client.LoadBalancerPorts;
+import io.kvorum.client.MemoryApi;
+import io.kvorum.client.ObjectApi;
+import io.kvorum.client.ObjectKey;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+@Timeout(60)
+class ServiceLoadBalancerTest {
+    private static final ObjectKey WEB = new ObjectKey("shop", "web");
+
+    private final MemoryApi server = new MemoryApi(InstantSource.system());
+    private final KubernetesClient client = Clients.inProcess(server, List.of());
+    private final ObjectApi api = new ObjectApi(client);
+    private final Informers informers = new Informers(client);
+    private final ServiceLoadBalancer balancer =
+            new ServiceLoadBalancer(client, informers, Site.OFFER, "test", InstantSource.system());
+
+    @BeforeEach
+    void start() throws InterruptedException {
+        api.create(new NamespaceBuilder()
+                .withNewMetadata()
+                .withName("shop")
+                .endMetadata()
+                .build());
+        balancer.start();
+        assertThat(informers.start(Duration.ofSeconds(20))).isTrue();
+    }
+
+    @AfterEach
+    void close() {
+        balancer.close();
+        informers.close();
+        client.close();
+        server.shutDown();
+    }
+
+    private List<String> addresses() {
+        return api
+                .find(Service.class, WEB)
+                .flatMap(service -> Optional.ofNullable(service.getStatus()))
+                .flatMap(status -> Optional.ofNullable(status.getLoadBalancer()))
+                .flatMap(each -> Optional.ofNullable(each.getIngress()))
+                .orElse(List.of())
+                .stream()
+                .map(LoadBalancerIngress::getIp)
+                .toList();
+    }
+
+    @Test
+    void aServiceHasTheAddressesOfNodesWhileItIsOfThatType() {
+        api.create(Site.service("web", 80));
+        api.create(Site.node("till", "10.0.0.9"));
+        eventually(() -> assertThat(addresses()).containsExactly("10.0.0.9"));
+
+        api.create(Site.node("store", "10.0.0.10"));
+        eventually(() -> assertThat(addresses()).containsExactly("10.0.0.9", "10.0.0.10"));
+
+        api.change(
+                Service.class,
+                WEB,
+                service -> new ServiceBuilder(service)
+                        .editSpec()
+                        .withType("ClusterIP")
+                        .endSpec()
+                        .build());
+        eventually(() -> assertThat(addresses()).isEmpty());
+    }
+
+    @Test
+    void anotherLoadBalancerHasTheLastWord() {
+        api.create(Site.node("till", "10.0.0.9"));
+        api.create(Site.service("web", 80));
+        eventually(() -> assertThat(addresses()).containsExactly("10.0.0.9"));
+
+        api.changeStatus(
+                Service.class,
+                WEB,
+                service -> new ServiceBuilder(service)
+                        .editStatus()
+                        .editLoadBalancer()
+                        .editFirstIngress()
+                        .withIp("192.0.2.50")
+                        .endIngress()
+                        .endLoadBalancer()
+                        .endStatus()
+                        .build());
+
+        eventually(
+                () -> assertThat(client.v1().events().inNamespace("shop").list().getItems())
+                        .extracting(Event::getMessage)
+                        .contains("another load balancer gives it 192.0.2.50; start the servers with --disable"
+                                + " servicelb"));
+        assertThat(addresses()).containsExactly("192.0.2.50");
+    }
+
+    @Test
+    void whoHasThePortIsSaidInAnEvent() {
+        api.create(Site.node("till", "10.0.0.9"));
+        api.create(Site.podWithHostPort("proxy", "till", 80));
+        eventually(() -> assertThat(informers.of(Pod.class).all()).hasSize(1));
+        api.create(Site.service("web", 80));
+
+        eventually(
+                () -> assertThat(client.v1().events().inNamespace("shop").list().getItems())
+                        .extracting(Event::getMessage)
+                        .contains("no load balancer: pod shop/proxy has port 80/TCP of node till"));
+        assertThat(addresses()).isEmpty();
+    }
+
+    private Set<String> reservedPorts() {
+        return LoadBalancerPorts.of(
+                api.find(Node.class, ObjectKey.ofCluster("till")).orElseThrow());
+    }
+
+    @Test
+    void aServiceKeepsItsPortAgainstALaterPodUntilItIsDeleted() {
+        api.create(Site.node("till", "10.0.0.9"));
+        Service web = api.create(Site.service("web", 80));
+        eventually(() -> assertThat(reservedPorts()).containsExactly("TCP/80"));
+        eventually(() -> assertThat(addresses()).containsExactly("10.0.0.9"));
+
+        api.create(Site.podWithHostPort("late", "till", 80));
+        eventually(() -> assertThat(informers.of(Pod.class).all()).hasSize(1));
+        api.create(Site.node("store", "10.0.0.10"));
+        eventually(() -> assertThat(addresses()).containsExactly("10.0.0.9", "10.0.0.10"));
+
+        api.delete(web, ObjectApi.Dependents.BACKGROUND);
+        eventually(() -> assertThat(reservedPorts()).isEmpty());
+    }
+}

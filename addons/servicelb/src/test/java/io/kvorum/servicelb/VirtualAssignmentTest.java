@@ -1,0 +1,146 @@
+package io.kvorum.servicelb;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.fabric8.kubernetes.api.model.Service;
+import io.fabric8.kubernetes.api.model.ServiceBuilder;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+
+class VirtualAssignmentTest {
+    private static Map<String, String> served(AddressPool pool, Service... services) {
+        var assignment = new PortAssignment(
+                List.of(Site.node("till", "10.0.0.9")), List.of(), List.of(services), Site.offer(pool));
+        Map<String, String> text = new TreeMap<>();
+        assignment
+                .serve(List.of(services))
+                .forEach((service, outcome) -> text.put(
+                        service.getMetadata().getName(),
+                        outcome.obstacle().orElseGet(() -> String.join(" ", outcome.addresses()))));
+        return text;
+    }
+
+    private static Service naming(Service service, String address) {
+        return new ServiceBuilder(service)
+                .editSpec()
+                .withLoadBalancerIP(address)
+                .endSpec()
+                .build();
+    }
+
+    private static Service annotated(Service service, String annotation, String value) {
+        return new ServiceBuilder(service)
+                .editMetadata()
+                .addToAnnotations(annotation, value)
+                .endMetadata()
+                .build();
+    }
+
+    private static Service ofClass(Service service) {
+        return new ServiceBuilder(service)
+                .editSpec()
+                .withLoadBalancerClass("kvorum.io/virtual-ip")
+                .endSpec()
+                .build();
+    }
+
+    private static Service having(Service service, String address) {
+        return new ServiceBuilder(service)
+                .withNewStatus()
+                .withNewLoadBalancer()
+                .addNewIngress()
+                .withIp(address)
+                .endIngress()
+                .endLoadBalancer()
+                .endStatus()
+                .build();
+    }
+
+    @Test
+    void aServiceHasTheAddressOfThePoolThatItNamesInAnyOfTheUsualWays() {
+        assertThat(served(
+                        Site.POOL,
+                        naming(Site.service("field", 80), "10.0.0.201"),
+                        annotated(Site.service("kube-vip", 81), "kube-vip.io/loadbalancerIPs", "10.0.0.201"),
+                        annotated(Site.service("metallb", 82), "metallb.io/loadBalancerIPs", "fd00::1, 10.0.0.200"),
+                        annotated(Site.service("older", 83), "metallb.universe.tf/loadBalancerIPs", "10.0.0.200")))
+                .isEqualTo(Map.of(
+                        "field", "10.0.0.201",
+                        "kube-vip", "10.0.0.201",
+                        "metallb", "10.0.0.200",
+                        "older", "10.0.0.200"));
+    }
+
+    @Test
+    void anAddressOutsideThePoolIsNoWishAsInK3s() {
+        assertThat(served(Site.POOL, naming(Site.service("web", 80), "192.0.2.1")))
+                .containsEntry("web", "10.0.0.9");
+    }
+
+    @Test
+    void theClassGetsAnyAddressThatNobodyNamesAndKeepsIt() {
+        assertThat(served(
+                        Site.POOL,
+                        ofClass(Site.service("any", 80)),
+                        naming(Site.service("named", 443), "10.0.0.200"),
+                        ofClass(Site.service("late", 80))))
+                .isEqualTo(Map.of(
+                        "any", "10.0.0.201",
+                        "named", "10.0.0.200",
+                        "late", "no load balancer: all addresses of --virtual-ip-pool are taken"));
+        assertThat(served(Site.POOL, having(ofClass(Site.service("any", 80)), "10.0.0.201")))
+                .containsEntry("any", "10.0.0.201");
+        assertThat(served(AddressPool.NONE, ofClass(Site.service("any", 80))))
+                .containsEntry(
+                        "any",
+                        "no load balancer: there are no virtual addresses; start the servers with --virtual-ip-pool");
+    }
+
+    /** The servers would take it from the node, and nobody would reach that any more. */
+    @Test
+    void noServiceGetsTheAddressOfANodeThatIsInThePool() {
+        AddressPool pool = AddressPool.of(List.of("10.0.0.9-10.0.0.10"));
+
+        assertThat(served(
+                        pool,
+                        ofClass(Site.service("any", 80)),
+                        having(ofClass(Site.service("before", 443)), "10.0.0.9"),
+                        naming(Site.service("named", 81), "10.0.0.9")))
+                .isEqualTo(Map.of(
+                        "any", "no load balancer: all addresses of --virtual-ip-pool are taken",
+                        "before", "10.0.0.10",
+                        "named",
+                                "no load balancer: 10.0.0.9 is a node's own address; start the servers with a"
+                                        + " --virtual-ip-pool without it"));
+    }
+
+    @Test
+    void ofTwoServicesWithOneAddressEachHasPortsOfItsOwn() {
+        assertThat(served(
+                        Site.POOL,
+                        naming(Site.service("a", 80), "10.0.0.200"),
+                        naming(Site.service("b", 80), "10.0.0.200")))
+                .containsEntry("a", "10.0.0.200")
+                .containsEntry("b", "no load balancer: Service shop/a has port 80/TCP of 10.0.0.200");
+    }
+
+    @Test
+    void aServiceWithoutAVirtualAddressMayHaveTheSamePort() {
+        assertThat(served(Site.POOL, naming(Site.service("own", 80), "10.0.0.200"), Site.service("nodes", 80)))
+                .isEqualTo(Map.of("own", "10.0.0.200", "nodes", "10.0.0.9"));
+    }
+
+    @Test
+    void aPoolIsWrittenAsForMetalLb() {
+        AddressPool pool = AddressPool.of(List.of("10.0.0.8/30", "10.0.1.7", "10.0.2.1 - 10.0.2.2"));
+
+        assertThat(pool.addresses()).containsExactly("10.0.0.9", "10.0.0.10", "10.0.1.7", "10.0.2.1", "10.0.2.2");
+        assertThat(pool.contains("10.0.0.8")).isFalse();
+        for (String wrong : List.of("10.0.2.2-10.0.2.1", "fd00::/64", "shop", "10.0.0.1-", "")) {
+            assertThatThrownBy(() -> AddressPool.of(List.of(wrong))).isInstanceOf(IllegalArgumentException.class);
+        }
+    }
+}

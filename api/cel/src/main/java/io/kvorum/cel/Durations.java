@@ -1,0 +1,14 @@
+package io.kvorum.cel;
+
+import io.kvorum.model.GoDuration;
+import java.time.Duration;
+
+/** Spans of time as Go writes them, such as {@code 1h30m}. Stateless. */
+final class Durations {
+    private Durations() {}
+
+    static Duration parse(String text) {
+        return GoDuration.read(text)
+                .orElseThrow(() -> new IllegalArgumentException("\"%s\" is no duration such as 1h30m".formatted(text)));
+    }
+}

@@ -1,0 +1,32 @@
+package io.kvorum.cel;
+
+import java.util.AbstractList;
+import java.util.RandomAccess;
+import tools.jackson.databind.JsonNode;
+
+/** A list of a tree as expressions see it. As immutable as the tree. */
+final class ListView extends AbstractList<Object> implements RandomAccess {
+    private final JsonNode array;
+    private final ValueType items;
+
+    ListView(JsonNode array, ValueType items) {
+        this.array = array;
+        this.items = items;
+    }
+
+    @Override
+    public Object get(int index) {
+        return items.read(array.path(index));
+    }
+
+    @Override
+    public int size() {
+        return array.size();
+    }
+
+    /** Complaints of functions name their arguments, which may be long. */
+    @Override
+    public String toString() {
+        return "a list of " + size();
+    }
+}

@@ -1,5 +1,0 @@
-/** Rules that users write in the Common Expression Language (CEL), as Kubernetes has it: compiled, bounded, evaluated. */
-@NullMarked
-package io.kvorum.expressions;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,97 @@
+package io.kvorum.manifests;
+
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.List;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
+
+/**
+ * K3s's object for a file of manifests.
+ *
+ * @param source the file's path
+ * @param checksum of the text that was applied last; empty while there was none
+ * @param kinds of the objects that were applied, such as {@code apps/v1, Kind=Deployment}
+ * @param fileChanged when the file that was applied last came to its server; null when K3s applied it
+ * @param uid null until the cluster has it
+ */
+record Addon(
+        String name,
+        String source,
+        String checksum,
+        List<String> kinds,
+        @Nullable Instant fileChanged,
+        @Nullable String uid) {
+    static final String VERSION = "k3s.cattle.io/v1";
+    static final String KIND = "Addon";
+    static final String NAMESPACE = "kube-system";
+
+    private static final String KINDS = "addon.k3s.cattle.io/gvks";
+    private static final String FILE_CHANGED = "kvorum.io/file-changed";
+
+    Addon {
+        kinds = List.copyOf(kinds);
+    }
+
+    static Addon of(JsonNode object) {
+        JsonNode metadata = object.path("metadata");
+        JsonNode annotations = metadata.path("annotations");
+        return new Addon(
+                metadata.path("name").asString(""),
+                object.path("spec").path("source").asString(""),
+                object.path("spec").path("checksum").asString(""),
+                Arrays.stream(annotations.path(KINDS).asString("").split(";"))
+                        .filter(kind -> !kind.isBlank())
+                        .toList(),
+                instant(annotations.path(FILE_CHANGED).asString("")),
+                metadata.path("uid").asString(""));
+    }
+
+    private static @Nullable Instant instant(String text) {
+        try {
+            return text.isEmpty() ? null : Instant.parse(text);
+        } catch (DateTimeParseException e) {
+            return null;
+        }
+    }
+
+    /** Servers may have their folders in other places. */
+    boolean isOf(Path file) {
+        return source.isEmpty() || belowManifests(source).equals(belowManifests(file.toString()));
+    }
+
+    private static String belowManifests(String path) {
+        return path.substring(path.lastIndexOf("/manifests/") + 1);
+    }
+
+    /** The same file with this content. */
+    Addon applied(ManifestFile file, Collection<String> ofKinds) {
+        return new Addon(
+                name,
+                file.path().toString(),
+                file.checksum(),
+                List.copyOf(new TreeSet<>(ofKinds)),
+                file.changed(),
+                uid);
+    }
+
+    ObjectNode toObject() {
+        ObjectNode object = JsonMapper.shared()
+                .createObjectNode()
+                .put("apiVersion", VERSION)
+                .put("kind", KIND);
+        ObjectNode metadata = object.putObject("metadata").put("name", name).put("namespace", NAMESPACE);
+        ObjectNode annotations = metadata.putObject("annotations").put(KINDS, String.join(";", kinds));
+        if (fileChanged != null) {
+            annotations.put(FILE_CHANGED, fileChanged.toString());
+        }
+        object.putObject("spec").put("source", source).put("checksum", checksum);
+        return object;
+    }
+}

@@ -1,0 +1,108 @@
+package io.kvorum.manifests;
+
+import io.fabric8.kubernetes.api.model.ObjectReference;
+import io.fabric8.kubernetes.api.model.ObjectReferenceBuilder;
+import io.kvorum.client.EventRecorder;
+import io.kvorum.supervisor.ClusterApi;
+import io.kvorum.supervisor.ServerPart;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import tools.jackson.databind.node.ObjectNode;
+
+/** The add-ons of a server: the files of its folder {@code manifests}, applied to the cluster. */
+public final class Addons implements ServerPart {
+    private static final Duration LOOK = Duration.ofSeconds(15);
+    /** A copy over a slow network may pause as long; half a file would take away what the other half has. */
+    private static final Duration SETTLED = Duration.ofSeconds(5);
+
+    private final Manifests manifests;
+
+    /**
+     * @param folder {@code <data-dir>/server/manifests}
+     * @param disabled names of files without their endings, and of folders, that are not applied
+     * @param definitions of further kinds that manifests may use from the first start on, in YAML
+     */
+    public Addons(
+            Path folder,
+            Set<String> disabled,
+            List<String> definitions,
+            ClusterApi api,
+            EventRecorder events,
+            InstantSource clock) {
+        var cluster = new Api(api);
+        var files = new ManifestFolder(folder, disabled, SETTLED);
+        this.manifests = new Manifests(
+                files,
+                new Definitions(cluster, definitions),
+                new AddonObjects(cluster),
+                new FileApplication(cluster, new FolderObjects(files, cluster, clock), new AddonEvents(events)),
+                LOOK,
+                clock);
+    }
+
+    @Override
+    public String name() {
+        return "manifests";
+    }
+
+    @Override
+    public void start() {
+        manifests.start();
+    }
+
+    @Override
+    public void close() {
+        manifests.close();
+    }
+
+    private record Api(ClusterApi api) implements ManifestApi {
+        @Override
+        public Optional<ObjectNode> find(String path) throws IOException {
+            return api.find(path);
+        }
+
+        @Override
+        public void replace(String path, ObjectNode object) throws IOException {
+            api.replace(path, object);
+        }
+
+        @Override
+        public ObjectNode apply(String path, ObjectNode object) throws IOException {
+            return LenientApply.apply(object, each -> api.apply(path, each, MANAGER));
+        }
+
+        @Override
+        public void delete(String path) throws IOException {
+            // pods of a Job would stay otherwise
+            api.delete(path + "?propagationPolicy=Background");
+        }
+    }
+
+    /** Events about the Addon objects, which kubectl finds by their uid. */
+    private record AddonEvents(EventRecorder events) implements FileApplication.Listener {
+        @Override
+        public void applied(Addon addon, String message) {
+            events.record(reference(addon), EventRecorder.NORMAL, "AppliedManifest", message);
+        }
+
+        @Override
+        public void failed(Addon addon, String message) {
+            events.record(reference(addon), EventRecorder.WARNING, "ApplyManifestFailed", message);
+        }
+
+        private static ObjectReference reference(Addon addon) {
+            return new ObjectReferenceBuilder()
+                    .withApiVersion(Addon.VERSION)
+                    .withKind(Addon.KIND)
+                    .withNamespace(Addon.NAMESPACE)
+                    .withName(addon.name())
+                    .withUid(addon.uid())
+                    .build();
+        }
+    }
+}

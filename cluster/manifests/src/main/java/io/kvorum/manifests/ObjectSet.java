@@ -1,0 +1,110 @@
+package io.kvorum.manifests;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.Collection;
+import java.util.HexFormat;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/**
+ * The objects that came from one file: they have K3s's label and annotations, by which K3s finds them too. Stateless.
+ *
+ * @param owner the name of the file's Addon
+ */
+record ObjectSet(String owner, ManifestApi cluster) {
+    private static final String PREFIX = "objectset.rio.cattle.io/";
+    private static final String OWNER_KIND = Addon.VERSION + ", Kind=" + Addon.KIND;
+    private static final String OWNER_NAME = PREFIX + "owner-name";
+
+    /**
+     * Applies the object as one of this file's.
+     *
+     * @throws IOException also while it is being deleted: it would be missing afterwards
+     */
+    void apply(ApiPaths.Resource resource, ObjectNode object) throws IOException {
+        ObjectNode marked = object.deepCopy();
+        ObjectNode metadata = marked.withObject("/metadata");
+        member(metadata, "labels").put(PREFIX + "hash", hash());
+        member(metadata, "annotations")
+                .put(PREFIX + "id", "")
+                .put(PREFIX + "owner-gvk", OWNER_KIND)
+                .put(OWNER_NAME, owner)
+                .put(PREFIX + "owner-namespace", Addon.NAMESPACE);
+        new K3sFields(cluster).takeOver(resource.path(object));
+        if (cluster.apply(resource.path(object), marked).path("metadata").has("deletionTimestamp")) {
+            throw new IOException("it is being deleted, and is made anew once it is gone");
+        }
+    }
+
+    /** Labels and annotations may be there as null. */
+    private static ObjectNode member(ObjectNode metadata, String name) {
+        return metadata.get(name) instanceof ObjectNode there ? there : metadata.putObject(name);
+    }
+
+    private String hash() {
+        try {
+            String text = OWNER_KIND + owner + Addon.NAMESPACE;
+            return HexFormat.of()
+                    .formatHex(MessageDigest.getInstance("SHA-1").digest(text.getBytes(StandardCharsets.UTF_8)));
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("this Java has no SHA-1", e);
+        }
+    }
+
+    /**
+     * Finds the file's objects of these kinds but for some.
+     *
+     * @param kinds such as {@code apps/v1, Kind=Deployment}; one that the cluster has no more has no objects
+     * @param kept identities, see {@link ApiPaths.Resource#identity}
+     * @return their paths by identity
+     */
+    Map<String, String> others(Collection<String> kinds, Set<String> kept) throws IOException {
+        Map<String, String> others = new TreeMap<>();
+        ApiPaths paths = new ApiPaths(cluster);
+        for (String kind : kinds) {
+            String[] parts = kind.split(", Kind=", 2);
+            Optional<ApiPaths.Resource> resource =
+                    parts.length < 2 ? Optional.empty() : paths.find(parts[0].replaceFirst("^/", ""), parts[1]);
+            if (resource.isPresent()) {
+                addOthers(resource.get(), kept, others);
+            }
+        }
+        return others;
+    }
+
+    private void addOthers(ApiPaths.Resource resource, Set<String> kept, Map<String, String> into) throws IOException {
+        Optional<ObjectNode> list =
+                cluster.find(resource.collection() + "?labelSelector=" + PREFIX + "hash%3D" + hash());
+        if (list.isEmpty()) {
+            return;
+        }
+        for (JsonNode item : list.get().path("items")) {
+            if (isOwned(item) && !kept.contains(resource.identity(item))) {
+                into.put(resource.identity(item), resource.path(item));
+            }
+        }
+    }
+
+    /** What controllers make of an object, such as the endpoints of a Service, may have got its labels. */
+    private boolean isOwned(JsonNode item) {
+        return item.path("metadata")
+                .path("annotations")
+                .path(OWNER_NAME)
+                .asString("")
+                .equals(owner);
+    }
+
+    /** As K3s names it; the core group is empty. */
+    static String kind(JsonNode object) {
+        String version = object.path("apiVersion").asString("");
+        return (version.contains("/") ? "" : "/") + version + ", Kind="
+                + object.path("kind").asString("");
+    }
+}

@@ -1,0 +1,5 @@
+/** Applies the files of server/manifests. */
+@NullMarked
+package io.kvorum.manifests;
+
+import org.jspecify.annotations.NullMarked;

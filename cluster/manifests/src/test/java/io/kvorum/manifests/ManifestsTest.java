@@ -1,0 +1,461 @@
+package io.kvorum.manifests;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
+
+class ManifestsTest {
+    private static final String SETTINGS = "/api/v1/namespaces/%s/configmaps/%s";
+
+    private static final String HASH = "objectset.rio.cattle.io/hash";
+    private static final String ADDON = "/apis/k3s.cattle.io/v1/namespaces/kube-system/addons/%s";
+
+    @TempDir
+    private Path place;
+
+    private final MemoryCluster cluster = new MemoryCluster();
+    private final List<String> told = new CopyOnWriteArrayList<>();
+    private final List<Manifests> servers = new ArrayList<>();
+
+    @AfterEach
+    void stop() {
+        servers.forEach(Manifests::close);
+        servers.clear();
+    }
+
+    private Path folder() {
+        return place.resolve("manifests");
+    }
+
+    private void start(String... leftOut) {
+        start(folder(), leftOut);
+    }
+
+    private void start(Path folder, String... leftOut) {
+        var listener = new FileApplication.Listener() {
+            @Override
+            public void applied(Addon addon, String message) {
+                told.add("applied " + addon.name());
+            }
+
+            @Override
+            public void failed(Addon addon, String message) {
+                told.add("failed " + addon.name() + ": " + message);
+            }
+        };
+        var files = new ManifestFolder(folder, Set.of(leftOut), Duration.ZERO);
+        var server = new Manifests(
+                files,
+                new Definitions(cluster, List.of()),
+                new AddonObjects(cluster),
+                new FileApplication(cluster, new FolderObjects(files, cluster, InstantSource.system()), listener),
+                Duration.ofMillis(20),
+                InstantSource.system());
+        servers.add(server);
+        server.start();
+    }
+
+    @Test
+    void everyObjectOfAFileIsAppliedWhereItBelongs() throws IOException {
+        write("shop.yaml", """
+                apiVersion: v1
+                kind: ConfigMap
+                metadata: {name: a, namespace: shop}
+                ---
+                apiVersion: v1
+                kind: Namespace
+                metadata: {name: shop}
+                ---
+                # nothing
+                ---
+                apiVersion: v1
+                kind: List
+                items:
+                - {apiVersion: v1, kind: ConfigMap, metadata: {name: b}}
+                - {apiVersion: apps/v1, kind: DaemonSet, metadata: {name: d, namespace: kube-system}}
+                """);
+
+        start();
+
+        await(() -> told.contains("applied shop"));
+        assertThat(cluster.order)
+                .containsExactly(
+                        "/api/v1/namespaces/shop",
+                        SETTINGS.formatted("shop", "a"),
+                        SETTINGS.formatted("default", "b"),
+                        "/apis/apps/v1/namespaces/kube-system/daemonsets/d");
+    }
+
+    @Test
+    void aFileIsAppliedAgainWhenItChangesAndItsObjectsOutliveIt() throws IOException {
+        start();
+        await(() -> Files.isDirectory(folder()));
+        write("below/settings.yml", settings("a", "1"));
+        await(() -> cluster.value("a").equals("1"));
+
+        write("below/settings.yml", settings("a", "2"));
+        await(() -> cluster.value("a").equals("2"));
+
+        Files.delete(folder().resolve("below/settings.yml"));
+        write("other.json", "{\"apiVersion\":\"v1\",\"kind\":\"ConfigMap\",\"metadata\":{\"name\":\"c\"}}");
+        await(() -> told.contains("applied other"));
+        assertThat(cluster.value("a")).isEqualTo("2");
+    }
+
+    @Test
+    void aSkippedOrDisabledFileIsAsIfItWereNotThere() throws IOException {
+        write("skipped.yaml", settings("skipped", "1"));
+        write("skipped.yaml.skip", "");
+        write("traefik.yaml", settings("traefik", "1"));
+        write("packed/inner.yaml", settings("inner", "1"));
+        write("notes.txt", "no manifest");
+        write("wanted.yaml", settings("wanted", "1"));
+
+        start("traefik", "packed");
+
+        await(() -> told.contains("applied wanted"));
+        assertThat(cluster.order).containsExactly(SETTINGS.formatted("default", "wanted"));
+    }
+
+    @Test
+    void whatFailsIsToldOnceAndTriedUntilItWorksWhileTheRestIsApplied() throws IOException {
+        write("a.yaml", "not: [closed");
+        write("b.yaml", """
+                apiVersion: helm.cattle.io/v1
+                kind: HelmChart
+                metadata: {name: grafana}
+                ---
+                %s""".formatted(settings("beside", "1")));
+        write("c.yaml", settings("away", "1"));
+        cluster.refused = SETTINGS.formatted("default", "away");
+
+        start();
+
+        await(() -> told.size() == 3);
+        assertThat(told)
+                .anySatisfy(text -> assertThat(text).startsWith("failed a: ").contains("YAML"))
+                .anySatisfy(text -> assertThat(text)
+                        .startsWith("failed b: ")
+                        .contains("HelmChart grafana: this cluster has no kind \"HelmChart\" in version"))
+                .anySatisfy(text -> assertThat(text).startsWith("failed c: ").contains("no quorum"));
+        assertThat(cluster.value("beside")).isEqualTo("1");
+
+        cluster.refused = "";
+        await(() -> told.contains("applied c"));
+        assertThat(told).hasSize(4);
+    }
+
+    @Test
+    void whatIsTakenOutOfAFileLeavesTheClusterAndNothingElse() throws IOException {
+        write("shop.yaml", settings("a", "1") + "---\n" + settings("b", "1"));
+        write("other.yaml", settings("c", "1"));
+        start();
+        await(() -> told.containsAll(List.of("applied shop", "applied other")));
+
+        write("shop.yaml", settings("b", "2"));
+
+        await(() -> cluster.value("b").equals("2") && cluster.value("a").isEmpty());
+        assertThat(cluster.value("c")).isEqualTo("1");
+    }
+
+    @Test
+    void filesThatAreNoManifestsHoldNoDeletionBack() throws IOException {
+        write("shop.yaml", settings("a", "1") + "---\n" + settings("b", "1"));
+        write("values.yaml", "replicas: 2\n");
+        write("kustomization.yaml", "kind: Kustomization\nresources: [shop.yaml]\n");
+        start();
+        await(() -> told.contains("applied shop"));
+
+        write("shop.yaml", settings("b", "2"));
+
+        await(() -> cluster.value("b").equals("2") && cluster.value("a").isEmpty());
+    }
+
+    /** Deleting and making it anew would lose what a volume claim, a namespace or a chart's release holds. */
+    @Test
+    void whatMovesToAnotherFileIsNeverDeleted() throws IOException {
+        write("a.yaml", settings("moved", "1") + "---\n" + settings("out", "1") + "---\n" + settings("a", "1"));
+        start();
+        await(() -> told.contains("applied a"));
+        stop();
+
+        write("a.yaml", settings("a", "2"));
+        write("b.yaml", settings("moved", "1"));
+        start();
+
+        await(() -> told.contains("applied b"));
+        assertThat(cluster.deleted).containsExactly(SETTINGS.formatted("default", "out"));
+    }
+
+    @Test
+    void nothingIsDeletedWhileAFileThatMayHoldItCannotBeRead() throws IOException {
+        write("a.yaml", settings("moved", "1") + "---\n" + settings("a", "1"));
+        start();
+        await(() -> told.contains("applied a"));
+
+        write("b.yaml", settings("moved", "1") + "not: [closed");
+        write("a.yaml", settings("a", "2"));
+        await(() -> told.stream().anyMatch(text -> text.startsWith("failed a: ") && text.contains("b.yaml")));
+        write("b.yaml", settings("moved", "1"));
+
+        await(() -> told.contains("applied b") && told.lastIndexOf("applied a") > 0);
+        assertThat(cluster.deleted).isEmpty();
+    }
+
+    @Test
+    void whatIsBeingDeletedIsMadeAnewOnceItIsGone() throws IOException {
+        cluster.ending = SETTINGS.formatted("default", "a");
+        write("shop.yaml", settings("a", "1"));
+        start();
+        await(() -> told.stream().anyMatch(text -> text.contains("being deleted")));
+
+        cluster.ending = "";
+
+        await(() -> told.contains("applied shop"));
+        assertThat(cluster.value("a")).isEqualTo("1");
+    }
+
+    @Test
+    void aFileDeletesNothingThatANamesakeInAnotherFolderBrought() throws IOException {
+        write("a.yaml", settings("first", "1"));
+        start();
+        await(() -> told.contains("applied a"));
+        Files.delete(folder().resolve("a.yaml"));
+
+        write("below/a.yaml", settings("second", "1") + "---\n" + settings("third", "1"));
+        await(() -> told.contains("applied below-a.yaml"));
+        write("below/a.yaml", settings("second", "2"));
+
+        await(() -> cluster.value("third").isEmpty());
+        assertThat(cluster.value("first")).isEqualTo("1");
+    }
+
+    /** The server itself does what they are for. K3s leaves them in the folder of a machine that it ran on. */
+    @Test
+    void manifestsOfK3sBringNoSecondProvisioner() throws IOException {
+        write("local-storage.yaml", settings("local", "1") + "# rancher/local-path-provisioner:v0.0.31\n");
+        write("wanted.yaml", settings("wanted", "1"));
+        start();
+        await(() -> told.contains("applied wanted"));
+        assertThat(cluster.order).containsExactly(SETTINGS.formatted("default", "wanted"));
+    }
+
+    @Test
+    void whatK3sBroughtStaysWhenItIsDisabledHere() throws IOException {
+        write("traefik.yaml", settings("routes", "1"));
+        start();
+        await(() -> told.contains("applied traefik"));
+        stop();
+        cluster.objects
+                .get(ADDON.formatted("traefik"))
+                .withObject("/metadata/annotations")
+                .remove("kvorum.io/file-changed");
+
+        write("wanted.yaml", settings("wanted", "1"));
+        start("traefik");
+
+        await(() -> told.contains("applied wanted"));
+        assertThat(cluster.value("routes")).isEqualTo("1");
+    }
+
+    @Test
+    void aFileThatLostItsTextInAPowerCutTakesNothingAway() throws IOException {
+        write("shop.yaml", settings("a", "1"));
+        start();
+        await(() -> told.contains("applied shop"));
+        write("shop.yaml", "");
+        await(() -> told.equals(List.of("applied shop", "applied shop")));
+        assertThat(cluster.value("a")).isEqualTo("1");
+    }
+
+    @Test
+    void aStartAppliesOnlyWhatTheClusterDoesNotHaveYet() throws IOException {
+        write("shop.yaml", settings("a", "1"));
+        start();
+        await(() -> told.contains("applied shop"));
+        stop();
+        cluster.order.clear();
+
+        write("late.yaml", settings("b", "1"));
+        start();
+
+        await(() -> told.contains("applied late"));
+        assertThat(cluster.order).containsExactly(SETTINGS.formatted("default", "b"));
+    }
+
+    @Test
+    void anOlderCopyOnAnotherServerDoesNotComeBack() throws IOException {
+        Path other = place.resolve("other/manifests");
+        Files.createDirectories(other);
+        Files.writeString(other.resolve("shop.yaml"), settings("a", "1"));
+        start(other);
+        await(() -> told.contains("applied shop"));
+        start();
+        write("shop.yaml", settings("a", "2"));
+        await(() -> cluster.value("a").equals("2"));
+
+        start(other);
+        Files.writeString(other.resolve("last.yaml"), settings("b", "1"));
+        await(() -> told.contains("applied last"));
+        assertThat(cluster.value("a")).isEqualTo("2");
+
+        Files.writeString(other.resolve("shop.yaml"), settings("a", "3"));
+        await(() -> cluster.value("a").equals("3"));
+    }
+
+    @Test
+    void anAddonTellsWhatWasAppliedAsK3sHasIt() throws IOException {
+        write("coredns.yaml", settings("a", "1"));
+        start();
+        await(() -> told.contains("applied coredns"));
+
+        ObjectNode addon = cluster.objects.get(ADDON.formatted("coredns"));
+        assertThat(addon.at("/spec/source").asString())
+                .isEqualTo(folder().resolve("coredns.yaml").toString());
+        assertThat(addon.at("/spec/checksum").asString()).hasSize(64);
+        assertThat(addon.at("/metadata/annotations/addon.k3s.cattle.io~1gvks").asString())
+                .isEqualTo("/v1, Kind=ConfigMap");
+        // that of CoreDNS in every cluster of K3s
+        assertThat(cluster.objects
+                        .get(SETTINGS.formatted("default", "a"))
+                        .at("/metadata/labels")
+                        .path(HASH)
+                        .asString())
+                .isEqualTo("bce283298811743a0386ab510f2f67ef74240c57");
+
+        cluster.delete(ADDON.formatted("coredns"));
+        await(() -> cluster.objects.containsKey(ADDON.formatted("coredns")));
+    }
+
+    @Test
+    void whatIsDisabledLeavesTheCluster() throws IOException {
+        write("packed/inner.yaml", settings("a", "1"));
+        write("own.yaml", settings("b", "1"));
+        start();
+        await(() -> told.containsAll(List.of("applied inner", "applied own")));
+        stop();
+
+        start("packed");
+
+        await(() -> cluster.value("a").isEmpty() && !cluster.objects.containsKey(ADDON.formatted("inner")));
+        assertThat(cluster.value("b")).isEqualTo("1");
+    }
+
+    private static String settings(String name, String value) {
+        return "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: %s}\ndata: {value: \"%s\"}\n".formatted(name, value);
+    }
+
+    /** The whole file at once. */
+    private void write(String name, String text) throws IOException {
+        Path file = folder().resolve(name);
+        Files.createDirectories(file.getParent());
+        Files.move(Files.writeString(place.resolve("new"), text), file, StandardCopyOption.ATOMIC_MOVE);
+    }
+
+    private static void await(BooleanSupplier condition) {
+        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(15);
+        while (!condition.getAsBoolean()) {
+            assertThat(System.nanoTime()).as("deadline").isLessThan(end);
+            Thread.onSpinWait();
+        }
+    }
+
+    /** Has a few kinds. */
+    private static final class MemoryCluster implements ManifestApi {
+        private static final Map<String, String> KINDS = Map.of(
+                "/api/v1",
+                "[{'name':'namespaces','kind':'Namespace','namespaced':false},"
+                        + "{'name':'namespaces/status','kind':'Namespace','namespaced':false},"
+                        + "{'name':'configmaps','kind':'ConfigMap','namespaced':true}]",
+                "/apis/apps/v1",
+                "[{'name':'daemonsets','kind':'DaemonSet','namespaced':true}]",
+                "/apis/k3s.cattle.io/v1",
+                "[{'name':'addons','kind':'Addon','namespaced':true}]");
+
+        private final Map<String, ObjectNode> objects = new ConcurrentSkipListMap<>();
+        /** But Addons and definitions. */
+        private final List<String> order = new CopyOnWriteArrayList<>();
+
+        private final List<String> deleted = new CopyOnWriteArrayList<>();
+
+        private volatile String refused = "";
+        private volatile String ending = "";
+
+        @Override
+        public Optional<ObjectNode> find(String path) {
+            if (KINDS.containsKey(path)) {
+                return Optional.of(read("{'resources':%s}".formatted(KINDS.get(path))));
+            }
+            if (objects.containsKey(path)) {
+                return Optional.of(objects.get(path).deepCopy());
+            }
+            String[] parts = path.split("\\?labelSelector=" + HASH + "%3D", 2);
+            String plural = parts[0].substring(parts[0].lastIndexOf('/'));
+            ObjectNode list = read("{'items':[]}");
+            objects.forEach((key, object) -> {
+                boolean isSelected = parts.length == 1
+                        || object.at("/metadata/labels").path(HASH).asString("").equals(parts[1]);
+                if (key.contains(plural + "/") && isSelected) {
+                    list.withArray("/items").add(object.deepCopy());
+                }
+            });
+            return Optional.of(list);
+        }
+
+        private static ObjectNode read(String text) {
+            return (ObjectNode) JsonMapper.shared().readTree(text.replace('\'', '"'));
+        }
+
+        @Override
+        public void replace(String path, ObjectNode object) {
+            objects.put(path, object);
+        }
+
+        @Override
+        public ObjectNode apply(String path, ObjectNode object) throws IOException {
+            if (path.equals(refused)) {
+                throw new IOException("the store has no quorum");
+            }
+            if (path.equals(ending)) {
+                ObjectNode old = object.deepCopy();
+                old.withObject("/metadata").put("deletionTimestamp", "2026-01-01T00:00:00Z");
+                return old;
+            }
+            objects.put(path, object);
+            if (!path.contains("/addons/") && !path.contains("customresourcedefinitions")) {
+                order.add(path);
+            }
+            return object;
+        }
+
+        @Override
+        public void delete(String path) {
+            objects.remove(path);
+            deleted.add(path);
+        }
+
+        String value(String name) {
+            ObjectNode object = objects.get(SETTINGS.formatted("default", name));
+            return object == null ? "" : object.path("data").path("value").asString("");
+        }
+    }
+}

@@ -1,5 +1,0 @@
-/** How a machine without a control plane becomes a node of a cluster. */
-@NullMarked
-package io.kvorum.cluster.node;
-
-import org.jspecify.annotations.NullMarked;

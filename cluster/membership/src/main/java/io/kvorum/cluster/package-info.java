@@ -1,5 +1,0 @@
-/** How servers and agents join a cluster, and who its members are. */
-@NullMarked
-package io.kvorum.cluster;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,175 @@
+package io.kvorum.membership;
+
+import io.kvorum.engine.ClusterMember;
+import io.kvorum.model.Bytes;
+import io.kvorum.model.Key;
+import io.kvorum.model.KeyRange;
+import io.kvorum.model.Revision;
+import io.kvorum.mvcc.Compare;
+import io.kvorum.mvcc.KeyValue;
+import io.kvorum.mvcc.Operation;
+import io.kvorum.raft.MemberId;
+import io.kvorum.store.Consistency;
+import io.kvorum.store.Store;
+import io.kvorum.store.StoreException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
+
+/**
+ * Lists the API servers that share a datastore: each writes its record again and again where upstream's API servers keep
+ * theirs, and one whose record does not change any more is gone. What counts is the looks that found it unchanged and not the
+ * time, so that nobody is given up while the datastore is away. Written on a virtual thread; any thread may ask.
+ */
+final class ApiServerRecords implements ApiServerAddresses {
+    private static final Logger LOG = LoggerFactory.getLogger(ApiServerRecords.class);
+    private static final String PREFIX = ApiServerLeases.PREFIX;
+    private static final Duration EVERY = Duration.ofSeconds(5);
+    private static final int MOST_UNCHANGED_LOOKS = 3;
+
+    private final Store store;
+    private final String address;
+    private final MemberIdentity self;
+    private final CountDownLatch closing = new CountDownLatch(1);
+    private volatile Map<String, Sighting> sightings = Map.of();
+
+    /** A record as it was found so many times. */
+    private record Sighting(Revision modified, Bytes document, int unchangedLooks) {}
+
+    ApiServerRecords(Store store, String address, MemberIdentity self) {
+        this.store = store;
+        this.address = address;
+        this.self = self;
+    }
+
+    ApiServerRecords start() {
+        Thread.ofVirtual().name("api-server-record").start(this::run);
+        return this;
+    }
+
+    private void run() {
+        try {
+            do {
+                renew();
+            } while (!closing.await(EVERY.toMillis(), TimeUnit.MILLISECONDS));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Writes the own record and looks at the others' once. */
+    void renew() {
+        try {
+            var put = new Operation.Put(Key.of(PREFIX + address), Bytes.utf8(document()));
+            store.txn(new Operation.Txn(List.of(), List.of(put), List.of()));
+            look();
+        } catch (StoreException e) {
+            LOG.atDebug().addKeyValue("reason", e.getMessage()).log("this API server's record is not renewed now");
+        }
+    }
+
+    /** An Endpoints, as upstream has it. */
+    private String document() {
+        ObjectNode document = JsonMapper.shared().createObjectNode();
+        document.put("kind", "Endpoints").put("apiVersion", "v1");
+        document.putObject("metadata")
+                .put("name", self.name())
+                .put("uid", self.id().toString());
+        document.putArray("subsets")
+                .addObject()
+                .putArray("addresses")
+                .addObject()
+                .put("ip", address);
+        return document.toString();
+    }
+
+    private void look() {
+        var range = new Operation.Range(KeyRange.prefix(Key.of(PREFIX)));
+        SortedMap<String, Sighting> found = new TreeMap<>();
+        for (KeyValue item :
+                store.range(range, Consistency.LINEARIZABLE).answer().items()) {
+            String other = item.key().bytes().utf8().substring(PREFIX.length());
+            Sighting before = sightings.get(other);
+            int unchanged =
+                    before != null && before.modified().equals(item.modified()) ? before.unchangedLooks() + 1 : 0;
+            if (unchanged <= MOST_UNCHANGED_LOOKS) {
+                found.put(other, new Sighting(item.modified(), item.value(), unchanged));
+            } else {
+                delete(item);
+            }
+        }
+        sightings = found;
+    }
+
+    private void delete(KeyValue record) {
+        store.txn(new Operation.Txn(
+                List.of(Compare.isModifiedAt(record.key(), record.modified())),
+                List.of(new Operation.DeleteRange(KeyRange.single(record.key()), false)),
+                List.of()));
+    }
+
+    @Override
+    public List<String> all() {
+        List<String> addresses = new ArrayList<>(sightings.keySet());
+        if (!addresses.contains(address)) {
+            addresses.add(address);
+        }
+        return addresses;
+    }
+
+    List<String> otherAddresses() {
+        return sightings.keySet().stream()
+                .filter(other -> !other.equals(address))
+                .toList();
+    }
+
+    /** Other servers of Kvorum; a record that says nothing of one is K3s's. */
+    List<ClusterMember> others() {
+        List<ClusterMember> others = new ArrayList<>();
+        sightings.forEach((place, sighting) -> {
+            JsonNode metadata = metadata(sighting.document());
+            String id = metadata.path("uid").asString("");
+            if (!place.equals(address) && id.matches("[0-9a-f]{1,16}")) {
+                others.add(new ClusterMember(
+                        new MemberId(HexFormat.fromHexDigitsToLong(id)),
+                        metadata.path("name").asString(""),
+                        List.of(),
+                        List.of(),
+                        false));
+            }
+        });
+        return others;
+    }
+
+    private static JsonNode metadata(Bytes document) {
+        try {
+            return JsonMapper.shared().readTree(document.toByteArray()).path("metadata");
+        } catch (JacksonException e) {
+            return JsonMapper.shared().createObjectNode(); // in upstream's binary form
+        }
+    }
+
+    /** An orderly end takes the address away at once. */
+    @Override
+    public void close() {
+        closing.countDown();
+        try {
+            var delete = new Operation.DeleteRange(KeyRange.single(Key.of(PREFIX + address)), false);
+            store.txn(new Operation.Txn(List.of(), List.of(delete), List.of()));
+        } catch (StoreException e) {
+            LOG.atDebug().addKeyValue("reason", e.getMessage()).log("the others find out that this API server is gone");
+        }
+    }
+}

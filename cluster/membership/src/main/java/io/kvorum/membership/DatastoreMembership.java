@@ -1,0 +1,119 @@
+package io.kvorum.membership;
+
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.kvorum.client.Informers;
+import io.kvorum.engine.ClusterMember;
+import io.kvorum.store.Store;
+import io.kvorum.supervisor.Route;
+import io.kvorum.supervisor.Route.Access;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** One of the servers that keep their data in the same datastore, where each makes itself known. */
+public final class DatastoreMembership implements ClusterMembership {
+    private final Store store;
+    private final MemberIdentity self;
+    private final @Nullable SoleServer sole;
+    private volatile @Nullable ApiServerRecords records;
+
+    /**
+     * The only server that can use its datastore, which answers as the only member of an etcd.
+     *
+     * @param address of its node
+     * @param letOthersJoin has it change over to embedded etcd soon, if it can, and says what to tell others meanwhile
+     */
+    public record SoleServer(String address, Supplier<String> letOthersJoin) {}
+
+    /** @param sole null where servers share the datastore */
+    public DatastoreMembership(Store store, MemberIdentity self, @Nullable SoleServer sole) {
+        this.store = store;
+        this.self = self;
+        this.sole = sole;
+    }
+
+    @Override
+    public String name() {
+        return "cluster membership";
+    }
+
+    /** What a server is told that wants to join this one by {@code --server}. */
+    @Override
+    public List<Route> routes() {
+        return Stream.of("/db/info", "/db/join").map(this::route).toList();
+    }
+
+    private Route route(String path) {
+        return sole == null
+                ? Route.refusing(
+                        path,
+                        Access.SERVERS,
+                        "this cluster keeps its data in an external datastore: start the server with the same"
+                                + " --datastore-endpoint and --token, and without --server")
+                : Route.postponing(path, Access.SERVERS, sole.letOthersJoin());
+    }
+
+    @Override
+    public List<ClusterMember> servers() {
+        List<ClusterMember> servers = new ArrayList<>();
+        servers.add(new ClusterMember(self.id(), self.name(), List.of(), List.of(), false));
+        ApiServerRecords known = records;
+        if (known != null) {
+            servers.addAll(known.others());
+        }
+        return servers;
+    }
+
+    @Override
+    public List<String> otherServers() {
+        ApiServerRecords known = records;
+        return known == null
+                ? List.of()
+                : known.otherAddresses().stream()
+                        .map(address ->
+                                "https://%s:6443".formatted(address.contains(":") ? "[" + address + "]" : address))
+                        .toList();
+    }
+
+    @Override
+    public List<String> etcdAddresses() {
+        return sole == null ? List.of() : List.of(sole.address());
+    }
+
+    @Override
+    public ApiServerAddresses announce(String address) {
+        if (sole != null) {
+            return new ApiServerAddresses() {
+                @Override
+                public List<String> all() {
+                    return List.of(address);
+                }
+
+                @Override
+                public void close() {}
+            };
+        }
+        var fresh = new ApiServerRecords(store, address, self);
+        records = fresh;
+        return fresh.start();
+    }
+
+    @Override
+    public Map<String, String> etcdAnnotations(String address) {
+        return sole == null ? Map.of() : Map.of(NodeRoles.ADDRESS_ANNOTATION, address);
+    }
+
+    @Override
+    public AutoCloseable lead(
+            KubernetesClient client, Informers informers, Consumer<String> warning, InstantSource clock) {
+        return new MemberRemoval(client, informers, MemberRemoval.Departure.none());
+    }
+
+    @Override
+    public void close() {}
+}

@@ -1,0 +1,84 @@
+package io.kvorum.membership;
+
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.kvorum.client.Informers;
+import io.kvorum.engine.ClusterMember;
+import io.kvorum.engine.EmbeddedStore;
+import io.kvorum.model.Parts;
+import io.kvorum.supervisor.MemberPages;
+import io.kvorum.supervisor.Route;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+
+/** One server as a member of the embedded etcd: takes in servers that join, and remembers where the others are. */
+public final class EtcdMembership implements ClusterMembership {
+    private final Path serverFolder;
+    private final EmbeddedStore store;
+    private final MemberIdentity self;
+    private final Parts parts = new Parts();
+
+    /** @param serverFolder {@code <data-dir>/server} */
+    public EtcdMembership(Path serverFolder, EmbeddedStore store, MemberIdentity self) {
+        this.serverFolder = serverFolder;
+        this.store = store;
+        this.self = self;
+    }
+
+    @Override
+    public String name() {
+        return "cluster membership";
+    }
+
+    @Override
+    public List<Route> routes() {
+        return new MemberPages(new EngineMembers(store.members(), self.clusterId())).routes();
+    }
+
+    @Override
+    public void start() {
+        parts.started("known servers", new KnownServersFile(serverFolder, store, self));
+    }
+
+    @Override
+    public List<ClusterMember> servers() {
+        return store.members().all();
+    }
+
+    @Override
+    public List<String> otherServers() {
+        return KnownServersFile.otherServers(store, self);
+    }
+
+    @Override
+    public List<String> etcdAddresses() {
+        return KnownServersFile.storeAddresses(store);
+    }
+
+    @Override
+    public ApiServerAddresses announce(String address) {
+        return new ApiServerLeases(store, address, new SecureRandom());
+    }
+
+    @Override
+    public Map<String, String> etcdAnnotations(String address) {
+        return Map.of(MemberRemoval.MEMBER_ANNOTATION, self.name(), NodeRoles.ADDRESS_ANNOTATION, address);
+    }
+
+    @Override
+    public AutoCloseable lead(
+            KubernetesClient client, Informers informers, Consumer<String> warning, InstantSource clock) {
+        var tasks = new Parts();
+        tasks.started("removal of members", new MemberRemoval(client, informers, new EtcdMemberDeparture(store)));
+        tasks.started("unreachable members", UnreachableMembers.watch(store, informers, warning, clock));
+        return tasks;
+    }
+
+    @Override
+    public void close() {
+        parts.close();
+    }
+}

@@ -1,0 +1,105 @@
+package io.kvorum.membership;
+
+import io.kvorum.engine.ClusterMember;
+import io.kvorum.engine.EmbeddedStore;
+import io.kvorum.files.AtomicFile;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps a list of the cluster's other servers outside the store, so that a server whose store was deleted joins that cluster
+ * again instead of beginning a second one. Written by a virtual thread.
+ */
+public final class KnownServersFile implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(KnownServersFile.class);
+    private static final Duration LOOK_EVERY = Duration.ofSeconds(5);
+
+    private final Path file;
+    private final EmbeddedStore store;
+    private final MemberIdentity self;
+    private final CountDownLatch closing = new CountDownLatch(1);
+
+    public KnownServersFile(Path serverFolder, EmbeddedStore store, MemberIdentity self) {
+        this.file = in(serverFolder);
+        this.store = store;
+        this.self = self;
+        Thread.ofVirtual().name("known-servers").start(this::run);
+    }
+
+    static Path in(Path serverFolder) {
+        return serverFolder.resolve("cluster");
+    }
+
+    /** The other servers that were last known, such as {@code https://10.0.0.2:6443}; none for a server that was alone. */
+    static List<URI> lastKnownServers(Path serverFolder) {
+        Path file = in(serverFolder);
+        try {
+            return Files.exists(file)
+                    ? Files.readAllLines(file).stream()
+                            .filter(line -> line.startsWith("https://"))
+                            .map(URI::create)
+                            .toList()
+                    : List.of();
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot read " + file, e);
+        }
+    }
+
+    private void run() {
+        try {
+            do {
+                note();
+            } while (!closing.await(LOOK_EVERY.toMillis(), TimeUnit.MILLISECONDS));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void note() {
+        List<String> others = otherServers(store, self);
+        String text = "%016x\n%s\n".formatted(self.clusterId(), String.join("\n", others));
+        try {
+            if (!Files.exists(file) || !Files.readString(file).equals(text)) {
+                AtomicFile.write(file, text, "rw-------");
+            }
+        } catch (IOException | UncheckedIOException e) {
+            LOG.atWarn().setCause(e).log("could not note which servers belong to this cluster");
+        }
+    }
+
+    /** Such as {@code https://10.0.0.2:6443}, sorted. */
+    public static List<String> otherServers(EmbeddedStore store, MemberIdentity self) {
+        return store.members().all().stream()
+                .filter(member -> !member.id().equals(self.id()))
+                .map(ClusterMember::peerUrls)
+                .flatMap(List::stream)
+                .map(url -> "https://" + URI.create(url).getHost() + ":6443")
+                .sorted()
+                .distinct()
+                .toList();
+    }
+
+    /** Where the members of the store are, by the addresses that they give their peers, such as {@code 10.0.0.2}. */
+    public static List<String> storeAddresses(EmbeddedStore store) {
+        return store.members().all().stream()
+                .filter(member -> !member.isLearner())
+                .map(ClusterMember::peerUrls)
+                .flatMap(List::stream)
+                .map(url -> URI.create(url).getHost().replaceAll("[\\[\\]]", ""))
+                .toList();
+    }
+
+    @Override
+    public void close() {
+        closing.countDown();
+    }
+}

@@ -1,0 +1,176 @@
+package io.kvorum.membership;
+
+import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.api.model.NodeBuilder;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.KubernetesClientException;
+import io.kvorum.client.Informers;
+import io.kvorum.client.ObjectApi;
+import io.kvorum.client.ObjectKey;
+import io.kvorum.store.StoreException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Removes a member of the store together with its Node, while this server leads: when the Node is deleted, or annotated for
+ * removal as K3s has it. A finalizer holds the Node until the member is gone, so that a change of leader does not lose it.
+ */
+public final class MemberRemoval implements AutoCloseable {
+    static final String MEMBER_ANNOTATION = "etcd.k3s.cattle.io/node-name";
+    static final String REMOVE_ANNOTATION = "etcd.k3s.cattle.io/remove";
+    static final String REMOVED_ANNOTATION = "etcd.k3s.cattle.io/removed-node-name";
+
+    private static final Logger LOG = LoggerFactory.getLogger(MemberRemoval.class);
+    private static final String FINALIZER = "wrangler.cattle.io/managed-etcd-controller";
+    /** K3s puts this one on Nodes as well; in a cluster that comes from there nobody else would take it off. */
+    private static final List<String> ENDED_WITH_THE_NODE = List.of(FINALIZER, "wrangler.cattle.io/node");
+
+    private static final Duration RETRY = Duration.ofSeconds(2);
+
+    private final KubernetesClient client;
+    private final Departure departure;
+    /** A Node that changes often may stand in it several times; past the bound it is looked at when it changes again. */
+    private final BlockingQueue<Change> changes = new LinkedBlockingQueue<>(4096);
+
+    private final Thread thread;
+
+    record Change(String node, boolean isGone) {}
+
+    /** How a server's member leaves the store. */
+    interface Departure {
+        /**
+         * Removes it, unless somebody has done so in whatever way: a member that is not there is no error.
+         *
+         * @param member its name; empty for none
+         * @return false when that is for the next leader to do
+         */
+        boolean isDone(String member, String node);
+
+        /** Where servers are no members of the store. */
+        static Departure none() {
+            return (_, _) -> true;
+        }
+    }
+
+    /** Before the informers start. */
+    MemberRemoval(KubernetesClient client, Informers informers, Departure departure) {
+        this.client = client;
+        this.departure = departure;
+        informers.of(Node.class).onChange((before, after) -> {
+            if (after == null && before != null) {
+                changes.offer(new Change(before.getMetadata().getName(), true));
+            } else if (after != null && concernsUs(after)) {
+                changes.offer(new Change(after.getMetadata().getName(), false));
+            }
+        });
+        this.thread = Thread.ofVirtual().name("member-sync").start(this::run);
+    }
+
+    private static boolean concernsUs(Node node) {
+        boolean isHeld = node.getMetadata().getFinalizers().stream().anyMatch(ENDED_WITH_THE_NODE::contains);
+        return node.getMetadata().getDeletionTimestamp() != null
+                ? isHeld
+                : (!memberOf(node).isEmpty() && !isHeld) || isRemovalDue(node);
+    }
+
+    private static String annotation(Node node, String name) {
+        Map<String, String> annotations = node.getMetadata().getAnnotations();
+        return annotations == null ? "" : annotations.getOrDefault(name, "");
+    }
+
+    private static String memberOf(Node node) {
+        return annotation(node, MEMBER_ANNOTATION);
+    }
+
+    private static boolean isRemovalDue(Node node) {
+        return annotation(node, REMOVE_ANNOTATION).equals("true")
+                && !annotation(node, REMOVED_ANNOTATION).equals(memberOf(node));
+    }
+
+    private void run() {
+        try {
+            while (true) {
+                Change change = changes.take();
+                try {
+                    look(change);
+                } catch (KubernetesClientException | StoreException e) {
+                    LOG.atWarn()
+                            .addKeyValue("node", change.node())
+                            .addKeyValue("reason", e.getMessage())
+                            .log("a server's member cannot follow its node yet, trying again");
+                    TimeUnit.MILLISECONDS.sleep(RETRY.toMillis());
+                    changes.offer(change);
+                }
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    void look(Change change) {
+        if (change.isGone()) {
+            forgetPassword(change.node());
+            return;
+        }
+        Node node = client.nodes().withName(change.node()).get();
+        if (node == null) {
+            return;
+        }
+        if (node.getMetadata().getDeletionTimestamp() != null) {
+            if (!departure.isDone(memberOf(node), change.node())) {
+                return;
+            }
+            edit(
+                    change.node(),
+                    builder -> builder.editMetadata()
+                            .removeAllFromFinalizers(ENDED_WITH_THE_NODE)
+                            .endMetadata());
+        } else if (isRemovalDue(node)) {
+            if (!departure.isDone(memberOf(node), change.node())) {
+                return;
+            }
+            edit(
+                    change.node(),
+                    builder -> builder.editMetadata()
+                            .addToAnnotations(REMOVED_ANNOTATION, memberOf(node))
+                            .endMetadata());
+        } else if (!node.getMetadata().getFinalizers().contains(FINALIZER)) {
+            edit(
+                    change.node(),
+                    builder -> builder.editMetadata()
+                            .removeFromFinalizers(FINALIZER)
+                            .addToFinalizers(FINALIZER)
+                            .endMetadata());
+        }
+    }
+
+    /** Others write to a Node that starts, too: its kubelet, its roles. */
+    private void edit(String node, UnaryOperator<NodeBuilder> change) {
+        var api = new ObjectApi(client);
+        api.change(
+                Node.class,
+                ObjectKey.ofCluster(node),
+                present -> change.apply(new NodeBuilder(present)).build());
+    }
+
+    /** Whoever comes next under this name is another machine. */
+    private void forgetPassword(String node) {
+        client.secrets()
+                .inNamespace("kube-system")
+                .withName(node.toLowerCase(Locale.ROOT) + ".node-password.k3s")
+                .delete();
+    }
+
+    @Override
+    public void close() {
+        thread.interrupt();
+    }
+}

@@ -1,0 +1,258 @@
+package io.kvorum.membership;
+
+import io.kvorum.files.AtomicFile;
+import io.kvorum.model.OperatorError;
+import io.kvorum.pki.PkiException;
+import io.kvorum.pki.ServerToken;
+import io.kvorum.supervisor.AgentTokenMark;
+import io.kvorum.supervisor.BootstrapFiles;
+import io.kvorum.supervisor.ClusterSettings;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
+
+/**
+ * A server's entry into a cluster that is there already: first the cluster's keys come onto this disk, then this server's
+ * empty store is taken in. Used by the starting thread.
+ */
+public final class ServerJoin {
+    private static final Logger LOG = LoggerFactory.getLogger(ServerJoin.class);
+    /** A server that starts together with the first one waits for it. */
+    private static final Duration CONTACT_LIMIT = Duration.ofMinutes(5);
+
+    private static final Duration ENTRY_LIMIT = Duration.ofMinutes(5);
+    private static final Duration ONE_ENTRY_LIMIT = Duration.ofSeconds(90);
+
+    private final TrustedCluster cluster;
+    private final long clusterId;
+
+    private ServerJoin(TrustedCluster cluster, long clusterId) {
+        this.cluster = cluster;
+        this.clusterId = clusterId;
+    }
+
+    /**
+     * Asks the cluster for what makes a server one of it and writes that to disk.
+     *
+     * @throws OperatorError when the cluster does not want this server, or nobody answers
+     */
+    public static ServerJoin prepare(JoinSettings settings) throws InterruptedException {
+        Map<URI, ServerToken> tokens = tokens(settings);
+        String servers =
+                String.join(", ", tokens.keySet().stream().map(URI::toString).toList());
+        if (settings.server() != null) {
+            return retrying(CONTACT_LIMIT, "reach the cluster at " + servers, () -> contactAnyOf(settings, tokens));
+        }
+        String otherwise = "to begin a new cluster instead, delete " + KnownServersFile.in(settings.folder());
+        LOG.atWarn()
+                .addKeyValue("servers", servers)
+                .log("this server's store is gone: it joins its cluster again; " + otherwise);
+        return retrying(
+                CONTACT_LIMIT,
+                "reach this server's cluster at %s (%s)".formatted(servers, otherwise),
+                () -> contactAnyOf(settings, tokens));
+    }
+
+    /** The server that the configuration names, then those that were last known, with the token to show there. */
+    private static Map<URI, ServerToken> tokens(JoinSettings settings) {
+        ServerToken token = token(settings);
+        Map<URI, ServerToken> tokens = new LinkedHashMap<>();
+        URI named = settings.server();
+        if (named != null) {
+            tokens.put(named, token);
+        }
+        // another machine may have such an address by now: the token is shown to the cluster's authority alone
+        ServerToken pinning = token.caHash() == null
+                ? tokenOnDisk(settings)
+                        .filter(own -> own.hasPassword(token.password()))
+                        .orElse(null)
+                : token;
+        if (pinning != null) {
+            KnownServersFile.lastKnownServers(settings.folder()).forEach(server -> tokens.putIfAbsent(server, pinning));
+        }
+        if (tokens.isEmpty()) {
+            throw new OperatorError("the given token is not this server's, which stands in %s; start with that one"
+                    .formatted(settings.folder().resolve("token")));
+        }
+        return tokens;
+    }
+
+    private static ServerJoin contactAnyOf(JoinSettings settings, Map<URI, ServerToken> tokens) throws IOException {
+        List<Exception> failures = new ArrayList<>();
+        for (Map.Entry<URI, ServerToken> each : tokens.entrySet()) {
+            try {
+                return contact(settings, each.getKey(), each.getValue());
+            } catch (IOException | SupervisorRefused e) {
+                failures.add(e);
+            }
+        }
+        // one that is off may say yes later
+        if (failures.stream().allMatch(SupervisorRefused.class::isInstance)) {
+            throw (SupervisorRefused) failures.getFirst();
+        }
+        throw new IOException(
+                String.join("; ", failures.stream().map(ServerJoin::text).toList()));
+    }
+
+    private static String text(Exception e) {
+        return e.getMessage() == null ? e.toString() : e.getMessage();
+    }
+
+    private static ServerJoin contact(JoinSettings settings, URI server, ServerToken token) throws IOException {
+        TrustedCluster cluster = TrustedCluster.find(server, token);
+        try (SupervisorClient client = cluster.client()) {
+            refuseOtherSettings(settings, cluster.token(), json(client.get("/v1-k3s/config", Map.of())));
+            JsonNode info = json(client.get("/db/info", Map.of()));
+            new BootstrapFiles(settings.folder()).write(client.get("/v1-k3s/server-bootstrap", Map.of()));
+            AtomicFile.write(settings.folder().resolve("token"), cluster.token().secureForm() + "\n", "rw-------");
+            return new ServerJoin(
+                    cluster, Long.parseUnsignedLong(info.path("clusterID").asString(""), 16));
+        }
+    }
+
+    private static ServerToken token(JoinSettings settings) {
+        String given = settings.token();
+        try {
+            ServerToken token = given == null
+                    ? tokenOnDisk(settings)
+                            .orElseThrow(() -> new OperatorError(
+                                    "to join %s, give --token (or K3S_TOKEN): what stands in server/token there"
+                                            .formatted(settings.server())))
+                    : ServerToken.parse(given);
+            return token.isBootstrap() ? token : token.as("server");
+        } catch (PkiException e) {
+            throw new OperatorError("the token cannot be used: " + e.getMessage(), e);
+        }
+    }
+
+    private static Optional<ServerToken> tokenOnDisk(JoinSettings settings) {
+        Path file = settings.folder().resolve("token");
+        try {
+            String text = Files.exists(file) ? Files.readString(file) : "";
+            return text.isBlank() ? Optional.empty() : Optional.of(ServerToken.parse(text));
+        } catch (IOException e) {
+            throw new OperatorError("the token cannot be used: " + e.getMessage(), e);
+        }
+    }
+
+    private static void refuseOtherSettings(JoinSettings settings, ServerToken token, JsonNode told) {
+        JsonNode theirs = told.path(ClusterSettings.CRITICAL);
+        List<String> differing = new ArrayList<>();
+        if (isOtherAgentToken(settings, token, told)) {
+            differing.add("--agent-token in the cluster is "
+                    + (settings.agentToken() == null ? "set, and none is given here" : "not the one given here"));
+        }
+        settings.critical().forEach((flag, ours) -> {
+            String other = theirs.path(flag).asString(ours);
+            if (!other.equals(ours)) {
+                differing.add("--%s is \"%s\" in the cluster and \"%s\" here".formatted(flag, other, ours));
+            }
+        });
+        if (!differing.isEmpty()) {
+            throw new OperatorError("critical configuration value mismatch: %s; start this server with the cluster's"
+                    .formatted(String.join("; ", differing)));
+        }
+    }
+
+    private static boolean isOtherAgentToken(JoinSettings settings, ServerToken token, JsonNode told) {
+        String mark = told.path(AgentTokenMark.MEMBER).asString("");
+        String ours = settings.agentToken();
+        if (mark.isEmpty() || token.isBootstrap()) {
+            return false;
+        }
+        try {
+            String password =
+                    ours == null ? token.password() : ServerToken.parse(ours).password();
+            return !AgentTokenMark.of(token.password(), password).equals(mark);
+        } catch (PkiException e) {
+            throw new OperatorError("--agent-token cannot be used: " + e.getMessage(), e);
+        }
+    }
+
+    public long clusterId() {
+        return clusterId;
+    }
+
+    /**
+     * Blocks until this server's member, which must be running by now, has a vote.
+     *
+     * @param node the name of this server's node
+     * @param peerUrl where other members reach this one
+     */
+    public void takeIn(String node, MemberIdentity member, String peerUrl, String clientUrl)
+            throws InterruptedException {
+        ObjectNode request = JsonMapper.shared().createObjectNode();
+        request.put("node", node).put("ID", member.id().toString()).put("name", member.name());
+        request.putArray("peerURLs").add(peerUrl);
+        request.putArray("clientURLs").add(clientUrl);
+        byte[] body = request.toString().getBytes(StandardCharsets.UTF_8);
+        Set<URI> servers = new LinkedHashSet<>();
+        servers.add(cluster.server());
+        retrying(ENTRY_LIMIT, "be taken into the cluster", () -> {
+            servers.addAll(otherServers());
+            return enterByAnyOf(servers, body);
+        });
+        LOG.atInfo().addKeyValue("member", member.name()).log("this server has a vote");
+    }
+
+    private Set<URI> otherServers() {
+        Set<URI> others = new LinkedHashSet<>();
+        try (SupervisorClient client = cluster.client()) {
+            for (JsonNode address : json(client.get("/v1-k3s/apiservers", Map.of()))) {
+                others.add(URI.create("https://" + address.asString()));
+            }
+        } catch (IOException | SupervisorRefused e) {
+            LOG.atDebug().setCause(e).log("the other servers are not known yet");
+        }
+        return others;
+    }
+
+    private boolean enterByAnyOf(Set<URI> servers, byte[] request) throws IOException {
+        IOException last = new IOException("no server");
+        for (URI each : servers) {
+            try (SupervisorClient server = cluster.at(each).client()) {
+                server.post("/db/join", Map.of("Content-Type", "application/json"), request, ONE_ENTRY_LIMIT);
+                return true;
+            } catch (IOException e) {
+                last = e;
+            } catch (SupervisorRefused e) {
+                if (!e.isPassing()) {
+                    throw e;
+                }
+                last = new IOException(e.getMessage(), e);
+            }
+        }
+        throw last;
+    }
+
+    private static JsonNode json(byte[] body) {
+        return JsonMapper.shared().readTree(body);
+    }
+
+    private static <T> T retrying(Duration limit, String what, RepeatedRequest.Request<T> request)
+            throws InterruptedException {
+        try {
+            return RepeatedRequest.within(limit).send(what, request);
+        } catch (SupervisorRefused e) {
+            throw new OperatorError("cannot " + what + ": " + e.getMessage(), e);
+        } catch (RepeatedRequest.Unanswered e) {
+            throw new OperatorError(
+                    "could not %s within %d s: %s".formatted(what, limit.toSeconds(), e.getMessage()), e);
+        }
+    }
+}

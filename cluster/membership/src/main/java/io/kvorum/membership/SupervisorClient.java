@@ -1,0 +1,146 @@
+package io.kvorum.membership;
+
+import io.kvorum.pki.ServerToken;
+import io.kvorum.pki.Trust;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InterruptedIOException;
+import java.net.ConnectException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublisher;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.net.http.HttpTimeoutException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.X509ExtendedTrustManager;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.json.JsonMapper;
+
+/**
+ * Asks the supervisor of a cluster's servers, one after the other until one answers; for servers and agents, and for the
+ * commands that people type. Any thread; each call has a deadline.
+ */
+public final class SupervisorClient implements AutoCloseable {
+    private static final Duration CONNECT_LIMIT = Duration.ofSeconds(5);
+    private static final Duration ANSWER_LIMIT = Duration.ofSeconds(20);
+    private static final int MOST_BYTES = 16 << 20;
+
+    private final List<URI> servers;
+    private final Map<String, String> credentials;
+    private final HttpClient http;
+
+    /**
+     * @param credentials headers of every request
+     * @param identity the certificate that this side shows; null for none
+     */
+    public SupervisorClient(
+            List<URI> servers,
+            Map<String, String> credentials,
+            X509ExtendedTrustManager trust,
+            @Nullable KeyManager identity) {
+        this.servers = List.copyOf(servers);
+        this.credentials = Map.copyOf(credentials);
+        this.http = HttpClient.newBuilder()
+                .version(HttpClient.Version.HTTP_1_1)
+                .sslContext(Trust.clientContext(trust, identity))
+                .connectTimeout(CONNECT_LIMIT)
+                .executor(task -> Thread.ofVirtual().name("supervisor-client").start(task))
+                .build();
+    }
+
+    /**
+     * A client that shows the token, but only to servers of the cluster that it pins.
+     *
+     * @throws IOException when nobody answers; may be tried again
+     * @throws SupervisorRefused when it is another cluster's server
+     */
+    public static SupervisorClient connect(URI server, ServerToken token) throws IOException {
+        return TrustedCluster.find(server, token).client();
+    }
+
+    /** @throws SupervisorRefused for every answer but success */
+    public byte[] get(String path, Map<String, String> headers) throws IOException {
+        return ask("GET", path, headers, BodyPublishers.noBody(), ANSWER_LIMIT);
+    }
+
+    /** @throws SupervisorRefused for every answer but success */
+    public byte[] post(String path, Map<String, String> headers, byte[] body, Duration limit) throws IOException {
+        return ask("POST", path, headers, BodyPublishers.ofByteArray(body), limit);
+    }
+
+    /** @throws SupervisorRefused for every answer but success */
+    public byte[] put(String path, byte[] json, Duration limit) throws IOException {
+        return ask("PUT", path, Map.of("Content-Type", "application/json"), BodyPublishers.ofByteArray(json), limit);
+    }
+
+    /** What {@link #get} brings, as text. */
+    public String text(String path, Map<String, String> headers) throws IOException {
+        return new String(get(path, headers), StandardCharsets.UTF_8);
+    }
+
+    private byte[] ask(String method, String path, Map<String, String> headers, BodyPublisher body, Duration limit)
+            throws IOException {
+        IOException last = new IOException("there is no server to ask");
+        for (URI server : servers) {
+            HttpRequest.Builder request =
+                    HttpRequest.newBuilder(server.resolve(path)).timeout(limit).method(method, body);
+            credentials.forEach(request::header);
+            headers.forEach(request::header);
+            try {
+                return answer(server.resolve(path), http.send(request.build(), BodyHandlers.ofInputStream()));
+            } catch (HttpTimeoutException e) {
+                last = new HttpTimeoutException("no answer from %s: %s".formatted(server.getAuthority(), reason(e)));
+            } catch (IOException e) {
+                last = new IOException("no answer from %s: %s".formatted(server.getAuthority(), reason(e)), e);
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                throw new InterruptedIOException("interrupted while asking " + server.getAuthority());
+            }
+        }
+        throw last;
+    }
+
+    private static String reason(IOException e) {
+        if (e.getMessage() != null) {
+            return e.getMessage();
+        }
+        return e instanceof ConnectException
+                ? "connection refused"
+                : e.getClass().getSimpleName();
+    }
+
+    private static byte[] answer(URI asked, HttpResponse<InputStream> response) throws IOException {
+        try (InputStream in = response.body()) {
+            byte[] body = in.readNBytes(MOST_BYTES);
+            if (response.statusCode() / 100 != 2) {
+                throw new SupervisorRefused(
+                        response.statusCode(), "%s (%d): %s".formatted(asked, response.statusCode(), message(body)));
+            }
+            return body;
+        }
+    }
+
+    /** The text of a Kubernetes Status, or what was sent instead. */
+    private static String message(byte[] body) {
+        String text = new String(body, StandardCharsets.UTF_8).strip();
+        try {
+            String message = JsonMapper.shared().readTree(text).path("message").asString("");
+            return message.isEmpty() ? text : message.strip();
+        } catch (JacksonException e) {
+            return text;
+        }
+    }
+
+    @Override
+    public void close() {
+        http.shutdownNow();
+    }
+}

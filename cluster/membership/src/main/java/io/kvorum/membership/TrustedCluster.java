@@ -1,0 +1,56 @@
+package io.kvorum.membership;
+
+import io.kvorum.pki.AnyServerTrust;
+import io.kvorum.pki.Pem;
+import io.kvorum.pki.PinnedServerTrust;
+import io.kvorum.pki.ServerToken;
+import java.io.IOException;
+import java.net.URI;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * A cluster whose authority the token vouches for: everything else is believed only from servers of that authority, by
+ * whatever address. Immutable.
+ *
+ * @param server one of the cluster's
+ * @param token with the hash of the authority in it
+ * @param authorityPem the bytes of {@code /cacerts}
+ */
+record TrustedCluster(URI server, ServerToken token, String authorityPem) {
+    /**
+     * Fetches the cluster's authority and holds it against the token.
+     *
+     * @throws IOException when nobody answers; may be tried again
+     * @throws SupervisorRefused when it is another cluster's
+     */
+    static TrustedCluster find(URI server, ServerToken token) throws IOException {
+        String authorityPem;
+        try (var anybody = new SupervisorClient(List.of(server), Map.of(), new AnyServerTrust(), null)) {
+            authorityPem = anybody.text("/cacerts", Map.of());
+        }
+        String hash = ServerToken.hash(authorityPem);
+        if (token.caHash() != null && !token.caHash().equalsIgnoreCase(hash)) {
+            throw new SupervisorRefused(
+                    403,
+                    "the token is of another cluster than %s: it pins the authority %s, that server shows %s. "
+                                    .formatted(server, token.caHash(), hash)
+                            + "Copy the token anew from server/token of a server of the right cluster, "
+                            + "or give the right address");
+        }
+        return new TrustedCluster(server, new ServerToken(hash, token.user(), token.password()), authorityPem);
+    }
+
+    /** By another server of the same cluster. */
+    TrustedCluster at(URI otherServer) {
+        return new TrustedCluster(otherServer, token, authorityPem);
+    }
+
+    SupervisorClient client() {
+        return new SupervisorClient(
+                List.of(server),
+                Map.of("Authorization", token.authorization()),
+                new PinnedServerTrust(Pem.certificatesIn(authorityPem)),
+                null);
+    }
+}

@@ -1,0 +1,141 @@
+package io.kvorum.membership;
+
+import io.fabric8.kubernetes.api.model.Node;
+import io.kvorum.client.Informer;
+import io.kvorum.client.Informers;
+import io.kvorum.client.ObjectKey;
+import io.kvorum.engine.ClusterMember;
+import io.kvorum.engine.EmbeddedStore;
+import io.kvorum.raft.MemberId;
+import io.kvorum.store.StoreException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Warns of members of the store that have no Node and do not answer, while this server leads: nothing else shows them, but each
+ * counts in every vote, and an operator has to decide. On a virtual thread of its own.
+ */
+public final class UnreachableMembers implements AutoCloseable {
+    public static final String REASON = "EtcdMemberGone";
+    private static final Logger LOG = LoggerFactory.getLogger(UnreachableMembers.class);
+    private static final Duration EVERY = Duration.ofMinutes(1);
+    /** A new server has its Node and its address sooner. */
+    private static final Duration PATIENCE = Duration.ofMinutes(5);
+
+    private static final Duration REPEAT = Duration.ofHours(12);
+
+    /**
+     * What it looks at.
+     *
+     * @param nodes the names of the members' Nodes that exist
+     * @param answers whether the member can be connected to
+     * @param warning tells people
+     */
+    record Sight(
+            Supplier<List<ClusterMember>> members,
+            Supplier<Set<String>> nodes,
+            Predicate<ClusterMember> answers,
+            Consumer<String> warning) {}
+
+    private record Suspicion(Instant since, Instant told) {}
+
+    private final Sight sight;
+    private final InstantSource clock;
+    private final SortedMap<MemberId, Suspicion> suspicions = new TreeMap<>(Comparator.comparingLong(MemberId::value));
+    private final CountDownLatch closing = new CountDownLatch(1);
+
+    UnreachableMembers(Sight sight, InstantSource clock) {
+        this.sight = sight;
+        this.clock = clock;
+    }
+
+    /** Watches the members of a store that this server leads. */
+    public static UnreachableMembers watch(
+            EmbeddedStore store, Informers informers, Consumer<String> warning, InstantSource clock) {
+        Informer<Node> nodes = informers.of(Node.class);
+        var sight = new Sight(
+                () -> store.members().all(),
+                () -> store.members().all().stream()
+                        .map(member -> EngineMembers.nodeOf(member.name()))
+                        .filter(name -> nodes.find(ObjectKey.ofCluster(name)).isPresent())
+                        .collect(Collectors.toSet()),
+                EngineMembers::answers,
+                warning);
+        return new UnreachableMembers(sight, clock).start();
+    }
+
+    UnreachableMembers start() {
+        Thread.ofVirtual().name("unreachable-members").start(this::run);
+        return this;
+    }
+
+    private void run() {
+        try {
+            while (!closing.await(EVERY.toMillis(), TimeUnit.MILLISECONDS)) {
+                look();
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** One look at all members. */
+    void look() {
+        try {
+            List<ClusterMember> members = sight.members().get();
+            Set<String> nodes = sight.nodes().get();
+            suspicions
+                    .keySet()
+                    .retainAll(members.stream().map(ClusterMember::id).toList());
+            for (ClusterMember member : members) {
+                boolean isSeen = nodes.contains(EngineMembers.nodeOf(member.name()))
+                        || sight.answers().test(member);
+                if (isSeen) {
+                    suspicions.remove(member.id());
+                } else {
+                    suspect(member);
+                }
+            }
+        } catch (StoreException e) {
+            LOG.atDebug().addKeyValue("reason", e.getMessage()).log("members could not be looked at");
+        }
+    }
+
+    private void suspect(ClusterMember member) {
+        Instant now = clock.instant();
+        Suspicion suspicion = suspicions.computeIfAbsent(member.id(), _ -> new Suspicion(now, Instant.MIN));
+        boolean isDue = !suspicion.since().plus(PATIENCE).isAfter(now)
+                && suspicion.told().isBefore(now.minus(REPEAT));
+        if (isDue) {
+            suspicions.put(member.id(), new Suspicion(suspicion.since(), now));
+            String message = ("member %s (%s) at %s does not answer and has no Node; it counts in every vote. If its"
+                            + " server will not come back: etcdctl member remove %s")
+                    .formatted(
+                            member.id(),
+                            member.name().isEmpty() ? "never started" : member.name(),
+                            String.join(",", member.peerUrls()),
+                            member.id());
+            LOG.atWarn().addKeyValue("detail", message).log("a member of the store cannot be reached and has no node");
+            sight.warning().accept(message);
+        }
+    }
+
+    @Override
+    public void close() {
+        closing.countDown();
+    }
+}

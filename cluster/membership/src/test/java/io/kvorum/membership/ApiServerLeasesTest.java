@@ -1,0 +1,46 @@
+package io.kvorum.membership;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kvorum.engine.Allowance;
+import io.kvorum.engine.EmbeddedStore;
+import io.kvorum.engine.EngineConfig;
+import io.kvorum.model.Bytes;
+import io.kvorum.model.Key;
+import io.kvorum.mvcc.LeaseId;
+import io.kvorum.mvcc.Operation;
+import io.kvorum.store.testing.SingleMemberLog;
+import java.nio.file.Path;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class ApiServerLeasesTest {
+    @TempDir
+    private Path folder;
+
+    private static void announce(EmbeddedStore store, String address, LeaseId lease) {
+        var key = Key.of("/registry/masterleases/" + address);
+        var put = new Operation.Put(key, Bytes.utf8("{}"), lease, false, false, false);
+        assertThat(store.txn(new Operation.Txn(List.of(), List.of(put), List.of()))
+                        .answer()
+                        .succeeded())
+                .isTrue();
+    }
+
+    @Test
+    void aRecordThatCameFromAnotherDatastoreAndNeverEndsIsNoServerThatRuns() {
+        LeaseId lease = new LeaseId(7);
+        try (var store = EmbeddedStore.open(EngineConfig.in(folder), new SingleMemberLog(), InstantSource.system())) {
+            assertThat(store.leases().grant(lease, 600, Allowance.ANYONE)).isPositive();
+            announce(store, "10.0.0.2", lease);
+            announce(store, "10.0.0.3", LeaseId.NONE);
+
+            try (var servers = new ApiServerLeases(store, "10.0.0.1", new Random(1))) {
+                assertThat(servers.all()).containsExactlyInAnyOrder("10.0.0.1", "10.0.0.2");
+            }
+        }
+    }
+}

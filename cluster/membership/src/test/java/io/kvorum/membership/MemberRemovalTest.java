@@ -1,0 +1,45 @@
+package io.kvorum.membership;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.kvorum.client.Clients;
+import io.kvorum.client.Informers;
+import io.kvorum.http.Exchange;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Test;
+
+class MemberRemovalTest {
+    private static final String NODE = """
+            {"apiVersion": "v1", "kind": "Node", "metadata":
+             {"name": "h1", "resourceVersion": "7", "annotations": {"etcd.k3s.cattle.io/node-name": "h1-1"}}}""";
+    private static final String CONFLICT = """
+            {"apiVersion": "v1", "kind": "Status", "status": "Failure", "reason": "Conflict", "code": 409}""";
+
+    private final List<String> writes = new CopyOnWriteArrayList<>();
+
+    /** Somebody else has written to the Node just before the first write, as its kubelet does when it starts. */
+    private void answer(Exchange exchange) throws IOException {
+        boolean isConflict = false;
+        if (!exchange.method().equals("GET")) {
+            writes.add(new String(exchange.body().readAllBytes(), StandardCharsets.UTF_8));
+            isConflict = writes.size() == 1;
+        }
+        String answer = isConflict ? CONFLICT : NODE;
+        exchange.respond(isConflict ? 409 : 200, "application/json", answer.getBytes(StandardCharsets.UTF_8));
+    }
+
+    @Test
+    void aNodeThatOthersWriteToAsWellIsHeldAtOnce() {
+        try (KubernetesClient client = Clients.inProcess(this::answer, List.of());
+                var informers = new Informers(client);
+                var removal = new MemberRemoval(client, informers, MemberRemoval.Departure.none())) {
+            removal.look(new MemberRemoval.Change("h1", false));
+        }
+
+        assertThat(writes).hasSize(2).last().asString().contains("wrangler.cattle.io/managed-etcd-controller");
+    }
+}

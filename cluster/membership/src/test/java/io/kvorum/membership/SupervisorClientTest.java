@@ -1,0 +1,64 @@
+package io.kvorum.membership;
+
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.kvorum.pki.AnyServerTrust;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.URI;
+import java.net.http.HttpTimeoutException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+class SupervisorClientTest {
+    private ServerSocket server;
+    private SupervisorClient client;
+
+    @BeforeEach
+    void start() throws IOException {
+        server = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
+        client = new SupervisorClient(
+                List.of(URI.create("https://" + authority())), Map.of(), new AnyServerTrust(), null);
+    }
+
+    @AfterEach
+    void stop() throws IOException {
+        client.close();
+        server.close();
+    }
+
+    @Test
+    void aServerThatBreaksOffIsNamed() {
+        Thread.ofVirtual().start(this::hangUp);
+
+        assertThatThrownBy(() -> client.get("/ping", Map.of()))
+                .isInstanceOf(IOException.class)
+                .hasMessageContaining("no answer from " + authority());
+    }
+
+    @Test
+    void aServerThatDoesNotAnswerInTimeIsNamed() {
+        assertThatThrownBy(() -> client.post("/db/join", Map.of(), new byte[0], Duration.ofMillis(200)))
+                .isInstanceOf(HttpTimeoutException.class)
+                .hasMessageContaining("no answer from " + authority());
+    }
+
+    private String authority() {
+        return "127.0.0.1:" + server.getLocalPort();
+    }
+
+    private void hangUp() {
+        try {
+            while (true) {
+                server.accept().close();
+            }
+        } catch (IOException e) {
+            // the test is over
+        }
+    }
+}

@@ -1,0 +1,168 @@
+package io.kvorum.externaletcd;
+
+import io.etcd.jetcd.api.KVGrpc;
+import io.etcd.jetcd.api.RangeRequest;
+import io.etcd.jetcd.api.RangeResponse;
+import io.etcd.jetcd.api.WatchResponse;
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientInterceptors;
+import io.grpc.ClientStreamTracer;
+import io.grpc.Metadata;
+import io.grpc.Status;
+import io.grpc.StatusException;
+import io.grpc.StatusRuntimeException;
+import io.grpc.stub.BlockingClientCall;
+import io.grpc.stub.ClientCalls;
+import io.grpc.stub.MetadataUtils;
+import io.kvorum.model.Revision;
+import io.kvorum.mvcc.ReadBudget;
+import io.kvorum.store.StoreException;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Asks the cluster, of several members the first that can answer. A write that may have reached one is never sent again.
+ * Any thread.
+ */
+final class Calls {
+    private static final Duration PATIENCE_FOR_COMPACTED = Duration.ofSeconds(5);
+    /** Asks a member that knows of no leader to say so at once instead of waiting for one. */
+    private static final Metadata HAS_LEADER = new Metadata();
+
+    static {
+        HAS_LEADER.put(Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER), "true");
+    }
+
+    private final Members members;
+    private final Contact contact;
+    private final Duration limit;
+
+    Calls(Members members, Contact contact, Duration limit) {
+        this.members = members;
+        this.contact = contact;
+        this.limit = limit;
+    }
+
+    static Channel led(Channel channel) {
+        return ClientInterceptors.intercept(channel, MetadataUtils.newAttachHeadersInterceptor(HAS_LEADER));
+    }
+
+    /** Whether a request was handed to a connection. */
+    private static final class Departure extends ClientStreamTracer.Factory {
+        private volatile boolean hasLeft;
+
+        @Override
+        public ClientStreamTracer newClientStreamTracer(ClientStreamTracer.StreamInfo info, Metadata headers) {
+            return new ClientStreamTracer() {
+                @Override
+                public void outboundHeaders() {
+                    hasLeft = true;
+                }
+            };
+        }
+    }
+
+    <Q, A> A ask(Request<Q, A> request) {
+        contact.refuseIfStopped();
+        long deadline = System.nanoTime() + request.limit().toNanos();
+        Refusal last = new Refusal(Status.DEADLINE_EXCEEDED);
+        for (int left = members.count(); left > 0; left--) {
+            Members.Member member = members.current();
+            Departure departure = new Departure();
+            long patience = (deadline - System.nanoTime()) / (request.isRepeatable() ? left : 1);
+            try {
+                CallOptions options = CallOptions.DEFAULT
+                        .withDeadlineAfter(patience, TimeUnit.NANOSECONDS)
+                        .withMaxInboundMessageSize((int) ReadBudget.MAX_BYTES)
+                        .withStreamTracerFactory(departure);
+                boolean isLocal = request.kind() == Request.Kind.LOCAL_READ;
+                return ClientCalls.blockingUnaryCall(
+                        isLocal ? member.channel() : led(member.channel()),
+                        request.method(),
+                        options,
+                        request.message());
+            } catch (StatusRuntimeException e) {
+                last = judge(e, request, departure.hasLeft);
+                members.leave(member);
+            }
+        }
+        // slow is not away: whoever looks after the connection tells the two apart
+        throw last.isTimeout() && contact.lostAt().isEmpty()
+                ? new StoreException.TimedOut("a read", request.limit())
+                : contact.lost(last.text());
+    }
+
+    /** Why the next member is to be asked; throws when that is no use. */
+    private Refusal judge(StatusRuntimeException failure, Request<?, ?> request, boolean hasLeft) {
+        contact.refuseIfStopped();
+        Refusal refusal = new Refusal(failure.getStatus());
+        refusal.decision(request.about(), contact.newest(), this::findCompacted).ifPresent(decision -> {
+            throw decision;
+        });
+        if (Thread.currentThread().isInterrupted()) {
+            throw new StoreException.OutcomeUnknown("interrupted while waiting");
+        }
+        if (!request.isRepeatable() && hasLeft && !refusal.isLeaderless()) {
+            throw refusal.isTimeout()
+                    ? new StoreException.TimedOut("a write", request.limit())
+                    : new StoreException.OutcomeUnknown(refusal.text());
+        }
+        return refusal;
+    }
+
+    /** Says one thing on a stream and takes the first answer; for what may be said again. */
+    <Q, A> A exchange(Request<Q, A> request) {
+        Members.Member member = members.current();
+        BlockingClientCall<Q, A> call = ClientCalls.blockingBidiStreamingCall(
+                led(member.channel()),
+                request.method(),
+                CallOptions.DEFAULT.withDeadlineAfter(request.limit().toNanos(), TimeUnit.NANOSECONDS));
+        try {
+            boolean ignored = call.write(request.message());
+            A answer = call.read();
+            if (answer != null) {
+                return answer;
+            }
+            throw contact.lost("a stream ended without an answer");
+        } catch (StatusException e) {
+            Refusal refusal = judge(e.getStatus().asRuntimeException(), request, true);
+            members.leave(member);
+            throw contact.lost(refusal.text());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new StoreException.OutcomeUnknown("interrupted while waiting");
+        } finally {
+            call.cancel("one answer is enough", null);
+        }
+    }
+
+    /** Up to where history is gone. etcd tells that only to watches that begin before it. */
+    private Revision findCompacted() {
+        long deadline = System.nanoTime() + PATIENCE_FOR_COMPACTED.toNanos();
+        try (WatchCall watch = WatchCall.ofNothing(members.current())) {
+            while (System.nanoTime() < deadline) {
+                WatchCall.News news = watch.next(deadline);
+                if (news instanceof WatchCall.News.Said(WatchResponse said) && said.getCompactRevision() > 0) {
+                    contact.compacted(new Revision(said.getCompactRevision()));
+                    break;
+                }
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        return contact.status().compacted();
+    }
+
+    /** Reads at a majority, and so learns how far the store is and that it is there. */
+    RangeResponse readAtMajority(RangeRequest range, Revision about, Duration itsLimit) {
+        Revision known = contact.newest();
+        RangeResponse answer = ask(new Request<>(KVGrpc.getRangeMethod(), range, Request.Kind.READ, about, itsLimit));
+        contact.reached(known, answer.getHeader());
+        return answer;
+    }
+
+    Duration limit() {
+        return limit;
+    }
+}

@@ -1,0 +1,40 @@
+package io.kvorum.externaletcd;
+
+import io.grpc.ChannelCredentials;
+import io.grpc.TlsChannelCredentials;
+import io.kvorum.model.OperatorError;
+import io.kvorum.pki.Identity;
+import io.kvorum.pki.Pem;
+import io.kvorum.pki.PkiException;
+import io.kvorum.pki.ReloadableKeyManager;
+import io.kvorum.pki.Trust;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/** TLS towards the cluster, from the operator's files. Stateless. */
+final class ClientTls {
+    private ClientTls() {}
+
+    /** @throws OperatorError when a file is missing or holds something else */
+    static ChannelCredentials credentials(OutsideEtcdConfig.TlsFiles files) {
+        TlsChannelCredentials.Builder built = TlsChannelCredentials.newBuilder();
+        try {
+            Path authority = files.authority();
+            if (authority != null) {
+                built.trustManager(Trust.in(Pem.certificates(authority)));
+            }
+            Path certificate = files.certificate();
+            Path key = files.key();
+            if (certificate != null && key != null) {
+                // who may read the key is the operator's affair: other programs may use it too
+                Identity identity =
+                        new Identity(Pem.keyPairIn(Files.readString(key)).getPrivate(), Pem.certificates(certificate));
+                built.keyManager(new ReloadableKeyManager(identity));
+            }
+        } catch (PkiException | IOException e) {
+            throw new OperatorError("the files for TLS with the outside etcd cannot be used: " + e.getMessage(), e);
+        }
+        return built.build();
+    }
+}

@@ -1,0 +1,127 @@
+package io.kvorum.externaletcd;
+
+import io.etcd.jetcd.api.ResponseHeader;
+import io.kvorum.model.Revision;
+import io.kvorum.store.StoreException;
+import io.kvorum.store.StoreStatus;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** What this server has learnt of the cluster from its answers, and since when there are none. Any thread. */
+final class Contact {
+    private static final Logger log = LoggerFactory.getLogger(Contact.class);
+
+    private final InstantSource clock;
+    private final String addresses;
+    private volatile StoreStatus status;
+    private volatile @Nullable String stopReason;
+
+    /** How often the cluster's history was replaced by an older one; a watch from before has to begin anew. */
+    private volatile long rollbacks;
+
+    Contact(InstantSource clock, String addresses) {
+        this.clock = clock;
+        this.addresses = addresses;
+        this.status = new StoreStatus(Revision.ZERO, Revision.ZERO, null, clock.instant());
+    }
+
+    /** Learns the newest revision from an answer; whoever reads afterwards sees at least that. */
+    void heard(ResponseHeader header) {
+        Revision told = new Revision(header.getRevision());
+        if (status.revision().isBefore(told)) {
+            advance(told);
+        }
+    }
+
+    private synchronized void advance(Revision told) {
+        if (status.revision().isBefore(told)) {
+            status = new StoreStatus(told, status.compacted(), status.quorumLostAt(), status.lastContact());
+        }
+    }
+
+    synchronized void compacted(Revision compacted) {
+        if (status.compacted().isBefore(compacted)) {
+            status = new StoreStatus(status.revision(), compacted, status.quorumLostAt(), status.lastContact());
+        }
+    }
+
+    /**
+     * A majority has answered a read that was sent when {@code known} was the newest revision this server knew. If the answer
+     * is older, somebody has put an older state in the cluster's place.
+     */
+    synchronized void reached(Revision known, ResponseHeader header) {
+        Instant lostAt = status.quorumLostAt();
+        if (lostAt != null) {
+            log.atInfo()
+                    .addKeyValue("endpoints", addresses)
+                    .addKeyValue("awaySince", lostAt)
+                    .log("datastore answers again");
+        }
+        Revision told = new Revision(header.getRevision());
+        boolean isRolledBack = told.isBefore(known);
+        if (isRolledBack) {
+            log.atWarn()
+                    .addKeyValue("known", known)
+                    .addKeyValue("found", told)
+                    .log("datastore was restored to an older state; watches begin anew");
+            rollbacks++;
+        }
+        boolean isNewer = isRolledBack || status.revision().isBefore(told);
+        status = new StoreStatus(
+                isNewer ? told : status.revision(),
+                isRolledBack ? Revision.ZERO : status.compacted(),
+                null,
+                clock.instant());
+    }
+
+    /** @return what to tell the caller */
+    synchronized StoreException.NoQuorum lost(String reason) {
+        Instant lostAt = status.quorumLostAt();
+        if (lostAt == null) {
+            lostAt = clock.instant();
+            status = new StoreStatus(status.revision(), status.compacted(), lostAt, status.lastContact());
+            log.atWarn()
+                    .addKeyValue("endpoints", addresses)
+                    .addKeyValue("why", reason)
+                    .log("datastore does not answer; writes are refused until it does");
+        }
+        return new StoreException.NoQuorum(
+                lostAt, "the datastore at %s does not answer since %s: %s".formatted(addresses, lostAt, reason));
+    }
+
+    StoreStatus status() {
+        return status;
+    }
+
+    Revision newest() {
+        return status.revision();
+    }
+
+    long rollbacks() {
+        return rollbacks;
+    }
+
+    Optional<Instant> lostAt() {
+        return Optional.ofNullable(status.quorumLostAt());
+    }
+
+    void stop(String reason) {
+        stopReason = reason;
+    }
+
+    boolean isStopped() {
+        return stopReason != null;
+    }
+
+    /** @throws StoreException.Stopped when the store is closed */
+    void refuseIfStopped() {
+        String reason = stopReason;
+        if (reason != null) {
+            throw new StoreException.Stopped(reason);
+        }
+    }
+}

@@ -1,0 +1,301 @@
+package io.kvorum.externaletcd;
+
+import com.google.protobuf.ByteString;
+import io.etcd.jetcd.api.Compare;
+import io.etcd.jetcd.api.KVGrpc;
+import io.etcd.jetcd.api.KeyValue;
+import io.etcd.jetcd.api.LeaseGrantRequest;
+import io.etcd.jetcd.api.LeaseGrpc;
+import io.etcd.jetcd.api.LeaseKeepAliveRequest;
+import io.etcd.jetcd.api.LeaseRevokeRequest;
+import io.etcd.jetcd.api.PutRequest;
+import io.etcd.jetcd.api.RangeRequest;
+import io.etcd.jetcd.api.RequestOp;
+import io.etcd.jetcd.api.TxnRequest;
+import io.etcd.jetcd.api.TxnResponse;
+import io.grpc.MethodDescriptor;
+import io.kvorum.model.Revision;
+import io.kvorum.store.Fence;
+import io.kvorum.store.Store;
+import io.kvorum.store.StoreException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Elects one of the servers that share the cluster, and looks every second whether the cluster answers. The one that created
+ * the election's key leads while its lease lives; the revision of the creation is its term. Who has no listener is no
+ * candidate. All happens on a thread of its own.
+ *
+ * <pre>
+ *   follower --(key is missing: create it)--> leader --(key is gone, or the lease was not renewed in time)--> follower
+ * </pre>
+ */
+final class Election implements AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(Election.class);
+    private static final ByteString KEY = ByteString.copyFromUtf8("/kvorum/leader");
+    private static final Duration EVERY = Duration.ofSeconds(1);
+    private static final Duration STEP_LIMIT = Duration.ofSeconds(2);
+
+    private final Calls calls;
+    private final Contact contact;
+    private final OutsideEtcdConfig config;
+    private final Thread thread;
+
+    private final ReentrantLock lock = new ReentrantLock();
+    private final Condition changed = lock.newCondition();
+    /** Guarded by the lock. */
+    private final List<Listening> listeners = new ArrayList<>();
+
+    private boolean isClosed;
+
+    /** The thread's own, as all below. Zero: none. */
+    private long lease;
+
+    private long renewedAt;
+    private @Nullable Fence fence;
+
+    Election(Calls calls, Contact contact, OutsideEtcdConfig config) {
+        this.calls = calls;
+        this.contact = contact;
+        this.config = config;
+        this.thread = Thread.ofVirtual().name("outside-etcd-election").unstarted(this::run);
+    }
+
+    /** Somebody who wants to know, and what was said last. */
+    private static final class Listening {
+        private final Store.LeadershipListener listener;
+        private boolean isTold;
+        private @Nullable Fence told;
+
+        private Listening(Store.LeadershipListener listener) {
+            this.listener = listener;
+        }
+
+        private void tell(@Nullable Fence fence) {
+            if (isTold && Objects.equals(told, fence)) {
+                return;
+            }
+            isTold = true;
+            told = fence;
+            try {
+                listener.leadership(fence);
+            } catch (RuntimeException e) {
+                log.atError().setCause(e).log("a leadership listener failed");
+            }
+        }
+    }
+
+    void start() {
+        thread.start();
+    }
+
+    void listen(Store.LeadershipListener listener) {
+        lock.lock();
+        try {
+            listeners.add(new Listening(listener));
+            changed.signalAll();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private void run() {
+        try {
+            while (pause()) {
+                try {
+                    look();
+                } catch (StoreException.Stopped e) {
+                    log.atDebug().setCause(e).log("election ends");
+                } catch (StoreException e) {
+                    contact.lost(String.valueOf(e.getMessage()));
+                    stepDownIfExpired();
+                }
+            }
+        } catch (InterruptedException e) {
+            // Closed.
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Until the next look is due or somebody new listens; whether to go on. */
+    private boolean pause() throws InterruptedException {
+        long left = EVERY.toNanos();
+        lock.lock();
+        try {
+            while (!isClosed && left > 0 && listeners.stream().allMatch(each -> each.isTold)) {
+                left = changed.awaitNanos(left);
+            }
+            return !isClosed;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private void look() {
+        RangeRequest range = RangeRequest.newBuilder().setKey(KEY).build();
+        List<KeyValue> found =
+                calls.readAtMajority(range, Revision.ZERO, STEP_LIMIT).getKvsList();
+        if (found.isEmpty() && isCandidate()) {
+            found = campaign();
+        }
+        boolean isOurs = lease != 0 && !found.isEmpty() && found.getFirst().getLease() == lease;
+        if (isOurs && System.nanoTime() - renewedAt > config.leaderLease().toNanos() / 3) {
+            isOurs = renew();
+        }
+        lead(isOurs ? new Fence(found.getFirst().getCreateRevision()) : null);
+    }
+
+    private boolean isCandidate() {
+        lock.lock();
+        try {
+            return !listeners.isEmpty();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Creates the key, or finds who was quicker. */
+    private List<KeyValue> campaign() {
+        if (lease == 0 || !renew()) {
+            long asked = System.nanoTime();
+            lease = calls.ask(write(
+                            LeaseGrpc.getLeaseGrantMethod(),
+                            LeaseGrantRequest.newBuilder()
+                                    .setTTL(config.leaderLease().toSeconds())
+                                    .build()))
+                    .getID();
+            renewedAt = asked;
+        }
+        RequestOp look = RequestOp.newBuilder()
+                .setRequestRange(RangeRequest.newBuilder().setKey(KEY))
+                .build();
+        PutRequest.Builder put = PutRequest.newBuilder()
+                .setKey(KEY)
+                .setValue(ByteString.copyFromUtf8(config.serverName()))
+                .setLease(lease);
+        TxnResponse answer = calls.ask(write(
+                KVGrpc.getTxnMethod(),
+                TxnRequest.newBuilder()
+                        .addCompare(Compare.newBuilder()
+                                .setKey(KEY)
+                                .setTarget(Compare.CompareTarget.CREATE)
+                                .setResult(Compare.CompareResult.EQUAL)
+                                .setCreateRevision(0))
+                        .addSuccess(RequestOp.newBuilder().setRequestPut(put))
+                        .addSuccess(look)
+                        .addFailure(look)
+                        .build()));
+        contact.heard(answer.getHeader());
+        return answer.getResponses(answer.getResponsesCount() - 1)
+                .getResponseRange()
+                .getKvsList();
+    }
+
+    private static <Q, A> Request<Q, A> write(MethodDescriptor<Q, A> method, Q message) {
+        return new Request<>(method, message, Request.Kind.WRITE, Revision.ZERO, STEP_LIMIT);
+    }
+
+    /** Whether the lease lives. */
+    private boolean renew() {
+        long asked = System.nanoTime();
+        long seconds = calls.exchange(new Request<>(
+                        LeaseGrpc.getLeaseKeepAliveMethod(),
+                        LeaseKeepAliveRequest.newBuilder().setID(lease).build(),
+                        Request.Kind.READ,
+                        Revision.ZERO,
+                        STEP_LIMIT))
+                .getTTL();
+        if (seconds <= 0) {
+            lease = 0;
+            return false;
+        }
+        renewedAt = asked;
+        return true;
+    }
+
+    private void lead(@Nullable Fence now) {
+        if (!Objects.equals(now, fence)) {
+            log.atInfo()
+                    .addKeyValue("server", config.serverName())
+                    .addKeyValue("term", now == null ? "none" : now.term())
+                    .log(now == null ? "leads no more" : "leads");
+        }
+        fence = now;
+        List<Listening> all;
+        lock.lock();
+        try {
+            all = List.copyOf(listeners);
+        } finally {
+            lock.unlock();
+        }
+        all.forEach(each -> each.tell(now));
+    }
+
+    /** A leader that cannot renew its lease stops acting before another one can begin. */
+    private void stepDownIfExpired() {
+        // the next look may come so late, and may take so long
+        long limit = config.leaderLease()
+                .minus(EVERY)
+                .minus(STEP_LIMIT.multipliedBy(2))
+                .toNanos();
+        boolean isSure = fence != null && System.nanoTime() - renewedAt < limit;
+        lead(isSure ? fence : null);
+    }
+
+    /** Before the connections close, so that another server may lead at once. */
+    @Override
+    public void close() {
+        lock.lock();
+        try {
+            isClosed = true;
+            changed.signalAll();
+        } finally {
+            lock.unlock();
+        }
+        try {
+            thread.join(STEP_LIMIT.multipliedBy(4));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        if (lease != 0) {
+            try {
+                calls.ask(write(
+                        LeaseGrpc.getLeaseRevokeMethod(),
+                        LeaseRevokeRequest.newBuilder().setID(lease).build()));
+            } catch (StoreException e) {
+                log.atDebug().setCause(e).log("the lease of the leader ends by itself");
+            }
+        }
+    }
+
+    /** What guards a write of the leader: its key is still the one that it created. */
+    static TxnRequest guarded(TxnRequest txn, Fence fence) {
+        return TxnRequest.newBuilder()
+                .addCompare(Compare.newBuilder()
+                        .setKey(KEY)
+                        .setTarget(Compare.CompareTarget.CREATE)
+                        .setResult(Compare.CompareResult.EQUAL)
+                        .setCreateRevision(fence.term()))
+                .addSuccess(RequestOp.newBuilder().setRequestTxn(txn))
+                .addFailure(RequestOp.newBuilder()
+                        .setRequestRange(RangeRequest.newBuilder().setKey(KEY)))
+                .build();
+    }
+
+    /** The guarded transaction's own answer. */
+    static TxnResponse unguarded(TxnResponse answer, Fence fence) {
+        if (answer.getSucceeded()) {
+            return answer.getResponses(0).getResponseTxn();
+        }
+        List<KeyValue> leader = answer.getResponses(0).getResponseRange().getKvsList();
+        throw new StoreException.Deposed(
+                fence, leader.isEmpty() ? 0 : leader.getFirst().getCreateRevision());
+    }
+}

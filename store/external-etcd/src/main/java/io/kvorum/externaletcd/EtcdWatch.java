@@ -1,0 +1,225 @@
+package io.kvorum.externaletcd;
+
+import io.etcd.jetcd.api.WatchResponse;
+import io.kvorum.model.Revision;
+import io.kvorum.mvcc.AuthProblem;
+import io.kvorum.mvcc.Event;
+import io.kvorum.store.StoreException;
+import io.kvorum.store.WatchBatch;
+import io.kvorum.store.WatchRequest;
+import io.kvorum.store.WatchStream;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A watch that outlives its connection: it goes on behind the last revision it has seen, at whatever member answers. While
+ * none does, nothing happens.
+ */
+final class EtcdWatch implements WatchStream {
+    private static final Duration PAUSE = Duration.ofMillis(300);
+
+    private final Members members;
+    private final Contact contact;
+    private final WatchRequest request;
+    private final long rollbacks;
+    private final Set<EtcdWatch> all;
+
+    private final ReentrantLock lock = new ReentrantLock();
+    private final Condition closing = lock.newCondition();
+    /** Guarded by the lock, as the two below. */
+    private @Nullable WatchCall call;
+
+    private boolean isClosed;
+    private @Nullable Revision wantedProgress;
+
+    /** The reader's own: all up to here was seen. */
+    private Revision upTo;
+    /** The reader's own: events of a revision that may continue in the next fragment. */
+    private final List<Event> incomplete = new ArrayList<>();
+
+    /**
+     * @param upTo what happened up to here is not wanted
+     * @param all the store's open watches, which this one leaves when it is closed
+     */
+    EtcdWatch(Members members, Contact contact, WatchRequest request, Revision upTo, Set<EtcdWatch> all) {
+        this.members = members;
+        this.contact = contact;
+        this.request = request;
+        this.upTo = upTo;
+        this.rollbacks = contact.rollbacks();
+        this.all = all;
+    }
+
+    @Override
+    public Optional<WatchBatch> next(Duration patience) throws InterruptedException {
+        long deadline = System.nanoTime() + patience.toNanos();
+        while (true) {
+            WatchCall open = open();
+            Optional<WatchBatch> progress = progress();
+            if (progress.isPresent()) {
+                return progress;
+            }
+            switch (open.next(deadline)) {
+                case WatchCall.News.Said(WatchResponse said) -> {
+                    Optional<WatchBatch> batch = batch(said, open);
+                    if (batch.isPresent()) {
+                        return batch;
+                    }
+                }
+                case WatchCall.News.Ended(var ignored) -> leave(open, deadline);
+                case WatchCall.News.Nothing() -> {
+                    if (deadline - System.nanoTime() <= 0) {
+                        refuseIfOver();
+                        return Optional.empty();
+                    }
+                }
+            }
+        }
+    }
+
+    private WatchCall open() {
+        lock.lock();
+        try {
+            refuseIfOver();
+            WatchCall present = call;
+            if (present == null) {
+                present = WatchCall.ofEverything(members.current(), upTo.value() + 1, request.wantsPrevious());
+                call = present;
+            }
+            return present;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private void refuseIfOver() {
+        contact.refuseIfStopped();
+        if (isClosed) {
+            throw new StoreException.Stopped("the watch is closed");
+        }
+        if (rollbacks != contact.rollbacks()) {
+            throw new StoreException.Compacted(contact.newest());
+        }
+    }
+
+    /** How far the watch has come, if somebody wants to know and it has come far enough. */
+    private Optional<WatchBatch> progress() {
+        lock.lock();
+        try {
+            if (wantedProgress == null || upTo.isBefore(wantedProgress)) {
+                return Optional.empty();
+            }
+            wantedProgress = null;
+            return Optional.of(new WatchBatch(upTo, List.of()));
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** A batch holds whole revisions. Empty when none of them has an event in this range. */
+    private Optional<WatchBatch> batch(WatchResponse said, WatchCall from) throws InterruptedException {
+        if (said.getCompactRevision() > 0) {
+            Revision compacted = new Revision(said.getCompactRevision());
+            contact.compacted(compacted);
+            throw new StoreException.Compacted(compacted);
+        }
+        if (said.getCanceled()) {
+            if (said.getCancelReason().contains("permission denied")) {
+                throw new StoreException.AuthRefused(AuthProblem.PERMISSION_DENIED);
+            }
+            leave(from, System.nanoTime() + PAUSE.toNanos());
+            return Optional.empty();
+        }
+        if (said.getEventsCount() == 0) {
+            return Optional.empty();
+        }
+        Revision seen = upTo;
+        List<Event> events = new ArrayList<>(said.getEventsCount());
+        for (Event event : completeRevisions(said)) {
+            // a member that lags behind may tell again what another one has told
+            if (seen.isBefore(event.now().modified())) {
+                upTo = event.now().modified();
+                if (request.range().contains(event.now().key())) {
+                    events.add(event);
+                }
+            }
+        }
+        return events.isEmpty() ? Optional.empty() : Optional.of(new WatchBatch(upTo, events));
+    }
+
+    private List<Event> completeRevisions(WatchResponse said) {
+        said.getEventsList().forEach(event -> incomplete.add(Answers.event(event)));
+        int end = incomplete.size();
+        Revision last = incomplete.getLast().now().modified();
+        while (said.getFragment()
+                && end > 0
+                && incomplete.get(end - 1).now().modified().equals(last)) {
+            end--;
+        }
+        List<Event> complete = List.copyOf(incomplete.subList(0, end));
+        incomplete.subList(0, end).clear();
+        return complete;
+    }
+
+    /** Goes to the next member, after a pause that ends early when the watch is closed. */
+    private void leave(WatchCall broken, long deadline) throws InterruptedException {
+        broken.close();
+        incomplete.clear();
+        members.leave(broken.member());
+        lock.lock();
+        try {
+            call = null;
+            long left = Math.min(PAUSE.toNanos(), deadline - System.nanoTime());
+            while (!isClosed && !contact.isStopped() && left > 0) {
+                left = closing.awaitNanos(left);
+            }
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    @Override
+    public void requestProgress() {
+        lock.lock();
+        try {
+            wantedProgress = contact.newest();
+            wake();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Makes the reader look whether the store still serves. */
+    void wake() {
+        lock.lock();
+        try {
+            closing.signalAll();
+            if (call != null) {
+                call.wake();
+            }
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    @Override
+    public void close() {
+        lock.lock();
+        try {
+            isClosed = true;
+            closing.signalAll();
+            if (call != null) {
+                call.close();
+            }
+        } finally {
+            lock.unlock();
+        }
+        all.remove(this);
+    }
+}

@@ -1,0 +1,68 @@
+package io.kvorum.externaletcd;
+
+import io.grpc.ChannelCredentials;
+import io.grpc.ConnectivityState;
+import io.grpc.InsecureChannelCredentials;
+import io.grpc.ManagedChannel;
+import io.grpc.netty.NettyChannelBuilder;
+import io.netty.channel.ChannelOption;
+import java.net.URI;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/** The cluster's members as this server reaches them: all ask the same one until it fails, then the next. Any thread. */
+final class Members implements AutoCloseable {
+    private static final int CONNECT_LIMIT_MILLIS = 2_000;
+    /** etcd closes connections that ask more often than every five seconds. */
+    private static final int SIGN_OF_LIFE_SECONDS = 10;
+
+    private static final int SIGN_OF_LIFE_LIMIT_SECONDS = 5;
+
+    private final List<ManagedChannel> channels = new ArrayList<>();
+    private final AtomicInteger current = new AtomicInteger();
+
+    Members(OutsideEtcdConfig config) {
+        ChannelCredentials encrypted = ClientTls.credentials(config.tls());
+        for (URI endpoint : config.endpoints()) {
+            boolean isEncrypted = "https".equals(endpoint.getScheme());
+            channels.add(NettyChannelBuilder.forAddress(
+                            endpoint.getHost(),
+                            endpoint.getPort(),
+                            isEncrypted ? encrypted : InsecureChannelCredentials.create())
+                    .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_LIMIT_MILLIS)
+                    .keepAliveTime(SIGN_OF_LIFE_SECONDS, TimeUnit.SECONDS)
+                    .keepAliveTimeout(SIGN_OF_LIFE_LIMIT_SECONDS, TimeUnit.SECONDS)
+                    .maxInboundMessageSize(Integer.MAX_VALUE)
+                    .build());
+        }
+    }
+
+    /** One member's address in the list, and the way there. */
+    record Member(int number, ManagedChannel channel) {}
+
+    int count() {
+        return channels.size();
+    }
+
+    Member current() {
+        int number = current.get();
+        ManagedChannel channel = channels.get(number);
+        if (channel.getState(false) == ConnectivityState.TRANSIENT_FAILURE) {
+            // The library would wait up to two minutes before it looks again.
+            channel.resetConnectBackoff();
+        }
+        return new Member(number, channel);
+    }
+
+    /** From now on the next one is asked, unless somebody else has seen to that. */
+    void leave(Member failed) {
+        current.compareAndSet(failed.number(), (failed.number() + 1) % channels.size());
+    }
+
+    @Override
+    public void close() {
+        channels.forEach(ManagedChannel::shutdownNow);
+    }
+}

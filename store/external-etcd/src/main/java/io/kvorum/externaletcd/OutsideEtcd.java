@@ -1,0 +1,214 @@
+package io.kvorum.externaletcd;
+
+import io.etcd.jetcd.api.CompactionRequest;
+import io.etcd.jetcd.api.CompactionResponse;
+import io.etcd.jetcd.api.KVGrpc;
+import io.etcd.jetcd.api.RangeRequest;
+import io.etcd.jetcd.api.RangeResponse;
+import io.etcd.jetcd.api.TxnRequest;
+import io.etcd.jetcd.api.TxnResponse;
+import io.kvorum.model.Bytes;
+import io.kvorum.model.Key;
+import io.kvorum.model.KeyRange;
+import io.kvorum.model.Revision;
+import io.kvorum.mvcc.Answer;
+import io.kvorum.mvcc.Operation;
+import io.kvorum.store.Answered;
+import io.kvorum.store.Consistency;
+import io.kvorum.store.Fence;
+import io.kvorum.store.Store;
+import io.kvorum.store.StoreException;
+import io.kvorum.store.StoreStatus;
+import io.kvorum.store.WatchRequest;
+import io.kvorum.store.WatchStream;
+import java.net.URI;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The store on an etcd cluster that runs elsewhere and is this Kubernetes cluster's alone. While it is away, reads and writes
+ * are refused with {@link StoreException.NoQuorum} and watches are silent; when it is back all goes on by itself.
+ */
+public final class OutsideEtcd implements Store {
+    /** For answers as large as a whole kind's objects. */
+    private static final Duration LIST_LIMIT = Duration.ofMinutes(1);
+
+    /** Costs etcd nothing to look up. */
+    private static final RangeRequest NOTHING = RangeRequest.newBuilder()
+            .setKey(Messages.text(Bytes.wrap(new byte[] {0})))
+            .build();
+
+    private final Contact contact;
+    private final Members members;
+    private final Calls calls;
+    private final Election election;
+    private final Set<EtcdWatch> watches = ConcurrentHashMap.newKeySet();
+
+    private OutsideEtcd(OutsideEtcdConfig config, InstantSource clock) {
+        String addresses = config.endpoints().stream().map(URI::toString).collect(Collectors.joining(","));
+        contact = new Contact(clock, addresses);
+        members = new Members(config);
+        calls = new Calls(members, contact, config.requestLimit());
+        election = new Election(calls, contact, config);
+    }
+
+    /**
+     * @throws io.kvorum.model.OperatorError when the files for TLS cannot be used
+     * @throws StoreException when the cluster does not answer, or not to this server; it may be tried again
+     */
+    public static OutsideEtcd open(OutsideEtcdConfig config, InstantSource clock) {
+        OutsideEtcd store = new OutsideEtcd(config, clock);
+        try {
+            store.readBarrier();
+        } catch (RuntimeException e) {
+            store.members.close();
+            throw e;
+        }
+        store.election.start();
+        return store;
+    }
+
+    @Override
+    public Answered<Answer.OfRange> range(Operation.Range range, Consistency consistency) {
+        RangeResponse answer = switch (consistency) {
+            case LINEARIZABLE -> linearizable(range);
+            case SERIALIZABLE -> serializable(range);
+        };
+        return new Answered<>(new Revision(answer.getHeader().getRevision()), Answers.range(answer));
+    }
+
+    private RangeResponse linearizable(Operation.Range range) {
+        return calls.readAtMajority(Messages.range(range, false), range.at(), limit(range));
+    }
+
+    private Duration limit(Operation.Range range) {
+        return range.range().isSingle() ? calls.limit() : LIST_LIMIT;
+    }
+
+    /**
+     * What the member has that is asked now. One that lags behind what this server has seen already is only good enough while
+     * there is no majority.
+     */
+    private RangeResponse serializable(Operation.Range range) {
+        Revision known = contact.newest();
+        RangeResponse answer = calls.ask(new Request<>(
+                KVGrpc.getRangeMethod(),
+                Messages.range(range, true),
+                Request.Kind.LOCAL_READ,
+                range.at(),
+                limit(range)));
+        if (answer.getHeader().getRevision() < known.value()) {
+            try {
+                return linearizable(range);
+            } catch (StoreException.NoQuorum e) {
+                return answer;
+            }
+        }
+        contact.heard(answer.getHeader());
+        return answer;
+    }
+
+    @Override
+    public Answered<Answer.OfTxn> txn(Operation.Txn txn, @Nullable Fence fence) {
+        TxnRequest plain = Messages.txn(txn);
+        TxnResponse answer = calls.ask(new Request<>(
+                KVGrpc.getTxnMethod(),
+                fence == null ? plain : Election.guarded(plain, fence),
+                Request.Kind.WRITE,
+                Revision.ZERO,
+                calls.limit()));
+        contact.heard(answer.getHeader());
+        Revision revision = new Revision(answer.getHeader().getRevision());
+        return new Answered<>(revision, Answers.txn(fence == null ? answer : Election.unguarded(answer, fence)));
+    }
+
+    @Override
+    public void compact(Revision revision) {
+        CompactionResponse answer = calls.ask(new Request<>(
+                KVGrpc.getCompactMethod(),
+                CompactionRequest.newBuilder().setRevision(revision.value()).build(),
+                Request.Kind.WRITE,
+                revision,
+                calls.limit()));
+        contact.heard(answer.getHeader());
+        contact.compacted(revision);
+    }
+
+    @Override
+    public WatchStream watch(WatchRequest request) {
+        Revision upTo = request.start().equals(Revision.ZERO) ? readBarrier() : before(request.start());
+        EtcdWatch watch = new EtcdWatch(members, contact, request, upTo, watches);
+        watches.add(watch);
+        return watch;
+    }
+
+    /** Looks whether history is still there from the revision on. While nobody can tell, the watch will. */
+    private Revision before(Revision start) {
+        try {
+            KeyRange none = KeyRange.single(new Key(Bytes.wrap(new byte[] {0})));
+            range(new Operation.Range(none, start, 0), Consistency.SERIALIZABLE);
+        } catch (StoreException.FutureRevision | StoreException.NoQuorum e) {
+            // It begins when that revision is there.
+        }
+        return new Revision(start.value() - 1);
+    }
+
+    @Override
+    public Revision readBarrier() {
+        return barrier(calls.limit());
+    }
+
+    @Override
+    public Revision readBarrier(Duration patience) {
+        long deadline = System.nanoTime() + calls.limit().toNanos();
+        while (true) {
+            try {
+                return barrier(patience);
+            } catch (StoreException.TimedOut e) {
+                // The cluster is known to be there, or this would be another exception.
+                if (System.nanoTime() > deadline) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    private Revision barrier(Duration limit) {
+        return new Revision(
+                calls.readAtMajority(NOTHING, Revision.ZERO, limit).getHeader().getRevision());
+    }
+
+    @Override
+    public StoreStatus status() {
+        return contact.status();
+    }
+
+    @Override
+    public Optional<Instant> leaderlessSince() {
+        return contact.lostAt();
+    }
+
+    @Override
+    public String outageReason() {
+        return "no connection to its etcd";
+    }
+
+    @Override
+    public void onLeadership(LeadershipListener listener) {
+        election.listen(listener);
+    }
+
+    @Override
+    public void close() {
+        election.close();
+        contact.stop("it is closed");
+        watches.forEach(EtcdWatch::wake);
+        members.close();
+    }
+}

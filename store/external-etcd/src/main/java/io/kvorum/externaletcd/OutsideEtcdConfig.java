@@ -1,0 +1,99 @@
+package io.kvorum.externaletcd;
+
+import io.kvorum.model.OperatorError;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Where the cluster is, and how this server shows itself there.
+ *
+ * @param endpoints members' client addresses, {@code https://host:port} or {@code http://host:port}, at least one
+ * @param serverName what the election's key says of this server while it leads
+ * @param requestLimit how long a request may take in all
+ * @param leaderLease how long after its death a leader still counts as leading
+ */
+public record OutsideEtcdConfig(
+        List<URI> endpoints, TlsFiles tls, String serverName, Duration requestLimit, Duration leaderLease) {
+    private static final int DEFAULT_PORT = 2379;
+    /** etcd's own limit: five seconds for the disk and two elections. */
+    private static final Duration REQUEST_LIMIT = Duration.ofSeconds(7);
+
+    /** As long as Kubernetes lets the leases of its own leaders last. */
+    private static final Duration LEADER_LEASE = Duration.ofSeconds(15);
+
+    public OutsideEtcdConfig {
+        endpoints = List.copyOf(endpoints);
+        if (endpoints.isEmpty()) {
+            throw new IllegalArgumentException("an etcd cluster has at least one address");
+        }
+    }
+
+    /**
+     * Files in PEM form.
+     *
+     * @param authority whom to trust; null means the system's authorities
+     * @param certificate what this server shows, with its key; both or none
+     */
+    public record TlsFiles(
+            @Nullable Path authority,
+            @Nullable Path certificate,
+            @Nullable Path key) {
+        public static final TlsFiles NONE = new TlsFiles(null, null, null);
+
+        public TlsFiles {
+            if ((certificate == null) != (key == null)) {
+                throw new OperatorError(
+                        "etcd wants a client's certificate and its key: only one of the two files is set");
+            }
+        }
+    }
+
+    /**
+     * Reads the addresses as K3s takes them.
+     *
+     * @param endpoint {@code https://a:2379,https://b:2379}
+     * @throws OperatorError when that is no list of addresses
+     */
+    public static OutsideEtcdConfig of(String endpoint, TlsFiles tls, String serverName) {
+        List<URI> endpoints = new ArrayList<>();
+        for (String each : endpoint.split(",", -1)) {
+            if (!each.isBlank()) {
+                endpoints.add(address(each.strip()));
+            }
+        }
+        if (endpoints.isEmpty()) {
+            throw new OperatorError(
+                    "no address of an etcd cluster; give https://host:2379, several with commas between");
+        }
+        return new OutsideEtcdConfig(endpoints, tls, serverName, REQUEST_LIMIT, LEADER_LEASE);
+    }
+
+    private static URI address(String text) {
+        try {
+            URI address = new URI(text);
+            boolean isKnown = "https".equals(address.getScheme()) || "http".equals(address.getScheme());
+            if (isKnown && address.getHost() != null && address.getUserInfo() == null) {
+                int port = address.getPort() < 0 ? DEFAULT_PORT : address.getPort();
+                return new URI(address.getScheme(), null, address.getHost(), port, null, null, null);
+            }
+        } catch (URISyntaxException e) {
+            // Said below, as for all else that is no address.
+        }
+        // without the text: somebody may have put a password into it
+        throw new OperatorError("--datastore-endpoint: an address of an etcd member is https://host:2379 and no more;"
+                + " a user is shown by --datastore-certfile and --datastore-keyfile");
+    }
+
+    public OutsideEtcdConfig withLeaderLease(Duration newLease) {
+        return new OutsideEtcdConfig(endpoints, tls, serverName, requestLimit, newLease);
+    }
+
+    public OutsideEtcdConfig withRequestLimit(Duration newLimit) {
+        return new OutsideEtcdConfig(endpoints, tls, serverName, newLimit, leaderLease);
+    }
+}

@@ -1,0 +1,133 @@
+package io.kvorum.externaletcd;
+
+import com.google.protobuf.ByteString;
+import io.etcd.jetcd.api.WatchCreateRequest;
+import io.etcd.jetcd.api.WatchGrpc;
+import io.etcd.jetcd.api.WatchRequest;
+import io.etcd.jetcd.api.WatchResponse;
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
+import io.grpc.Metadata;
+import io.grpc.Status;
+import java.util.ArrayDeque;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One watch at one member, until it breaks. One thread reads; any may wake it or close the watch. etcd keeps what the reader
+ * has not taken: never more than {@link #MOST_WAITING} answers are here.
+ */
+final class WatchCall extends ClientCall.Listener<WatchResponse> implements AutoCloseable {
+    private static final int MOST_WAITING = 4;
+    /** The first key there can be; as an end it means the last one. */
+    private static final ByteString ZERO = ByteString.copyFrom(new byte[] {0});
+
+    private final Members.Member member;
+    private final ClientCall<WatchRequest, WatchResponse> call;
+    private final ReentrantLock lock = new ReentrantLock();
+    private final Condition changed = lock.newCondition();
+    private final ArrayDeque<WatchResponse> waiting = new ArrayDeque<>();
+    private @Nullable Status end;
+    private boolean isWoken;
+
+    private WatchCall(Members.Member member, WatchCreateRequest what) {
+        this.member = member;
+        this.call = Calls.led(member.channel()).newCall(WatchGrpc.getWatchMethod(), CallOptions.DEFAULT);
+        call.start(this, new Metadata());
+        call.sendMessage(WatchRequest.newBuilder().setCreateRequest(what).build());
+        call.request(MOST_WAITING);
+    }
+
+    /**
+     * Watches every key, so that each revision is seen and the reader knows how far it is: what etcd says of its progress is
+     * not to be relied on before 3.4.25 and 3.5.8, where it overtakes events.
+     */
+    static WatchCall ofEverything(Members.Member member, long firstRevision, boolean wantsPrevious) {
+        return new WatchCall(
+                member,
+                WatchCreateRequest.newBuilder()
+                        .setKey(ZERO)
+                        .setRangeEnd(ZERO)
+                        .setStartRevision(firstRevision)
+                        .setPrevKv(wantsPrevious)
+                        .setFragment(true) // otherwise one response can hold 1000 revisions
+                        .build());
+    }
+
+    /** Watches a key that nobody writes, from the beginning of history. */
+    static WatchCall ofNothing(Members.Member member) {
+        return new WatchCall(
+                member,
+                WatchCreateRequest.newBuilder().setKey(ZERO).setStartRevision(1).build());
+    }
+
+    /** What a reader gets. */
+    sealed interface News {
+        record Said(WatchResponse response) implements News {}
+
+        /** The member is gone, or serves no watches now. */
+        record Ended(Status status) implements News {}
+
+        /** The time is up, or somebody called {@link WatchCall#wake}. */
+        record Nothing() implements News {}
+    }
+
+    Members.Member member() {
+        return member;
+    }
+
+    /** @param deadline by {@link System#nanoTime} */
+    News next(long deadline) throws InterruptedException {
+        lock.lock();
+        try {
+            while (waiting.isEmpty() && end == null && !isWoken) {
+                long left = deadline - System.nanoTime();
+                if (left <= 0) {
+                    return new News.Nothing();
+                }
+                boolean ignored = changed.await(left, TimeUnit.NANOSECONDS);
+            }
+            isWoken = false;
+            WatchResponse next = waiting.poll();
+            if (next != null) {
+                call.request(1);
+                return new News.Said(next);
+            }
+            return end == null ? new News.Nothing() : new News.Ended(end);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    void wake() {
+        change(() -> isWoken = true);
+    }
+
+    @Override
+    public void onMessage(WatchResponse response) {
+        change(() -> waiting.add(response));
+    }
+
+    @Override
+    public void onClose(Status status, Metadata trailers) {
+        change(() -> end = status);
+    }
+
+    private void change(Runnable how) {
+        lock.lock();
+        try {
+            how.run();
+            changed.signalAll();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    @Override
+    public void close() {
+        call.cancel("the watch is closed", null);
+        wake();
+    }
+}

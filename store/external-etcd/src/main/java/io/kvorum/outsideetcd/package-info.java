@@ -1,5 +1,0 @@
-/** The {@code Store} on an etcd cluster that runs elsewhere, by its gRPC API. */
-@NullMarked
-package io.kvorum.outsideetcd;
-
-import org.jspecify.annotations.NullMarked;

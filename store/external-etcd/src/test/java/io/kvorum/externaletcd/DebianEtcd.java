@@ -1,0 +1,159 @@
+package io.kvorum.externaletcd;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Debian's etcd in a process of its own, on loopback ports that stay the same when it is stopped and started again. */
+final class DebianEtcd implements AutoCloseable {
+    static final Path PROGRAM = Path.of("/usr/bin/etcd");
+    static final String MISSING = "no etcd on this machine: apt-get install etcd-server";
+    private static final long START_PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+    private final Path folder;
+    private final String name;
+    private final List<String> command;
+    private final int port;
+    private final String scheme;
+    private @Nullable Process process;
+
+    private DebianEtcd(Path folder, String name, int port, String scheme, List<String> command) {
+        this.folder = folder;
+        this.name = name;
+        this.port = port;
+        this.scheme = scheme;
+        this.command = List.copyOf(command);
+    }
+
+    /** A cluster of one. */
+    static DebianEtcd alone(Path folder, String... more) {
+        return oneOf(folder, "one", freePort(), freePort(), List.of(more));
+    }
+
+    private static DebianEtcd oneOf(Path folder, String name, int port, int peerPort, List<String> more) {
+        boolean isEncrypted = more.stream().anyMatch(argument -> argument.startsWith("--cert-file"));
+        String scheme = isEncrypted ? "https" : "http";
+        String client = scheme + "://127.0.0.1:" + port;
+        String peer = "http://127.0.0.1:" + peerPort;
+        List<String> command = new ArrayList<>(List.of(
+                PROGRAM.toString(),
+                "--name=" + name,
+                "--data-dir=" + folder.resolve(name),
+                "--listen-client-urls=" + client,
+                "--advertise-client-urls=" + client,
+                "--listen-peer-urls=" + peer,
+                "--initial-advertise-peer-urls=" + peer,
+                "--max-txn-ops=3000",
+                "--log-level=error"));
+        if (more.stream().noneMatch(argument -> argument.startsWith("--initial-cluster="))) {
+            command.add("--initial-cluster=" + name + "=" + peer);
+        }
+        command.addAll(more);
+        return new DebianEtcd(folder, name, port, scheme, command);
+    }
+
+    /** Several members, not yet started. */
+    static List<DebianEtcd> cluster(Path folder, int count) {
+        List<Integer> peers = new ArrayList<>();
+        List<String> names = new ArrayList<>();
+        for (int i = 0; i < count; i++) {
+            peers.add(freePort());
+            names.add("m%d=http://127.0.0.1:%d".formatted(i, peers.get(i)));
+        }
+        List<DebianEtcd> members = new ArrayList<>();
+        for (int i = 0; i < count; i++) {
+            members.add(oneOf(
+                    folder,
+                    "m" + i,
+                    freePort(),
+                    peers.get(i),
+                    List.of("--initial-cluster=" + String.join(",", names))));
+        }
+        return members;
+    }
+
+    private static int freePort() {
+        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            return socket.getLocalPort();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    String endpoint() {
+        return scheme + "://127.0.0.1:" + port;
+    }
+
+    /** Returns when it listens. */
+    DebianEtcd start() {
+        try {
+            Files.createDirectories(folder);
+            Process started = new ProcessBuilder(command)
+                    .redirectErrorStream(true)
+                    .redirectOutput(ProcessBuilder.Redirect.appendTo(
+                            folder.resolve("log-" + port).toFile()))
+                    .start();
+            process = started;
+            long deadline = System.nanoTime() + START_PATIENCE_NANOS;
+            while (!listens()) {
+                if (!started.isAlive() || System.nanoTime() > deadline) {
+                    throw new AssertionError("etcd does not start: " + Files.readString(folder.resolve("log-" + port)));
+                }
+                LockSupport.parkNanos(20_000_000);
+            }
+            return this;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private boolean listens() {
+        try (Socket socket = new Socket()) {
+            socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), 1_000);
+            return true;
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    /** Takes all it has from it, as a restore to an older state does. */
+    void forget() {
+        try (Stream<Path> files = Files.walk(folder.resolve(name))) {
+            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+                Files.delete(file);
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** As {@code kill -9} does it. */
+    void kill() {
+        Process running = process;
+        if (running != null) {
+            running.destroyForcibly();
+            try {
+                boolean ignored = running.waitFor(10, TimeUnit.SECONDS);
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+
+    @Override
+    public void close() {
+        kill();
+    }
+}

@@ -1,0 +1,72 @@
+package io.kvorum.externaletcd;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.kvorum.model.OperatorError;
+import io.kvorum.pki.CertificateAuthority;
+import io.kvorum.pki.Identity;
+import io.kvorum.pki.LeafFiles;
+import io.kvorum.pki.LeafProfile;
+import io.kvorum.pki.Pem;
+import io.kvorum.store.Store;
+import io.kvorum.store.StoreException;
+import io.kvorum.store.testing.StoreCalls;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The cluster wants to know who asks, and this server wants to know who answers. */
+class TlsTest {
+    @TempDir
+    Path folder;
+
+    @Test
+    void anEncryptedClusterTakesServersThatShowACertificateAndNoOthers() throws IOException {
+        assumeTrue(Files.isExecutable(DebianEtcd.PROGRAM), DebianEtcd.MISSING);
+        CertificateAuthority authority =
+                CertificateAuthority.openOrCreate(folder, "ca", "etcd-test", InstantSource.system());
+        Path ca = Files.writeString(folder.resolve("authority.pem"), Pem.encode(authority.chain()));
+        LeafFiles server = new LeafFiles(folder, "server");
+        Identity ignored = server.ensure(authority, LeafProfile.peer("server", List.of("127.0.0.1")), Instant.now());
+        LeafFiles client = new LeafFiles(folder, "client");
+        ignored = client.ensure(authority, LeafProfile.client("client"), Instant.now());
+        try (DebianEtcd etcd = DebianEtcd.alone(
+                        folder.resolve("data"),
+                        "--cert-file=" + server.certificateFile(),
+                        "--key-file=" + server.keyFile(),
+                        "--trusted-ca-file=" + ca,
+                        "--client-cert-auth")
+                .start()) {
+            OutsideEtcdConfig.TlsFiles files =
+                    new OutsideEtcdConfig.TlsFiles(ca, client.certificateFile(), client.keyFile());
+            try (Store store =
+                    OutsideEtcd.open(OutsideEtcdConfig.of(etcd.endpoint(), files, "one"), InstantSource.system())) {
+                StoreCalls calls = () -> store;
+                calls.put("a", "1");
+                assertThat(calls.get("a")).contains("1");
+            }
+            OutsideEtcdConfig stranger =
+                    OutsideEtcdConfig.of(etcd.endpoint(), new OutsideEtcdConfig.TlsFiles(ca, null, null), "two");
+            assertThatThrownBy(() -> OutsideEtcd.open(stranger, InstantSource.system()))
+                    .isInstanceOf(StoreException.NoQuorum.class);
+        }
+    }
+
+    @Test
+    void aFileThatIsMissingIsNamed() {
+        Path missing = folder.resolve("none.pem");
+        OutsideEtcdConfig config = OutsideEtcdConfig.of(
+                "https://127.0.0.1:2379", new OutsideEtcdConfig.TlsFiles(missing, null, null), "one");
+
+        assertThatThrownBy(() -> OutsideEtcd.open(config, InstantSource.system()))
+                .isInstanceOf(OperatorError.class)
+                .hasMessageContaining(missing.toString());
+    }
+}

@@ -1,0 +1,46 @@
+package io.kvorum.e2e;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.nio.file.Files;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** How the distribution's commands start; it needs the built distribution with its AOT caches. */
+final class CommandStartTest {
+    /**
+     * Without a word, the JVM does without a cache that was made with other options or jars, and then every command takes twice
+     * the time.
+     */
+    @ParameterizedTest
+    @ValueSource(strings = {"etcdctl", "crictl", "k3s"})
+    void everyToolStartsFromTheCacheThatWasMadeForIt(String tool) {
+        assumeTrue(Files.exists(Distribution.FOLDER.resolve("lib/kvorum.aot")), "built without AOT caches");
+        new Shell()
+                .with("JDK_JAVA_OPTIONS", "-XX:AOTMode=on")
+                .run(Duration.ofMinutes(1), List.of(Distribution.program(tool).toString(), "--help"))
+                .expectSuccess();
+    }
+
+    /** As containers and lab hosts have it that share a {@code /tmp}: there the JVM would print a warning among the answer. */
+    @Test
+    void aJvmOfTheSameProcessIdElsewhereIsNotSpokenOf() {
+        String script = """
+            file=/tmp/hsperfdata_$(id -un)/$$
+            mkdir -p "${file%/*}"
+            exec 9>"$file"
+            flock 9
+            exec "$0" --version
+            """;
+        String said = new Shell()
+                .run(
+                        Duration.ofMinutes(1),
+                        List.of("sh", "-ec", script, Distribution.program("k3s").toString()))
+                .expectSuccess();
+        assertThat(said).startsWith("k3s version");
+    }
+}

@@ -1,0 +1,64 @@
+package io.kvorum.e2e;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** Three servers that are switched on at once, the first of them without a flag; without their node agents. */
+class ServersStartedTogetherTest {
+    private static final List<String> HOSTS = List.of("h1", "h2", "h3");
+    /** The first one starts three times until all have joined. */
+    private static final Duration LIMIT = Duration.ofMinutes(6);
+
+    @RegisterExtension
+    private final Lab lab = new Lab("atonce", "10.104.0", 3);
+
+    private final ServerCluster cluster = new ServerCluster(lab, List.of("--disable-agent", "--token=secret"));
+
+    @Test
+    void theyAreOneClusterThoughTheFirstIsKilledWhileItChangesOverToEtcd() {
+        cluster.start("h1", List.of());
+        for (String host : List.of("h2", "h3")) {
+            cluster.start(host, List.of("--server", "https://%s:6443".formatted(lab.address("h1"))));
+        }
+        awaitLog("h1", "moving the cluster to embedded etcd");
+        cluster.kill("h1", "KILL");
+        Await.until("the end of the first server", LIMIT, () -> !cluster.isRunning("h1"));
+        cluster.startAgain("h1");
+
+        for (String host : HOSTS) {
+            awaitLog(host, "the server is ready");
+        }
+        assertThat(cluster.voters("h3")).isEqualTo(3);
+        kubectl("h1", "label", "--overwrite", "namespace", "default", "shared=yes");
+        // without a leader for a moment, it answers with what it knows
+        Await.until(
+                "the label by another server",
+                LIMIT,
+                () -> kubectl("h2", "get", "namespace", "default", "-o", "jsonpath={.metadata.labels.shared}")
+                        .equals("yes"));
+        // a slow one asks when that is over
+        assertThat(lab.log("h2", "kvorum") + lab.log("h3", "kvorum"))
+                .contains("this server changes over from SQLite to embedded etcd");
+    }
+
+    private void awaitLog(String host, String words) {
+        Await.until(
+                "the words \"%s\" in the log of %s".formatted(words, host),
+                LIMIT,
+                () -> lab.log(host, "kvorum").contains(words),
+                () -> cluster.log(host));
+    }
+
+    private String kubectl(String host, String... arguments) {
+        String[] command = new String[arguments.length + 2];
+        command[0] = "--kubeconfig";
+        command[1] = "/etc/rancher/k3s/k3s.yaml";
+        System.arraycopy(arguments, 0, command, 2, arguments.length);
+        return Await.leader(LIMIT, () -> cluster.command(host, "kubectl", command), () -> cluster.log(host))
+                .expectSuccess();
+    }
+}
