@@ -13,17 +13,17 @@ import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** Calls that have no business in some rooms: clocks and chance in replicated code, standard output outside the cli. */
+/** Bans calls from some modules: clocks and randomness in replicated code, standard output outside the CLI. */
 class BannedCallsTest {
     /** Written by the protobuf compiler. */
     private static final List<String> GENERATED =
             List.of("io.kvorum.cri.events", "io.kvorum.cri.runtime", "io.kvorum.jraft.wire.proto");
 
-    private static JavaClasses house;
+    private static JavaClasses product;
 
     @BeforeAll
     static void read() {
-        house = DirectionsTest.House.read();
+        product = DirectionsTest.Product.read();
     }
 
     @Test
@@ -35,20 +35,20 @@ class BannedCallsTest {
                 .dependOnClassesThat()
                 .haveNameMatching(
                         "java\\.(time|nio\\.file|io\\.File|util\\.Random|lang\\.Thread|util\\.concurrent\\.(Exec|Thread)).*")
-                .check(house);
+                .check(product);
     }
 
     @Test
-    void nobodyTakesChanceFromTheThread() {
+    void noClassUsesThreadLocalRandom() {
         noClasses()
                 .should()
                 .dependOnClassesThat()
                 .areAssignableTo(ThreadLocalRandom.class)
-                .check(house);
+                .check(product);
     }
 
     @Test
-    void storeAndServeAskAnInjectedClock() {
+    void storeAndApiUseAnInjectedClock() {
         noClasses()
                 .that()
                 .resideInAnyPackage(
@@ -61,11 +61,11 @@ class BannedCallsTest {
                 .callMethod(Instant.class, "now")
                 .orShould()
                 .callMethod(System.class, "currentTimeMillis")
-                .check(house);
+                .check(product);
     }
 
     @Test
-    void onlyTheCommandLinesEndTheProcessOrWriteToStandardOutput() {
+    void onlyCommandLineToolsExitOrWriteToStandardOutput() {
         noClasses()
                 .that()
                 .resideOutsideOfPackages("io.kvorum.cli..", "io.kvorum.etcdctl..", "io.kvorum.crictl..")
@@ -73,22 +73,22 @@ class BannedCallsTest {
                 .callMethod(System.class, "exit", int.class)
                 .orShould()
                 .accessField(System.class, "out")
-                .check(house);
+                .check(product);
     }
 
-    /** The library's own learns what the client's knows already, and loads the classes of all kinds. */
+    /** The library's static serializer would duplicate the client's type caches and load the classes of all kinds. */
     @Test
     void objectsAreReadAndWrittenByTheClientsSerializer() {
         noClasses()
                 .should()
                 .dependOnClassesThat()
                 .haveFullyQualifiedName("io.fabric8.kubernetes.client.utils.Serialization")
-                .check(house);
+                .check(product);
     }
 
     @Test
-    void everyPackageSaysThatNullIsMarked() {
-        List<String> unmarked = house.stream()
+    void everyPackageIsNullMarked() {
+        List<String> unmarked = product.stream()
                 .map(JavaClass::getPackage)
                 .distinct()
                 .filter(each -> !each.isAnnotatedWith(NullMarked.class))

@@ -25,60 +25,60 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** Which room may know which: the drawing of docs/ARCHITECTURE.md, enforced. */
+/** Enforces the dependency directions between modules and layers that docs/ARCHITECTURE.md shows. */
 class DirectionsTest {
-    private static final String HOUSE = "io.kvorum.";
+    private static final String ROOT_PACKAGE = "io.kvorum.";
 
-    /** Every room and the rooms it may use. A room that is not in this list breaks the test. */
+    /** Each module and the modules that it may use. A module that is not listed fails the test. */
     private static final Map<String, Set<String>> MAY_USE = directions();
 
-    /** The folders of the repository, from the ground up. */
-    private static final List<String> FLOORS =
+    /** The top-level directories, from the lowest layer up. */
+    private static final List<String> LAYERS =
             List.of("base", "store", "api", "client", "control", "node", "addons", "cluster", "app", "testkit");
 
     private static final Pattern MODULE = Pattern.compile("<module>(\\w+)(?:/([\\w-]+))?</module>");
 
-    private static JavaClasses house;
+    private static JavaClasses product;
 
     private static Map<String, Set<String>> directions() {
-        Map<String, Set<String>> rooms = new TreeMap<>();
-        rooms.put("model", Set.of());
-        rooms.put("files", Set.of());
-        rooms.put("apimachinery", Set.of("model"));
-        rooms.put("pki", Set.of("model", "files"));
-        rooms.put("http", Set.of("model"));
-        rooms.put("tunnel", Set.of("http"));
-        rooms.put("spdy", Set.of());
-        rooms.put("mvcc", Set.of("model"));
-        rooms.put("raft", Set.of("model"));
-        rooms.put("backend", Set.of("model", "files"));
-        rooms.put("jraft", Set.of("model", "files", "raft"));
-        rooms.put("store", Set.of("model", "mvcc"));
-        rooms.put("engine", Set.of("model", "files", "mvcc", "store", "raft", "backend"));
-        rooms.put("snapshot", Set.of("model", "files", "store", "engine", "mvcc", "raft"));
-        rooms.put("sql", Set.of("model", "pki", "mvcc", "store"));
-        rooms.put("externaletcd", Set.of("model", "pki", "mvcc", "store"));
-        rooms.put("cel", Set.of("model", "apimachinery"));
-        rooms.put("kinds", Set.of("model", "apimachinery", "cel"));
-        rooms.put("registry", Set.of("model", "apimachinery", "kinds", "mvcc", "store"));
-        rooms.put("apiserver", Set.of("model", "apimachinery", "pki", "http", "spdy", "cel", "kinds", "registry"));
-        rooms.put("supervisor", Set.of("model", "files", "pki", "http", "tunnel"));
-        rooms.put("etcdserver", Set.of("model", "mvcc", "raft", "store", "engine", "snapshot", "http"));
-        rooms.put("client", Set.of("model", "http"));
-        rooms.put("controllers", Set.of("model", "client"));
-        rooms.put("scheduler", Set.of("model", "client"));
-        rooms.put("cri", Set.of("model"));
-        rooms.put("network", Set.of("model", "files", "client"));
-        rooms.put("kubelet", Set.of("model", "files", "client", "http", "cri", "network"));
-        rooms.put("serverconnection", Set.of("files", "http", "tunnel"));
-        rooms.put("localpath", Set.of("model", "client"));
-        rooms.put("servicelb", Set.of("model", "client"));
-        rooms.put("helmcontroller", Set.of("model", "client"));
-        rooms.put("ingress", Set.of("client"));
-        rooms.put("metrics", Set.of("http", "client"));
-        rooms.put("etcdctl", Set.of("model", "files", "pki", "snapshot"));
-        rooms.put("crictl", Set.of("model", "files", "spdy", "cri", "etcdctl"));
-        rooms.put(
+        Map<String, Set<String>> modules = new TreeMap<>();
+        modules.put("model", Set.of());
+        modules.put("files", Set.of());
+        modules.put("apimachinery", Set.of("model"));
+        modules.put("pki", Set.of("model", "files"));
+        modules.put("http", Set.of("model"));
+        modules.put("tunnel", Set.of("http"));
+        modules.put("spdy", Set.of());
+        modules.put("mvcc", Set.of("model"));
+        modules.put("raft", Set.of("model"));
+        modules.put("backend", Set.of("model", "files"));
+        modules.put("jraft", Set.of("model", "files", "raft"));
+        modules.put("store", Set.of("model", "mvcc"));
+        modules.put("engine", Set.of("model", "files", "mvcc", "store", "raft", "backend"));
+        modules.put("snapshot", Set.of("model", "files", "store", "engine", "mvcc", "raft"));
+        modules.put("sql", Set.of("model", "pki", "mvcc", "store"));
+        modules.put("externaletcd", Set.of("model", "pki", "mvcc", "store"));
+        modules.put("cel", Set.of("model", "apimachinery"));
+        modules.put("kinds", Set.of("model", "apimachinery", "cel"));
+        modules.put("registry", Set.of("model", "apimachinery", "kinds", "mvcc", "store"));
+        modules.put("apiserver", Set.of("model", "apimachinery", "pki", "http", "spdy", "cel", "kinds", "registry"));
+        modules.put("supervisor", Set.of("model", "files", "pki", "http", "tunnel"));
+        modules.put("etcdserver", Set.of("model", "mvcc", "raft", "store", "engine", "snapshot", "http"));
+        modules.put("client", Set.of("model", "http"));
+        modules.put("controllers", Set.of("model", "client"));
+        modules.put("scheduler", Set.of("model", "client"));
+        modules.put("cri", Set.of("model"));
+        modules.put("network", Set.of("model", "files", "client"));
+        modules.put("kubelet", Set.of("model", "files", "client", "http", "cri", "network"));
+        modules.put("serverconnection", Set.of("files", "http", "tunnel"));
+        modules.put("localpath", Set.of("model", "client"));
+        modules.put("servicelb", Set.of("model", "client"));
+        modules.put("helmcontroller", Set.of("model", "client"));
+        modules.put("ingress", Set.of("client"));
+        modules.put("metrics", Set.of("http", "client"));
+        modules.put("etcdctl", Set.of("model", "files", "pki", "snapshot"));
+        modules.put("crictl", Set.of("model", "files", "http", "spdy", "cri", "etcdctl"));
+        modules.put(
                 "membership",
                 Set.of(
                         "model",
@@ -91,7 +91,7 @@ class DirectionsTest {
                         "supervisor",
                         "client",
                         "serverconnection"));
-        rooms.put(
+        modules.put(
                 "secretsencryption",
                 Set.of(
                         "model",
@@ -105,7 +105,7 @@ class DirectionsTest {
                         "registry",
                         "supervisor",
                         "membership"));
-        rooms.put(
+        modules.put(
                 "certificates",
                 Set.of(
                         "model",
@@ -118,7 +118,7 @@ class DirectionsTest {
                         "client",
                         "membership",
                         "secretsencryption"));
-        rooms.put(
+        modules.put(
                 "snapshots",
                 Set.of(
                         "model",
@@ -132,8 +132,8 @@ class DirectionsTest {
                         "snapshot",
                         "supervisor",
                         "secretsencryption"));
-        rooms.put("manifests", Set.of("model", "apimachinery", "client", "supervisor"));
-        rooms.put(
+        modules.put("manifests", Set.of("model", "apimachinery", "client", "supervisor"));
+        modules.put(
                 "controlplane",
                 Set.of(
                         "model",
@@ -154,10 +154,10 @@ class DirectionsTest {
                         "controllers",
                         "scheduler",
                         "membership"));
-        Set<String> everything = new TreeSet<>(rooms.keySet());
+        Set<String> everything = new TreeSet<>(modules.keySet());
         everything.removeAll(Set.of("etcdctl", "crictl"));
-        rooms.put("server", everything);
-        rooms.put(
+        modules.put("server", everything);
+        modules.put(
                 "cli",
                 Set.of(
                         "model",
@@ -169,62 +169,62 @@ class DirectionsTest {
                         "etcdctl",
                         "crictl",
                         "server"));
-        rooms.put("testkit", Set.of("model", "controlplane"));
-        return rooms;
+        modules.put("testkit", Set.of("model", "controlplane"));
+        return modules;
     }
 
     @BeforeAll
     static void read() {
-        house = House.read();
+        product = Product.read();
     }
 
     @Test
-    void aRoomUsesOnlyTheRoomsBelowIt() {
-        List<String> breaches = new ArrayList<>();
-        for (JavaClass user : house) {
-            String room = roomOf(user.getPackageName());
-            Set<String> allowed = MAY_USE.get(room);
-            assertThat(allowed).as("room %s of %s", room, user.getName()).isNotNull();
+    void aModuleUsesOnlyItsAllowedDependencies() {
+        List<String> violations = new ArrayList<>();
+        for (JavaClass user : product) {
+            String module = moduleOf(user.getPackageName());
+            Set<String> allowed = MAY_USE.get(module);
+            assertThat(allowed).as("module %s of %s", module, user.getName()).isNotNull();
             user.getDirectDependenciesFromSelf().stream()
                     .map(dependency -> dependency.getTargetClass().getPackageName())
-                    .filter(target -> target.startsWith(HOUSE))
-                    .map(DirectionsTest::roomOf)
-                    .filter(target -> !target.equals(room) && !allowed.contains(target))
+                    .filter(target -> target.startsWith(ROOT_PACKAGE))
+                    .map(DirectionsTest::moduleOf)
+                    .filter(target -> !target.equals(module) && !allowed.contains(target))
                     .distinct()
-                    .forEach(target -> breaches.add(user.getName() + " uses " + target));
+                    .forEach(target -> violations.add(user.getName() + " uses " + target));
         }
-        assertThat(breaches).isEmpty();
+        assertThat(violations).isEmpty();
     }
 
     @Test
-    void everyRoomStandsOnItsFloor() throws IOException {
-        Map<String, String> floors = new TreeMap<>();
-        Matcher module = MODULE.matcher(Files.readString(Path.of("../../pom.xml")));
-        while (module.find()) {
-            // the interface of a floor has the floor's name
-            String room = module.group(2) == null || module.group(2).equals("api") ? module.group(1) : module.group(2);
-            floors.put(room.replace("-", ""), module.group(1));
+    void aModuleUsesOnlyLowerLayers() throws IOException {
+        Map<String, String> layers = new TreeMap<>();
+        Matcher found = MODULE.matcher(Files.readString(Path.of("../../pom.xml")));
+        while (found.find()) {
+            // A layer's interface module has the layer's name.
+            String module = found.group(2) == null || found.group(2).equals("api") ? found.group(1) : found.group(2);
+            layers.put(module.replace("-", ""), found.group(1));
         }
-        List<String> breaches = new ArrayList<>();
-        MAY_USE.forEach((room, used) -> {
-            String floor = String.valueOf(floors.get(room));
-            assertThat(FLOORS).as("floor of room %s", room).contains(floor);
+        List<String> violations = new ArrayList<>();
+        MAY_USE.forEach((module, used) -> {
+            String layer = String.valueOf(layers.get(module));
+            assertThat(LAYERS).as("layer of module %s", module).contains(layer);
             for (String other : used) {
-                String below = String.valueOf(floors.get(other));
-                boolean isBeside = Set.of("control", "node", "addons").contains(floor)
+                String below = String.valueOf(layers.get(other));
+                boolean isBeside = Set.of("control", "node", "addons").contains(layer)
                         && Set.of("store", "api").contains(below);
-                if (FLOORS.indexOf(below) > FLOORS.indexOf(floor) || isBeside) {
-                    breaches.add("%s/%s may use %s/%s".formatted(floor, room, below, other));
+                if (LAYERS.indexOf(below) > LAYERS.indexOf(layer) || isBeside) {
+                    violations.add("%s/%s may use %s/%s".formatted(layer, module, below, other));
                 }
             }
         });
-        assertThat(breaches).isEmpty();
+        assertThat(violations).isEmpty();
     }
 
     @Test
-    void everyRoomIsThere() {
-        Set<String> found = house.stream()
-                .map(each -> roomOf(each.getPackageName()))
+    void everyModuleIsListed() {
+        Set<String> found = product.stream()
+                .map(each -> moduleOf(each.getPackageName()))
                 .collect(Collectors.toCollection(TreeSet::new));
 
         assertThat(MAY_USE.keySet()).containsAll(found);
@@ -237,33 +237,33 @@ class DirectionsTest {
                 .should()
                 .dependOnClassesThat()
                 .resideInAPackage("io.kvorum.store.testing..")
-                .check(house);
+                .check(product);
     }
 
     @Test
-    void onlyTheLogsRoomKnowsTheConsensusLibrary() {
+    void onlyJraftUsesTheConsensusLibrary() {
         noClasses()
                 .that()
                 .resideOutsideOfPackages("io.kvorum.jraft..")
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage("com.alipay..")
-                .check(house);
+                .check(product);
     }
 
     @Test
-    void onlyTheRoomOfExpressionsKnowsTheirLibrary() {
+    void onlyCelUsesTheCelLibrary() {
         noClasses()
                 .that()
                 .resideOutsideOfPackages("io.kvorum.cel..")
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage("dev.cel..")
-                .check(house);
+                .check(product);
     }
 
     @Test
-    void onlyTheRoomsOfWireProtocolsKnowNetty() {
+    void onlyWireProtocolModulesUseNetty() {
         noClasses()
                 .that()
                 .resideOutsideOfPackages(
@@ -276,27 +276,27 @@ class DirectionsTest {
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage("io.netty..")
-                .check(house);
+                .check(product);
     }
 
     /** The manager starts them all. */
     @Test
-    void controllersDoNotKnowEachOther() {
+    void controllersDoNotDependOnEachOther() {
         slices().assignedFrom(new EachPackage("io.kvorum.controllers.", Set.of("io.kvorum.controllers.manager")))
                 .should()
                 .notDependOnEachOther()
-                .check(house);
+                .check(product);
     }
 
     @Test
     void packagesHaveNoCycles() {
-        slices().assignedFrom(new EachPackage(HOUSE, Set.of()))
+        slices().assignedFrom(new EachPackage(ROOT_PACKAGE, Set.of()))
                 .should()
                 .beFreeOfCycles()
-                .check(house);
+                .check(product);
     }
 
-    /** Each package whose name begins so is a slice, but for some. */
+    /** Makes a slice of each package with the prefix, except the listed ones. */
     private record EachPackage(String prefix, Set<String> others) implements SliceAssignment {
         @Override
         public SliceIdentifier getIdentifierOf(JavaClass each) {
@@ -312,19 +312,19 @@ class DirectionsTest {
         }
     }
 
-    private static String roomOf(String packageName) {
-        String below = packageName.substring(HOUSE.length());
+    private static String moduleOf(String packageName) {
+        String below = packageName.substring(ROOT_PACKAGE.length());
         int dot = below.indexOf('.');
         return dot < 0 ? below : below.substring(0, dot);
     }
 
-    /** The compiled house without its tests. */
-    static final class House {
+    /** The compiled product classes, without tests. */
+    static final class Product {
         private static final JavaClasses CLASSES = new ClassFileImporter()
                 .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
                 .importPackages("io.kvorum");
 
-        private House() {}
+        private Product() {}
 
         static JavaClasses read() {
             return CLASSES;

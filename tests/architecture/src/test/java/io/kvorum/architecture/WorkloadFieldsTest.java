@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
  * A field that no component reads must be listed in {@code unread-fields.txt}. Run with {@code -Dupdate=true} to write the table.
  */
 class WorkloadFieldsTest {
-    private static final Path PAGE = Path.of("../../docs/operating/workload-fields.md");
+    private static final Path PAGE = Path.of("../../docs/reference/workload-fields.md");
     private static final List<String> ROOTS = List.of(
             "core.v1.PodSpec",
             "core.v1.ReplicationControllerSpec",
@@ -122,7 +122,7 @@ class WorkloadFieldsTest {
     /** By "type.method" in lower case. */
     private static Map<String, SortedSet<String>> readers() {
         Map<String, SortedSet<String>> readers = new HashMap<>();
-        for (JavaClass user : DirectionsTest.House.read()) {
+        for (JavaClass user : DirectionsTest.Product.read()) {
             String component = COMPONENTS.get(user.getPackageName().split("\\.")[2]);
             if (component != null) {
                 user.getAccessesFromSelf().stream()

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** One server and two agents: pods of three machines as one cluster, and what happens when one of them goes. */
+/** Tests one server and two agents as a cluster, and the loss of a node. */
 @Order(4)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class AgentsTest {
@@ -52,7 +52,7 @@ class AgentsTest {
         server.kubectl("wait", "--for=condition=Ready", "pod/asker", "--timeout=60s");
     }
 
-    /** One web pod per node behind a Service, and one pod of the second node that asks. */
+    /** One web pod per node behind a Service, and a client pod on the second node. */
     private static final String OBJECTS = """
             apiVersion: apps/v1
             kind: DaemonSet
@@ -173,10 +173,10 @@ class AgentsTest {
                 .contains("Welcome to nginx!");
     }
 
-    /** As behind a firewall, or a router that translates addresses. */
+    /** Simulates a firewall or NAT. */
     @Test
     @Order(5)
-    void kubectlReachesPodsOfAnAgentWhoseKubeletNobodyCanConnectTo() {
+    void kubectlReachesPodsOfAnAgentWhoseKubeletPortIsBlocked() {
         String pod = webPodOf("h3");
         String closed = "add table inet closed; add chain inet closed in { type filter hook input priority 0; };"
                 + " add rule inet closed in iifname \"eth0\" tcp dport 10250 drop";
@@ -210,7 +210,7 @@ class AgentsTest {
 
     @Test
     @Order(6)
-    void theKubeletsDoorIsForTheClusterAlone() {
+    void theKubeletPortRequiresClusterCredentials() {
         String door = "https://" + lab.address("h3") + ":10250/pods";
 
         assertThat(status("curl", "-sk", "-o", "/dev/null", "-w", "%{http_code}", door))
@@ -305,7 +305,7 @@ class AgentsTest {
 
     @Test
     @Order(10)
-    void thePodsOfANodeThatDiesRunElsewhereAndTheNodeMayComeBack() {
+    void podsOfAFailedNodeAreRescheduledAndTheNodeCanReturn() {
         server.apply(MOVER);
         server.kubectl("rollout", "status", "deployment/mover", "--timeout=60s");
         assertThat(nodesOf("mover")).containsExactly("h3");
@@ -318,7 +318,7 @@ class AgentsTest {
                 SOON,
                 () -> nodesOf("mover").stream().anyMatch(node -> !node.equals("h3")));
         server.kubectl("rollout", "status", "deployment/mover", "--timeout=60s");
-        // Nodes hear a moment later than the scheduler whose pods are out of reach.
+        // Nodes learn of unreachable pods shortly after the scheduler does.
         Await.until(
                 "only living pods to be asked",
                 SOON,
@@ -400,7 +400,7 @@ class AgentsTest {
                 .split(" "));
     }
 
-    /** Which containers run: the same ids mean that nothing was started anew. */
+    /** IDs of the running containers; the same IDs mean that none was restarted. */
     private static String containers() {
         return server.kubectl(
                 "get",

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The API as kubectl and helm use it beyond the everyday. */
+/** Tests less common uses of the API by kubectl and Helm. */
 class ApiBreadthTest {
     private static final Duration SOON = Duration.ofSeconds(60);
     private static final Duration HELM_LIMIT = Duration.ofMinutes(3);
@@ -34,7 +34,7 @@ class ApiBreadthTest {
     }
 
     @Test
-    void anApplyTakesAwayWhatTheManifestNoLongerSays() {
+    void applyRemovesFieldsThatLeftTheManifest() {
         server.apply(map("edited", "{one: '1', two: '2'}"));
         server.kubectl("patch", "configmap", "edited", "-p", "{\"data\":{\"theirs\":\"3\"}}");
 
@@ -44,7 +44,7 @@ class ApiBreadthTest {
     }
 
     @Test
-    void aServerSideApplyRefusesWhatAnotherOwnsUntilForced() {
+    void serverSideApplyReportsConflictsUnlessForced() {
         serverSide(map("owned", "{one: '1'}")).expectSuccess();
         server.kubectl("patch", "configmap", "owned", "--field-manager=other", "-p", "{\"data\":{\"one\":\"9\"}}");
 
@@ -64,7 +64,7 @@ class ApiBreadthTest {
     }
 
     @Test
-    void aTokenMayDoWhatItsRolesSayAndDiesWithItsPod() {
+    void aTokenHasTheRightsOfItsRolesAndExpiresWithItsPod() {
         server.kubectl("create", "serviceaccount", "bot");
         server.kubectl("create", "role", "bot", "--verb=get,list", "--resource=pods");
         server.kubectl("create", "rolebinding", "bot", "--role=bot", "--serviceaccount=default:bot");
@@ -105,7 +105,7 @@ class ApiBreadthTest {
     }
 
     @Test
-    void aNodeTellsItsSettingsAndWhatItUses() {
+    void aNodeReportsItsConfigurationAndUsage() {
         assertThat(ofNode("configz"))
                 .contains("\"kind\":\"KubeletConfiguration\"", "\"maxPods\":110", "\"memory.available\":\"104857600\"");
         assertThat(ofNode("stats/summary"))
@@ -229,7 +229,7 @@ class ApiBreadthTest {
         return server.kubectl("get", "service", "shop", "-o", "jsonpath={.spec.type} {.spec.ports[0].nodePort}");
     }
 
-    /** Those that ./dev helm has built, otherwise the one that comes with kubectl's package. */
+    /** The Helm binaries that ./dev helm built, or else the one from kubectl's package. */
     static Stream<String> helms() throws IOException {
         String built = System.getenv("KVORUM_HELMS");
         if (built != null) {

@@ -118,7 +118,7 @@ class ApplicationFailOverFigures {
         }
     }
 
-    /** The results are there after each event: all of them take long. */
+    /** Writes the results after each event, because a whole run takes long. */
     private static void tell(String event, FreshReads service, FreshReads ingress) throws IOException {
         long begun = System.nanoTime();
         Await.until("a while", SOON, () -> System.nanoTime() - begun > STRETCH.toNanos());

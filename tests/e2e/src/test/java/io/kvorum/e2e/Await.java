@@ -11,8 +11,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Waits for a condition, never for a time. It sleeps twice as long as the look took: several suites share a machine, and who
- * waits by starting commands must not keep it from what is waited for.
+ * Polls for a condition. Sleeps twice as long as each check took, so that checks which start processes leave CPU time for the suites
+ * that share the host.
  */
 final class Await {
     private static final Pattern LEADERLESS = Pattern.compile("deadline exceeded|no leader|no quorum|leader changed");
@@ -40,7 +40,7 @@ final class Await {
         }
     }
 
-    /** Runs a command again while it fails for want of a leader or of time, as a person would on a busy machine. */
+    /** Retries a command while it fails with "no leader" or a timeout, as happens on a busy host. */
     static Shell.Outcome leader(Duration limit, Supplier<Shell.Outcome> command, Supplier<String> evidence) {
         AtomicReference<Shell.@Nullable Outcome> last = new AtomicReference<>();
         until(

@@ -14,14 +14,14 @@ import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** What was measured beside what was promised, as a table for people and as JSON for programs. One thread. */
+/** Measurements and their targets, as a Markdown table and as JSON. Not thread-safe. */
 final class BarTable {
     private static final long SECOND = 1000;
 
     /**
-     * Something measured several times.
+     * The samples of one measurement.
      *
-     * @param bar no median may be above it; null when nothing was promised
+     * @param bar the target for the median; null if there is none
      */
     private record Line(String what, @Nullable Duration bar, List<Long> millis) {
         long median() {
@@ -76,7 +76,7 @@ final class BarTable {
         line(what, bar, found);
     }
 
-    /** What nothing was promised of. */
+    /** Adds a measurement without a target. */
     void add(String what, Duration found) {
         line(what, null, found);
     }
@@ -88,13 +88,13 @@ final class BarTable {
         System.out.printf("%s: %d ms%n", what, found.toMillis());
     }
 
-    /** A read of a server without a quorum; all of them must be answered. */
+    /** Records a read from a server without quorum. All such reads must succeed. */
     void addLoneRead(boolean isAnswered) {
         asked++;
         answered += isAnswered ? 1 : 0;
     }
 
-    /** Whether an answer said that it may be old, of a server that knew. */
+    /** Records whether a server that had detected the loss of quorum sent a Warning. */
     void addWarning(boolean isWarned) {
         due++;
         warned += isWarned ? 1 : 0;

@@ -93,7 +93,7 @@ final class BucketHost {
         return lab.path(host, HOME + "/bucket.crt");
     }
 
-    /** Makes another host find the bucket here, and believe it as it believes Amazon. */
+    /** Makes another host resolve the bucket's names to this server and trust its certificate. */
     void introduceTo(String other) throws IOException {
         Files.copy(certificate(), lab.path(other, "/usr/local/share/ca-certificates/bucket.crt"));
         String names = "%s.s3.amazonaws.com %s.s3.%s.amazonaws.com".formatted(bucket, bucket, region);
@@ -107,7 +107,7 @@ final class BucketHost {
                 .expectSuccess();
     }
 
-    /** What is in a folder of the bucket. */
+    /** Lists the objects below a prefix. */
     List<String> names(String folder) {
         return lab.exec(host, LIMIT, "sh", "-c", "ls -1 %s/data/%s/%s 2>/dev/null".formatted(HOME, bucket, folder))
                 .out()

@@ -12,13 +12,13 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What the scripts of the root folder and of {@code dist} do with Maven, images and programs, which are the test's. */
+/** Tests the scripts of the repository root and of {@code dist}, with fakes for Maven, images and programs. */
 final class BuildScriptsTest {
     private static final Duration LIMIT = Duration.ofMinutes(1);
 
     private static final String PREPARED = "need_build_host() { :; }; need_java() { :; }; need_packages() { :; }";
 
-    /** A tree of its own: the scripts work in the one that they are in. */
+    /** A separate source tree, because the scripts work in the tree that contains them. */
     @TempDir
     private Path root;
 
@@ -39,14 +39,14 @@ final class BuildScriptsTest {
     }
 
     @Test
-    void nothingGoesOnAfterACheckWhoseBuildFailedSoon() throws IOException {
+    void checkLeavesNoProcessAfterAnEarlyBuildFailure() throws IOException {
         copy("check");
         program("tests/lab/prepare", PREPARED);
         program("programs/mvn", ": >failed; exit 1");
         program("dist/images/build", "until [ -e failed ]; do sleep 0.05; done; sleep 1");
         program("tests/lab/rootfs", ": >fetched");
 
-        // to a file: whoever went on would keep a pipe open, and the test waiting for it
+        // Redirect to a file: a leftover process would keep a pipe open and block the test.
         run("./check >said 2>&1").expectFailure();
 
         assertThat(root.resolve("fetched")).exists();
@@ -54,7 +54,7 @@ final class BuildScriptsTest {
     }
 
     @Test
-    void whatFailedBesideOthersIsRepeatedAloneWithoutAnotherBuild() throws IOException {
+    void failedClassesAreRetriedAloneWithoutAnotherBuild() throws IOException {
         copy("check");
         program("tests/lab/prepare", PREPARED);
         program("dist/images/build", "");
@@ -141,7 +141,7 @@ final class BuildScriptsTest {
     }
 
     @Test
-    void quickstartBuildsAgainWhicheverRoomHasChanged() throws IOException {
+    void quickstartRebuildsWhenAnyModuleChanges() throws IOException {
         List<String> folders;
         try (Stream<String> lines = Files.lines(Lab.repository().resolve("pom.xml"))) {
             folders = lines.filter(line -> line.contains("<module>"))
@@ -172,7 +172,7 @@ final class BuildScriptsTest {
     }
 
     @Test
-    void quickstartDownEndsTheQuickstartThatIsStillBuilding() throws IOException {
+    void quickstartDownStopsAQuickstartThatIsStillBuilding() throws IOException {
         copy("quickstart");
         copy("dev");
         program("tests/lab/prepare", PREPARED);

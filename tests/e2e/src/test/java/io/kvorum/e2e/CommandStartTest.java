@@ -10,15 +10,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** How the distribution's commands start; it needs the built distribution with its AOT caches. */
+/** Tests the startup of the distribution's commands. Needs the built distribution with its AOT caches. */
 final class CommandStartTest {
-    /**
-     * Without a word, the JVM does without a cache that was made with other options or jars, and then every command takes twice
-     * the time.
-     */
+    /** The JVM silently ignores a cache that was created with other options or jars, which doubles each command's time. */
     @ParameterizedTest
     @ValueSource(strings = {"etcdctl", "crictl", "k3s"})
-    void everyToolStartsFromTheCacheThatWasMadeForIt(String tool) {
+    void everyToolUsesItsAotCache(String tool) {
         assumeTrue(Files.exists(Distribution.FOLDER.resolve("lib/kvorum.aot")), "built without AOT caches");
         new Shell()
                 .with("JDK_JAVA_OPTIONS", "-XX:AOTMode=on")
@@ -26,7 +23,7 @@ final class CommandStartTest {
                 .expectSuccess();
     }
 
-    /** As containers and lab hosts have it that share a {@code /tmp}: there the JVM would print a warning among the answer. */
+    /** Containers and lab hosts can share {@code /tmp}, where the JVM would print a warning into the command's output. */
     @Test
     void aJvmOfTheSameProcessIdElsewhereIsNotSpokenOf() {
         String script = """

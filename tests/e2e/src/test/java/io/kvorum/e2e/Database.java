@@ -15,13 +15,13 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Debian's PostgreSQL as a StatefulSet of one pod on the default class, and a client that knows each row whose insertion was
- * acknowledged. One thread.
+ * Debian's PostgreSQL as a one-pod StatefulSet on the default StorageClass, and a client that tracks each acknowledged row. Not
+ * thread-safe.
  */
 final class Database implements AutoCloseable {
     private static final Duration START_LIMIT = Duration.ofMinutes(2);
     private static final Duration IMAGE_LIMIT = Duration.ofMinutes(10);
-    /** One row after the other, each in a transaction of its own, until the connection or the pod ends. */
+    /** Inserts rows, one per transaction, until the connection or the pod fails. */
     private static final String INSERT =
             "while sleep 0.05; do echo 'insert into rows default values returning id;'; done | psql -qAt";
 
@@ -33,7 +33,7 @@ final class Database implements AutoCloseable {
         this.cluster = cluster;
     }
 
-    /** Puts the image where the node of a host looks for it when it starts. */
+    /** Copies the image into a host's auto-import directory. */
     static void copyImage(Lab lab, String host) {
         String archive = new Shell()
                 .run(
@@ -105,7 +105,7 @@ final class Database implements AutoCloseable {
         Await.until("rows", START_LIMIT, () -> idsIn(rows).size() > 20);
     }
 
-    /** Waits until the database answers again: every row is there that it ever acknowledged. */
+    /** Waits for the database to respond, and checks that it has every acknowledged row. */
     void judge(String by) {
         stopWriting();
         awaitReady(by);

@@ -10,9 +10,9 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Servers whose data is not in an embedded etcd, without their node agents. */
+/** Tests servers that use another datastore than embedded etcd, without kubelets. */
 class DatastoresTest {
-    /** Another server may have to change over to embedded etcd first. */
+    /** Another server may first have to migrate to embedded etcd. */
     private static final Duration START_LIMIT = Duration.ofMinutes(5);
 
     private static final Duration COMMAND = Duration.ofSeconds(60);
@@ -61,10 +61,10 @@ class DatastoresTest {
         String revision = revision("h1", "kept");
         end("h1", "KILL");
 
-        serve("h1"); // it goes on with the file that is there
+        serve("h1"); // The server continues with the existing file.
         assertThat(revision("h1", "kept")).isEqualTo(revision);
         assertThat(lab.path("h1", "/var/lib/rancher/k3s/server/db/etcd")).doesNotExist();
-        // the first call starts etcd's API, which may take a busy machine longer than the command waits
+        // The first call starts the etcd API, which on a busy host can exceed the command's timeout.
         Await.until(
                 "the key by etcdctl",
                 START_LIMIT,
@@ -89,7 +89,7 @@ class DatastoresTest {
     }
 
     @Test
-    void serversThatShareAnEtcdAreOneClusterAndAnswerReadsWhileItIsAway() {
+    void serversOnOneExternalEtcdFormAClusterAndServeReadsWhileItIsDown() {
         assumeTrue(Files.isExecutable(ETCD), "etcd of Debian is not installed (apt-get install etcd-server)");
         String endpoint = "--datastore-endpoint=http://%s:2379".formatted(lab.address("h1"));
         spawn("h1", endpoint);

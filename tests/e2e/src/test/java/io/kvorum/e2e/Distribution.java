@@ -8,7 +8,7 @@ import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What {@code ./dev build} has built. Lab hosts see it at the same path. Stateless. */
+/** The distribution that {@code ./dev build} built. Lab hosts see it at the same path. Stateless. */
 final class Distribution {
     static final Path FOLDER = Lab.repository().resolve("dist/target/kvorum");
 
@@ -18,12 +18,12 @@ final class Distribution {
         return Files.exists(FOLDER.resolve("images/on-demand/traefik.tar"));
     }
 
-    /** One of its programs, such as kvorum or etcdctl. */
+    /** A binary of the distribution, such as kvorum or etcdctl. */
     static Path program(String name) {
         return FOLDER.resolve("bin").resolve(name);
     }
 
-    /** The command by which a lab host runs one of its programs. */
+    /** The command line that runs a binary of the distribution on a lab host. */
     static List<String> command(String program, String... arguments) {
         if (!Files.isExecutable(program(program))) {
             throw new IllegalStateException("there is no " + program(program) + "; run ./dev build");
@@ -36,7 +36,7 @@ final class Distribution {
         return command;
     }
 
-    /** Puts the packed images, which a host without a registry needs, where its node looks for them. */
+    /** Copies the bundled images, which a host without a registry needs, into its auto-import directory. */
     static void provideImages(Lab lab, String host) {
         Path images = lab.path(host, "/var/lib/rancher/k3s/agent/images");
         try {

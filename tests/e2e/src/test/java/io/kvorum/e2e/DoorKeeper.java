@@ -3,8 +3,8 @@ package io.kvorum.e2e;
 import java.time.Duration;
 
 /**
- * An operator for Doors, written as the pages of a client library say. It notes in a Door's status who keeps it, and holds on to it by
- * a finalizer until it has been told of its end. Of several copies the one that leads works.
+ * An operator for the sample custom resource Door, written as a client library's documentation shows. Records its identity in the status
+ * and holds a finalizer until it has handled the deletion. Uses leader election.
  */
 interface DoorKeeper extends AutoCloseable {
     String GROUP = "example.com";

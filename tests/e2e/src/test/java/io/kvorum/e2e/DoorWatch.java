@@ -10,10 +10,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import javax.net.ssl.SSLContext;
 
-/**
- * Knocks at a server's door all the time, each time by a new connection: whoever is let in must be able to read. A thread of
- * its own.
- */
+/** Opens new connections to a server continuously and checks that every accepted connection can read. Runs on its own thread. */
 final class DoorWatch implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofSeconds(5);
     private static final Duration PAUSE = Duration.ofMillis(100);
@@ -40,9 +37,9 @@ final class DoorWatch implements AutoCloseable {
     }
 
     /**
-     * Only when two in a row are let down it counts: one may come in the very moment the door closes.
+     * Only two consecutive failures count, because one connection may arrive just as the listener closes.
      *
-     * @return whether this one was
+     * @return true if this attempt failed
      */
     private boolean knock(boolean wasLetDown) {
         return switch (read.get("/api/v1/namespaces/default", PATIENCE)) {
@@ -69,7 +66,7 @@ final class DoorWatch implements AutoCloseable {
         return refused.get();
     }
 
-    /** Each who was let in and could not read, though somebody before had the same luck. */
+    /** The accepted connections that could not read, directly after another such failure. */
     List<String> letDown() {
         return List.copyOf(letDown);
     }

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Three servers with the edge fail-over profile: what ran on a dead one soon runs elsewhere. */
+/** Tests that with the edge failover profile the pods of a failed server are soon rescheduled. */
 @Tag("ha")
 class EdgeFailOverTest {
     private static final List<String> HOSTS = List.of("h1", "h2", "h3");

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Two servers whose store holds no Secret that its reader can read. */
+/** Tests secrets encryption on two servers: the datastore holds no plaintext Secret. */
 @Tag("ha")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class EncryptedSecretsTest {
@@ -167,7 +167,7 @@ class EncryptedSecretsTest {
         assertAllAreEncryptedAndRead("k8s:enc:aescbc:v1:aescbckey-20");
     }
 
-    /** Typed again while servers look for a leader, after which it goes on where it ended. */
+    /** Retries during an election; the command resumes where it stopped. */
     private static String change(String host, String act) {
         String[] said = {""};
         Await.until(
@@ -212,7 +212,7 @@ class EncryptedSecretsTest {
         }
     }
 
-    /** As the other host reads them. */
+    /** The metrics as another host reads them. */
     private static String metrics(String host) {
         String reader = host.equals("h1") ? "h2" : "h1";
         return lab.exec(reader, SOON, "curl", "-s", "--max-time", "5", "http://" + lab.address(host) + ":2381/metrics")

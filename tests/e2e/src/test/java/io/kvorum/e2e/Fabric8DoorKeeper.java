@@ -15,7 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
-/** By fabric8's client. */
+/** The sample operator, implemented with the fabric8 client. */
 final class Fabric8DoorKeeper implements DoorKeeper {
     private final NonNamespaceOperation<
                     GenericKubernetesResource, GenericKubernetesResourceList, Resource<GenericKubernetesResource>>
@@ -68,7 +68,7 @@ final class Fabric8DoorKeeper implements DoorKeeper {
 
             @Override
             public void onDelete(GenericKubernetesResource door, boolean isUnknown) {
-                // It has been let go before.
+                // The finalizer was already removed.
             }
         });
     }

@@ -21,16 +21,13 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * Programs that know nothing of Kvorum, beside each other on one server: the client libraries of other languages, each as
- * it is when nobody sets anything, and a scraper of metrics.
- */
+/** Tests third-party clients on one server: the client libraries of other languages with their defaults, and a metrics scraper. */
 @Tag("languages")
 @Timeout(600)
 class ForeignClientsTest {
     private static final Path CLIENT = Lab.repository().resolve("tests/e2e/clients/client");
     private static final int SKIPPED = 77;
-    /** On a machine that never did it, Go compiles all of Kubernetes' types. */
+    /** On first use, Go compiles all Kubernetes types. */
     private static final Duration INSTALL_LIMIT = Duration.ofMinutes(8);
 
     private static final Duration RUN_LIMIT = Duration.ofMinutes(5);
@@ -78,7 +75,7 @@ class ForeignClientsTest {
     }
 
     @Test
-    void aScraperReadsWithItsTokenWhatDashboardsAskANodeFor() {
+    void aScraperReadsTheNodeMetricsThatDashboardsUse() {
         server.apply("""
                 apiVersion: v1
                 kind: ServiceAccount
@@ -135,7 +132,7 @@ class ForeignClientsTest {
         assertThat(answer("made-up", "/metrics")).isEqualTo("Unauthorized");
     }
 
-    /** Like most scrapers, it does not know who signed the node's certificate. */
+    /** Like most scrapers, does not verify the kubelet's certificate. */
     private static String answer(String token, String path) {
         String url = "https://" + lab.address("h1") + ":10250" + path;
         return server.shell()

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The release for machines of the other architecture, as far as it can be made and tried on this one. */
+/** Tests the release for the other architecture, as far as this host can build and run it. */
 @EnabledOnOs(
         value = OS.LINUX,
         architectures = {"amd64"},
@@ -62,7 +62,7 @@ final class ForeignReleaseTest {
                 .contains(
                         "./programs/bin/containerd", "./programs/licenses/runc", "libnetty_tcnative_linux_aarch_64.so")
                 .doesNotContain("kvorum.aot");
-        // the one library that is not Java, of which all machines' versions travel together
+        // The only native library, whose jar has the versions for all architectures.
         assertThat(run(
                         "sh",
                         "-c",
@@ -75,7 +75,7 @@ final class ForeignReleaseTest {
     }
 
     @Test
-    void aProgramForTheWrongMachineIsNotPacked() throws IOException {
+    void aBinaryOfAnotherArchitectureIsNotPackaged() throws IOException {
         Path more = withoutImages();
         Files.copy(
                 Path.of(JAVA, "bin/java"),
@@ -87,7 +87,7 @@ final class ForeignReleaseTest {
     }
 
     @Test
-    void theInstallScriptAsksForTheProgramOfItsMachine() throws IOException {
+    void theInstallScriptDownloadsTheBinaryOfItsArchitecture() throws IOException {
         Path programs = Files.createDirectories(folder.resolve("programs"));
         for (String program : List.of("uname", "systemctl")) {
             Path file = Files.writeString(programs.resolve(program), "#!/bin/sh\necho aarch64\n");

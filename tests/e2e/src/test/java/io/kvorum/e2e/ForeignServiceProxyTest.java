@@ -10,7 +10,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** A node as people set it up for Cilium, which brings the pods' network and leads Services: here nobody does the latter. */
+/** Tests a node that is configured as for Cilium, with no built-in pod network or service proxy. */
 class ForeignServiceProxyTest {
     private static final Duration SOON = Duration.ofSeconds(30);
 
@@ -59,7 +59,7 @@ class ForeignServiceProxyTest {
     }
 
     @Test
-    void programsOfTheNodeReachTheApiWithoutAService() {
+    void hostProcessesReachTheApiWithoutAService() {
         assertThat(ask("https://127.0.0.1:6444/ping").out()).isEqualTo("pong");
     }
 

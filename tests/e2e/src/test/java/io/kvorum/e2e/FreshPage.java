@@ -6,9 +6,9 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 
-/** The first page of a web site, by a connection of its own. Any thread. */
+/** Fetches a web site's home page over a new connection. Thread-safe. */
 record FreshPage(String address, int port, String site) {
-    /** @param patience for each of connecting and being answered */
+    /** @param patience the timeout of connecting and of the response */
     boolean isRead(Duration patience) {
         try (var socket = new Socket()) {
             socket.connect(new InetSocketAddress(address, port), (int) patience.toMillis());

@@ -8,23 +8,23 @@ import java.time.Duration;
 import javax.net.ssl.SSLContext;
 
 /**
- * One read of the API by a connection of its own, as each run of kubectl makes one. Any thread.
+ * Reads from the API over a new connection, as each run of kubectl does. Thread-safe.
  *
- * @param tls of an administrator
+ * @param tls an administrator's credentials
  */
 record FreshRead(SSLContext tls, String address, int port) {
-    /** What came of it. */
+    /** Result of the read. */
     sealed interface Outcome {
-        /** Nobody took the connection. */
+        /** The connection was refused. */
         record Refused(IOException cause) implements Outcome {}
 
-        /** Somebody took the connection and let it down, or answered so. */
+        /** The connection was accepted, and then failed or returned this response. */
         record Answered(String answer) implements Outcome {
             boolean isSuccess() {
                 return answer.startsWith("HTTP/1.1 200 ");
             }
 
-            /** The answer says that it may be old. */
+            /** Returns true if the response has a Warning that it may be stale. */
             boolean isWarned() {
                 return answer.lines()
                         .takeWhile(line -> !line.isEmpty())
@@ -37,7 +37,7 @@ record FreshRead(SSLContext tls, String address, int port) {
         }
     }
 
-    /** @param patience for each of connecting and being answered */
+    /** @param patience the timeout of connecting and of the response */
     Outcome get(String path, Duration patience) {
         try (var socket = new Socket()) {
             try {

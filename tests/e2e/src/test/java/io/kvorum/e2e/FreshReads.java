@@ -10,13 +10,10 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 
-/**
- * Begins a read again and again, whether those before have been answered or not, and remembers when one failed for the last
- * time. A thread of its own, and one for each read.
- */
+/** Starts reads periodically, without waiting for earlier ones, and records the time of the last failure. Uses one thread per read. */
 final class FreshReads implements AutoCloseable {
     private static final Duration PAUSE = Duration.ofMillis(250);
-    /** What users give kubectl as {@code --request-timeout}. */
+    /** A typical {@code --request-timeout} of kubectl. */
     private static final Duration PATIENCE = Duration.ofSeconds(5);
 
     private static final int ENOUGH = 12;
@@ -28,7 +25,7 @@ final class FreshReads implements AutoCloseable {
     private final Duration patience;
     private final ExecutorService callers = Executors.newVirtualThreadPerTaskExecutor();
     private final Thread thread;
-    /** When those began that have not ended. */
+    /** Start times of the reads in flight. */
     private final NavigableSet<Long> under = new ConcurrentSkipListSet<>();
 
     private final AtomicInteger successesInARow = new AtomicInteger();
@@ -41,7 +38,7 @@ final class FreshReads implements AutoCloseable {
         this(read, PAUSE, PATIENCE);
     }
 
-    /** @param patience for each of connecting and being answered */
+    /** @param patience the timeout of connecting and of the response */
     FreshReads(FreshRead read, Duration pause, Duration patience) {
         this(
                 read.address() + ":" + read.port(),
@@ -51,7 +48,7 @@ final class FreshReads implements AutoCloseable {
                 patience);
     }
 
-    /** @param read says whether it succeeded with that patience, for each of connecting and being answered */
+    /** @param read returns true if a read succeeds within the given timeout */
     FreshReads(String target, Predicate<Duration> read, Duration pause, Duration patience) {
         this.target = target;
         this.read = read;
@@ -89,7 +86,7 @@ final class FreshReads implements AutoCloseable {
         failures.set(0);
     }
 
-    /** Waits until nobody fails or waits any more. */
+    /** Waits until no read fails or is pending. */
     void awaitCalm(Duration limit) {
         Await.until(
                 "reads that succeed through " + target, limit, () -> successesInARow.get() >= ENOUGH && !isAnyLate());
@@ -100,7 +97,7 @@ final class FreshReads implements AutoCloseable {
         return first != null && System.nanoTime() - first > USUAL.toNanos();
     }
 
-    /** From the beginning to the end of the last read that failed; zero when none did. */
+    /** Time from the start until the last failed read finished; zero if none failed. */
     Duration untilAllWorked() {
         return Duration.ofNanos(lastFailure.get() - begun.get());
     }

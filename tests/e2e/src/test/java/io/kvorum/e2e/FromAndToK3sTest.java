@@ -24,7 +24,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A snapshot of a real etcd that holds what K3s leaves in it becomes a cluster, and that one's a real etcd's again. */
+/** Tests restoring a cluster from a real etcd snapshot with K3s data, and restoring that cluster's snapshot into a real etcd. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class FromAndToK3sTest {
     private static final Duration SOON = Duration.ofSeconds(60);
@@ -135,7 +135,7 @@ class FromAndToK3sTest {
 
     @Test
     @Order(4)
-    void theOldApiServersLeaseEndsHereToo() {
+    void theOldApiServersLeaseExpires() {
         Await.until(
                 "the end of the old server's endpoint",
                 Duration.ofSeconds(90),
@@ -148,7 +148,7 @@ class FromAndToK3sTest {
     @Test
     @Order(5)
     void aSnapshotOfOursServesARealEtcdAndOpensWithTheTokenAlone() throws Exception {
-        // what is sealed then was sealed here, not by K3s
+        // After the rotation, the bootstrap data is encrypted by Kvorum and not by K3s.
         command("token", "rotate", "--token", k3s.token(), "--new-token", NEW_PASSWORD)
                 .expectSuccess();
         cluster.kubectl("h1", "create", "configmap", "of-ours", "-n", "shop", "--from-literal=a=b");
@@ -240,7 +240,7 @@ class FromAndToK3sTest {
             return FromAndToK3sTest.run(command.toArray(String[]::new));
         }
 
-        /** The value goes in by a file, for it is no text. */
+        /** Passes the value through a file, because it is binary. */
         void put(String key, byte[] value, String... flags) throws IOException {
             Files.write(values, value);
             FromAndToK3sTest.run(

@@ -33,7 +33,7 @@ class GrowAndShrinkTest {
                 cluster.awaitReady(host);
             }
             witness.judge("one server became three");
-            // at the same time, by different doors
+            // Both join at the same time, through different servers.
             cluster.join("h4", "h2");
             cluster.join("h5", "h3");
             cluster.awaitReady("h4");

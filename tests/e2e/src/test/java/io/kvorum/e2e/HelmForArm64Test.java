@@ -13,7 +13,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** How a build on arm64 comes by Helm, with a Go that answers as the real one and builds nothing. */
+/** Tests how a build on arm64 obtains Helm, with a fake Go toolchain. */
 final class HelmForArm64Test {
     private static final Duration LIMIT = Duration.ofMinutes(1);
     private static final Path SCRIPT = Path.of("dist/tools/helm");
@@ -21,7 +21,7 @@ final class HelmForArm64Test {
     @TempDir
     private Path root;
 
-    /** A tree of its own, since the script keeps what was built in the tree's cache. */
+    /** Uses a separate source tree, because the script caches its output there. */
     @BeforeEach
     void copyScript() throws IOException {
         Files.createDirectories(root.resolve(SCRIPT).getParent());
@@ -51,7 +51,7 @@ final class HelmForArm64Test {
     }
 
     @Test
-    void itIsBuiltForThatMachine() throws IOException {
+    void helmIsBuiltForArm64() throws IOException {
         String chosen = Files.readAllLines(root.resolve(SCRIPT)).stream()
                 .filter(line -> line.startsWith("checksum="))
                 .findFirst()
@@ -64,9 +64,9 @@ final class HelmForArm64Test {
         assertThat(root.resolve("helm")).hasContent("for arm64").isExecutable();
     }
 
-    /** Go says it where the script looks for the module. */
+    /** Go prints the error where the script expects the module's path. */
     @Test
-    void whyTheSourceDidNotComeIsSaid() throws IOException {
+    void aFailedSourceDownloadIsReported() throws IOException {
         program("go", "printf '{\\n\\t\"Error\": \"no such host\"\\n}\\n'; exit 1");
 
         assertThat(helm().expectFailure()).contains("cannot download Helm", "no such host");

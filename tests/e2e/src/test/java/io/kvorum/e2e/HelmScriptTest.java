@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What the Job of a HelmChart has Helm do, which is the test's. */
+/** Tests the commands that a HelmChart's Job runs, with a fake Helm. */
 final class HelmScriptTest {
     private static final int ABORTED = 65;
 
@@ -17,7 +17,7 @@ final class HelmScriptTest {
 
     /** Helm names the file that it fetches as the address does. */
     @Test
-    void aChartIsInstalledWhateverItsAddressEndsIn() throws IOException {
+    void aChartIsInstalledWhateverItsUrlSuffix() throws IOException {
         ImageScript script = script("""
                 case $1 in
                   pull) : >"$4/${2##*/}" ;;
@@ -31,7 +31,7 @@ final class HelmScriptTest {
         assertThat(said).contains("installs shop.tar.gz");
     }
 
-    /** Somebody may still make the namespace. */
+    /** The namespace may still be created later. */
     @Test
     void onlyAReleaseThatIsThereIsLeftToPeople() throws IOException {
         ImageScript script = script("""

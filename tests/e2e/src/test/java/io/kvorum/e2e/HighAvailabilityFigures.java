@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Measures what three servers promise, each several times, on lab hosts: {@code ./dev bench ha} runs it, no check does. */
+/** Measures the failover times of three servers on lab hosts. Only {@code ./dev bench ha} runs it. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class HighAvailabilityFigures {
     private static final List<String> HOSTS = List.of("h1", "h2", "h3");
@@ -29,7 +29,7 @@ class HighAvailabilityFigures {
 
     private static final Duration JOIN_BAR = Duration.ofSeconds(10);
     private static final Duration GAP_BAR = Duration.ofSeconds(3);
-    /** None, but for what two processors shared by four hosts and the clients do to any write. */
+    /** No outage, apart from the latency of any write when four hosts and the clients share two CPUs. */
     private static final Duration NO_GAP_BAR = Duration.ofMillis(100);
 
     private static final Duration VIRTUAL_ADDRESS_BAR = Duration.ofSeconds(2);
@@ -210,7 +210,7 @@ class HighAvailabilityFigures {
         }
     }
 
-    /** How long a death is felt behind each of the balancers. */
+    /** Measures the outage behind each load balancer when a server fails. */
     private static void measureBalancers(String death, Runnable kill) {
         try (var plain = through(balancers.getFirst());
                 var prompt = through(balancers.getLast())) {
@@ -260,7 +260,7 @@ class HighAvailabilityFigures {
         }
     }
 
-    /** Every read counts from the moment the others are off, and must bear a Warning once the survivor knows it. */
+    /** Checks every read after the other servers are off. Once the survivor has detected that, reads must carry a Warning. */
     private static void readAlone(String survivor) {
         long begun = System.nanoTime();
         Await.until("the survivor's readiness to end", SOON, () -> {

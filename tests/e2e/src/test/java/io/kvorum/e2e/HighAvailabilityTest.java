@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** What may happen to three servers on a site, while a client writes and reads all the time. */
+/** Tests failures of three servers while a client writes and reads continuously. */
 @Tag("ha")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class HighAvailabilityTest {
@@ -147,7 +147,7 @@ class HighAvailabilityTest {
 
     @Test
     @Order(6)
-    void aFollowerWhoseWordsAreLostDeposesNobody() {
+    void aFollowerWhoseMessagesAreLostCausesNoElection() {
         String leader = cluster.leader(HOSTS);
         String follower = othersThan(leader).getFirst();
         witness.ask(othersThan(follower));
@@ -166,7 +166,7 @@ class HighAvailabilityTest {
 
     @Test
     @Order(7)
-    void onSlowLinksThatLoseOfTwentyTheClusterGoesOn() {
+    void theClusterWorksOnSlowLinksWithPacketLoss() {
         HOSTS.forEach(host -> lab.slow(host, 25, 2));
 
         witness.awaitWrites(100, Duration.ofMinutes(2));
@@ -191,7 +191,7 @@ class HighAvailabilityTest {
 
     @Test
     @Order(9)
-    void anotherMachineTakesADeadServersNameAndPlace() {
+    void anotherHostReplacesADeadServerUnderItsName() {
         lab.powerOff("h3");
         cluster.start(
                 "h4",
@@ -209,7 +209,7 @@ class HighAvailabilityTest {
                         && cluster.etcdctl("h1", "member", "list").contains(lab.address("h4")));
         witness.judge("another machine took a dead server's place");
 
-        // the old machine is told that its place is taken
+        // The old host learns that it was replaced.
         cluster.powerOn("h3");
         Await.until("the end of the replaced server", SOON, () -> !cluster.isRunning("h3"), () -> cluster.log("h3"));
         assertThat(cluster.log("h3")).contains("this server was removed from its cluster");
@@ -240,7 +240,7 @@ class HighAvailabilityTest {
 
     @Test
     @Order(11)
-    void authoritiesAreRotatedUnderLoad() throws IOException {
+    void casAreRotatedUnderLoad() throws IOException {
         Path ofServers = Path.of("/var/lib/rancher/k3s/server/tls/server-ca.crt");
         String before = Files.readString(lab.path("h1", ofServers.toString()));
 

@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
 
-/** A script of an image that comes with the program, run without a container: programs and folders are the test's. */
+/** Runs a script of a bundled image outside a container, with fake programs and temporary directories. */
 final class ImageScript {
     private static final Duration LIMIT = Duration.ofMinutes(1);
 
@@ -18,7 +18,7 @@ final class ImageScript {
 
     /**
      * @param name in {@code dist/images}
-     * @param places puts folders of the test's into the text in place of the container's
+     * @param places replaces the container's paths in the script with the test's directories
      */
     ImageScript(String name, Path folder, UnaryOperator<String> places) throws IOException {
         String text = Files.readString(Lab.repository().resolve("dist/images").resolve(name));

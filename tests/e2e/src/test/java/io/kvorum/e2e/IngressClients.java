@@ -20,7 +20,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** What clients of many kinds find at the ports of the web, on the cluster of {@link ServiceNetworkTest}. */
+/** Checks the Ingress ports with several kinds of clients, on the cluster of {@link ServiceNetworkTest}. */
 final class IngressClients {
     private static final Duration SOON = Duration.ofSeconds(30);
 
@@ -54,7 +54,7 @@ final class IngressClients {
         }
     }
 
-    /** What a caller gets who takes the node for this host, whatever its certificate. */
+    /** The response for a client that resolves the URL's host to the node and ignores its certificate. */
     String asked(String url, String... options) {
         String host = url.replaceFirst("https?://([^/:]*).*", "$1");
         List<String> nodes = List.of(":80:", ":443:").stream()
@@ -228,7 +228,7 @@ final class IngressClients {
         server.kubectl("delete", "clusterrolebinding", "socket");
     }
 
-    /** The first text of a container's output, which comes with the stream's number in front. */
+    /** Receives the first text of a container's output, which is prefixed with the stream number. */
     private record FirstWords(CompletableFuture<String> heard) implements WebSocket.Listener {
         @Override
         public @Nullable CompletionStage<?> onBinary(WebSocket socket, ByteBuffer data, boolean isLast) {

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** When the install script has written what it installs to the disk; its programs are the test's. */
+/** Tests that the install script syncs what it installs to disk, with fake programs. */
 final class InstallSyncTest {
     @TempDir
     private Path folder;
@@ -26,7 +26,7 @@ final class InstallSyncTest {
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwxr-xr-x"));
     }
 
-    /** @return what was there each time that all was written to the disk, and what systemd was asked for */
+    /** @return the installed files at each sync, and the systemctl commands */
     private String install(Shell variables) throws IOException {
         Path order = folder.resolve("order");
         Files.createDirectories(folder.resolve("units"));
@@ -69,7 +69,7 @@ final class InstallSyncTest {
     }
 
     @Test
-    void aNewProgramIsOnTheDiskBeforeItTakesTheOldOnesPlace() throws IOException {
+    void aNewBinaryIsSyncedBeforeItReplacesTheOldOne() throws IOException {
         provide("bin/k3s", "");
         provide("path/uname", "echo x86_64");
         provide("releases/download/next/k3s", "echo next");

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What the install script makes of the text in its variables, in the shells it meets; it writes into a folder of the test's. */
+/** Tests how the install script parses its variables in several shells. It installs into a temporary directory. */
 final class InstallWordsTest {
     private static final Duration LIMIT = Duration.ofMinutes(1);
     private static final String DASH = "dash";
@@ -137,7 +137,7 @@ final class InstallWordsTest {
     }
 
     @Test
-    void whoeverInstalledBySudoIsToldToTypeItAgain() throws IOException {
+    void aUserWhoInstalledWithSudoIsAdvisedToUseSudo() throws IOException {
         Path kubeconfig = Files.createFile(folder.resolve("k3s.yaml"));
         Path copy = folder.resolve("install.sh");
         Files.writeString(
@@ -159,7 +159,7 @@ final class InstallWordsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {DASH, BUSYBOX})
-    void aQuoteWithoutAnEndIsNamed(String shell) {
+    void anUnterminatedQuoteIsReported(String shell) {
         assertThat(run(script("--node-label 'a"), shell).expectFailure()).contains("INSTALL_K3S_EXEC", "quote");
         assertThat(run(script("--node-label \"a"), shell).expectFailure()).contains("INSTALL_K3S_EXEC", "quote");
     }

@@ -45,7 +45,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The clients that Java programs use, each as it is when nobody sets anything. */
+/** Tests the Java client libraries with their default settings. */
 @Timeout(180)
 class JavaClientsTest {
     private static final Duration SOON = Duration.ofSeconds(60);
@@ -181,7 +181,7 @@ class JavaClientsTest {
                 assertThat(output.readNBytes("who is there\n".length()))
                         .asString()
                         .isEqualTo("who is there\n");
-                // the client forgets the exit code when its streams are closed before the code has come
+                // The client loses the exit code if its streams are closed before the code arrives.
                 assertThat(command.waitFor()).isZero();
             }
         }
@@ -217,7 +217,7 @@ class JavaClientsTest {
 
     @ParameterizedTest
     @MethodSource("keepers")
-    void anOperatorLeadsHoldsOnToItsObjectsAndIsReplaced(Function<String, DoorKeeper> keepers) {
+    void anOperatorIsElectedUsesFinalizersAndFailsOver(Function<String, DoorKeeper> keepers) {
         server.apply("""
                 apiVersion: apiextensions.k8s.io/v1
                 kind: CustomResourceDefinition
@@ -250,7 +250,7 @@ class JavaClientsTest {
         }
     }
 
-    /** Makes a door, and says who keeps it. */
+    /** Creates a Door and returns the operator that handles it. */
     private static String keeper(String door) {
         server.apply("{apiVersion: example.com/v1, kind: Door, metadata: {name: %s}}".formatted(door));
         server.kubectl("wait", "--for=jsonpath={.status.keeper}", "door/" + door, "--timeout=60s");

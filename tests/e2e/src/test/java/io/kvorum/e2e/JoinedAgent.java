@@ -4,14 +4,14 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 
-/** The node agent of a lab host that has joined a server's cluster. */
+/** An agent on a lab host that has joined a cluster. */
 final class JoinedAgent {
     private static final String SERVICE = "kvorum";
     private static final Duration READY_LIMIT = Duration.ofSeconds(90);
 
     private final OneServer server;
     private final String host;
-    /** Where the log of the present process begins. */
+    /** Offset in the log at which the current process started. */
     private int logBegin;
 
     private JoinedAgent(OneServer server, String host) {
@@ -31,7 +31,7 @@ final class JoinedAgent {
         server.lab().spawn(host, SERVICE, server.agentCommand());
     }
 
-    /** Ends the process at once and starts it again. */
+    /** Kills the process and starts it again. */
     void restart() {
         server.lab().kill(host, SERVICE, "KILL");
         logBegin = server.lab().log(host, SERVICE).length();

@@ -25,8 +25,8 @@ import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * What a K3s of one server leaves in its etcd, made without any code of ours: authorities by OpenSSL in the forms that K3s
- * writes, and its bootstrap data sealed to the token. Used by one thread.
+ * The etcd data of a one-server K3s, created without Kvorum's code: CAs from OpenSSL in K3s's formats, and bootstrap data encrypted with
+ * the token. Not thread-safe.
  */
 final class K3sCluster {
     static final String PASSWORD = "a-password-of-k3s";
@@ -38,7 +38,7 @@ final class K3sCluster {
 
     private final Shell shell = new Shell();
     private final Path folder;
-    /** By K3s's names. */
+    /** Keyed by K3s's names. */
     private final Map<String, Path> files = new TreeMap<>();
 
     K3sCluster(Path folder) {
@@ -99,17 +99,17 @@ final class K3sCluster {
         return Files.readString(Path.of(file(name)));
     }
 
-    /** In its long form, by which a joining server knows the authority. */
+    /** The token in its secure format, with the hash of the CA. */
     String token() throws IOException {
         return "K10%s::server:%s".formatted(sha256(Files.readAllBytes(Path.of(file("ServerCA")))), PASSWORD);
     }
 
-    /** What the bootstrap data are called in etcd, as the token's password tells. */
+    /** The etcd key of the bootstrap data, which is derived from the token's password. */
     static String bootstrapKey(String password) {
         return "/bootstrap/" + sha256(password.getBytes(StandardCharsets.UTF_8)).substring(0, 12);
     }
 
-    /** All files in one document, sealed: a salt, and what came of AES-GCM under a key made from the password by it. */
+    /** All files in one encrypted document: a salt, and the AES-GCM ciphertext under a key derived from the password and the salt. */
     String bootstrapData() throws IOException, GeneralSecurityException {
         var document = new StringBuilder();
         for (Map.Entry<String, Path> each : files.entrySet()) {
@@ -130,7 +130,7 @@ final class K3sCluster {
         return salt + ":" + Base64.getEncoder().encodeToString(whole);
     }
 
-    /** The document in sealed bootstrap data. */
+    /** Decrypts bootstrap data. */
     static String opened(String sealed, String password) throws GeneralSecurityException {
         String[] parts = sealed.strip().split(":", 2);
         byte[] whole = Base64.getDecoder().decode(parts[1]);

@@ -6,16 +6,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Objects as a K3s leaves them in its etcd, in protobuf that is written without any code of ours. Stateless. */
+/** Objects as K3s stores them in etcd, encoded as protobuf without Kvorum's code. Stateless. */
 final class K3sObjects {
-    /** The volume of the shop's claim, and where its data lies. */
+    /** The volume of the shop's claim, and its data directory. */
     static final String VOLUME = "pvc-" + uid("shop", "data");
 
     static final String VOLUME_FOLDER = "/var/lib/rancher/k3s/storage/" + VOLUME + "_shop_data";
 
     private K3sObjects() {}
 
-    /** By their keys in etcd, in protobuf as Kubernetes's API server stores them. */
+    /** The objects by etcd key, in the API server's protobuf format. */
     static Map<String, byte[]> all() {
         Map<String, byte[]> objects = new TreeMap<>();
         for (String name : List.of("default", "kube-system", "shop")) {
@@ -76,7 +76,7 @@ final class K3sObjects {
         return objects;
     }
 
-    /** What no user wrote: allocations, K3s's own kinds, which are JSON. */
+    /** Objects that the server writes: allocations, and K3s's own kinds, which are JSON. */
     private static Map<String, byte[]> ofTheServerItself() {
         Map<String, byte[]> objects = new TreeMap<>();
         Wire allocated =
@@ -92,7 +92,7 @@ final class K3sObjects {
         return objects;
     }
 
-    /** A claim of the class {@code local-path}, its volume on the node h1, and who made it. */
+    /** A {@code local-path} claim, its volume on node h1, and the provisioner. */
     private static Map<String, byte[]> storage() {
         Wire size = new Wire().text(1, "storage").message(2, new Wire().text(1, "1Gi"));
         Wire place = new Wire().text(1, "kubernetes.io/hostname").text(2, "In").text(3, "h1");
@@ -160,7 +160,7 @@ final class K3sObjects {
                 Wire.object("apps/v1", "Deployment", deployment(provisioner, "provisioner")));
     }
 
-    /** What says that an API server runs at the address, as long as its lease lives. */
+    /** The lease that announces an API server at the address. */
     static byte[] apiServerLease(String address) {
         Wire subset = new Wire().message(1, new Wire().text(1, address));
         return Wire.object(
@@ -243,11 +243,11 @@ final class K3sObjects {
         return new Wire().text(1, key).text(2, value);
     }
 
-    /** A message of protobuf in the making. */
+    /** Builder of a protobuf message. */
     private static final class Wire {
         private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
 
-        /** With the magic and the envelope that an object has in the store. */
+        /** Adds the magic number and the envelope of a stored object. */
         static byte[] object(String version, String kind, Wire content) {
             var whole = new ByteArrayOutputStream();
             whole.writeBytes(new byte[] {'k', '8', 's', 0});

@@ -18,20 +18,20 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 import org.opentest4j.TestAbortedException;
 
 /**
- * Hosts on this machine, made by tests/lab/lab. A suite has them as an extension: in a static field for all its tests, in
- * another for each test anew. They end with the suite or the test; when that failed, their logs stay in target/lab-logs.
+ * A JUnit extension for lab hosts from tests/lab/lab. In a static field the hosts last for the class, otherwise for one test. After a
+ * failure their logs are kept in target/lab-logs.
  */
 final class Lab implements BeforeAllCallback, BeforeEachCallback, AfterEachCallback, AfterAllCallback {
-    /** A loaded machine takes its time to boot and to kill what ran. */
+    /** On a busy host, booting and stopping lab hosts is slow. */
     private static final Duration LIMIT = Duration.ofMinutes(3);
 
     private final Path root = repository();
     private final String subnet;
     private final int hosts;
     private final Shell shell;
-    /** What they boot; empty for hosts without an init of their own. */
+    /** The root file system to boot; empty for hosts without an init system. */
     private String rootFilesystem = "";
-    /** The suite or the test that the hosts are up for; empty while there are none. */
+    /** The class or test that the hosts belong to; empty while there are none. */
     private String owner = "";
 
     private boolean hasFailed;
@@ -49,9 +49,9 @@ final class Lab implements BeforeAllCallback, BeforeEachCallback, AfterEachCallb
     }
 
     /**
-     * Has the hosts boot a root file system's own systemd.
+     * Makes the hosts boot the systemd of a root file system.
      *
-     * @param shared folders of this machine that they see under the same paths
+     * @param shared local directories that the hosts see at the same paths
      */
     void bootFrom(Path rootFilesystem, List<Path> shared) {
         this.rootFilesystem = rootFilesystem.toString();
@@ -70,7 +70,7 @@ final class Lab implements BeforeAllCallback, BeforeEachCallback, AfterEachCallb
         }
     }
 
-    /** Where the machine cannot make hosts, the tests are skipped with the reason. */
+    /** Skips the tests with the reason if lab hosts cannot run here. */
     private void begin(ExtensionContext context) {
         Shell.Outcome check = lab("check");
         assumeTrue(check.exitCode() != 77, () -> check.err().strip());
@@ -135,12 +135,12 @@ final class Lab implements BeforeAllCallback, BeforeEachCallback, AfterEachCallb
         return subnet + "." + (10 + Integer.parseInt(host.substring(1)));
     }
 
-    /** Where this machine sees a file of a running host. */
+    /** The local path of a file on a running host. */
     Path path(String host, String path) {
         return Path.of(lab("path", host, path).expectSuccess().strip());
     }
 
-    /** The folder of this machine that keeps a host's disks. */
+    /** The local directory that holds a host's disks. */
     Path disk(String host) {
         return Path.of(lab("disk", host).expectSuccess().strip());
     }
@@ -155,7 +155,7 @@ final class Lab implements BeforeAllCallback, BeforeEachCallback, AfterEachCallb
         lab("kill", host, service, signal).expectSuccess();
     }
 
-    /** Everything on the host ends at once; its disk stays. */
+    /** Kills all processes of the host at once and keeps its disk. */
     void powerOff(String host) {
         lab("poweroff", host).expectSuccess();
     }
@@ -168,7 +168,7 @@ final class Lab implements BeforeAllCallback, BeforeEachCallback, AfterEachCallb
         lab("poweron", host).expectSuccess();
     }
 
-    /** Drops all traffic between the host and those others, or pulls its cable when there are none. */
+    /** Drops all traffic between the host and the others, or all its traffic if none are given. */
     void cut(String host, String... others) {
         change("cut", host, others);
     }
@@ -178,7 +178,7 @@ final class Lab implements BeforeAllCallback, BeforeEachCallback, AfterEachCallb
         change("mute", host, others);
     }
 
-    /** Delays what goes in and out, and loses some of it. */
+    /** Adds delay and packet loss in both directions. */
     void slow(String host, int millis, int lossPercent) {
         change("slow", host, Integer.toString(millis), Integer.toString(lossPercent));
     }
@@ -194,7 +194,7 @@ final class Lab implements BeforeAllCallback, BeforeEachCallback, AfterEachCallb
         lab(words.toArray(String[]::new)).expectSuccess();
     }
 
-    /** Gives a running host another address in place of its own, as a new DHCP lease does. */
+    /** Changes a running host's address, as a new DHCP lease does. */
     void renumber(String host, String from, String to) {
         exec(
                         host,
@@ -210,7 +210,7 @@ final class Lab implements BeforeAllCallback, BeforeEachCallback, AfterEachCallb
         return subnet;
     }
 
-    /** Whether the service's first process is there. */
+    /** Returns true if the service's main process exists. */
     boolean isRunning(String host, String service) {
         return exec(host, Duration.ofSeconds(10), "sh", "-c", "kill -0 $(cat /run/lab/" + service + ".pid)")
                         .exitCode()

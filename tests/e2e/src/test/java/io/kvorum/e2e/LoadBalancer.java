@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Debian's haproxy on a lab host, before three servers. One thread. */
+/** Debian's HAProxy on a lab host, in front of three servers. Not thread-safe. */
 final class LoadBalancer {
     /** The plain TCP checks that people set up. */
     private static final String PLAIN = """
@@ -66,7 +66,7 @@ final class LoadBalancer {
                 server server3 SERVER3:9345 check
             """;
 
-    /** What docs/operating/high-availability.md recommends; its ports are others, so that both run on one host. */
+    /** The configuration of docs/operating/high-availability.md, on other ports so that both configurations can run on one host. */
     private static final String PROMPT = """
             global
                 stats socket /run/haproxy/prompt.sock mode 660 level admin
@@ -119,14 +119,14 @@ final class LoadBalancer {
         this.port = port;
     }
 
-    /** With the configuration people copy from guides. */
+    /** Uses the configuration that most guides show. */
     static LoadBalancer plain(Lab lab, String host, List<String> servers) {
         var balancer = new LoadBalancer(lab, host, "haproxy", "/run/haproxy/admin.sock", 6443);
         balancer.start(PLAIN, servers);
         return balancer;
     }
 
-    /** With the configuration that notices a dead server at once; it may run beside the plain one. */
+    /** Uses the configuration that detects a failed server at once. It can run alongside the plain one. */
     static LoadBalancer prompt(Lab lab, String host, List<String> servers) {
         var balancer = new LoadBalancer(lab, host, "haproxy-prompt", "/run/haproxy/prompt.sock", 7443);
         balancer.start(PROMPT, servers);
@@ -156,7 +156,7 @@ final class LoadBalancer {
         return lab.address(host);
     }
 
-    /** Where it takes what is meant for the API. */
+    /** The frontend port for the API. */
     int port() {
         return port;
     }

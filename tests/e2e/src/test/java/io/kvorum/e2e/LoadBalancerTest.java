@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Three servers behind a load balancer that knows nothing but whether a port takes connections. */
+/** Tests three servers behind a load balancer that has only TCP health checks. */
 @Tag("ha")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class LoadBalancerTest {
@@ -55,7 +55,7 @@ class LoadBalancerTest {
 
     @Test
     @Order(2)
-    void whoeverAServerLetsInCanReadWhileItStopsAndStarts() {
+    void everyAcceptedConnectionCanReadDuringARestart() {
         try (var door = new DoorWatch(Witness.tls(cluster.kubeconfig("h2")), lab.address("h2"))) {
             Await.until("answers", SOON, () -> door.served() > 3);
 
@@ -75,7 +75,7 @@ class LoadBalancerTest {
 
     @Test
     @Order(3)
-    void whoeverAServerWithoutQuorumLetsInCanRead() {
+    void everyAcceptedConnectionCanReadWithoutQuorum() {
         try (var door = new DoorWatch(Witness.tls(cluster.kubeconfig("h1")), lab.address("h1"))) {
             lab.powerOff("h2");
             lab.powerOff("h3");
@@ -97,7 +97,7 @@ class LoadBalancerTest {
 
     @Test
     @Order(4)
-    void kubectlGoesOnThroughItWhenAServerLosesPower() {
+    void kubectlKeepsWorkingWhenAServerLosesPower() {
         cluster.pointAt("h1", balancer.address());
         lab.powerOff("h2");
         long begun = System.nanoTime();
@@ -119,7 +119,7 @@ class LoadBalancerTest {
 
     @Test
     @Order(5)
-    void aRemovedServerLetsNobodyIn() {
+    void aRemovedServerAcceptsNoConnections() {
         cluster.pointAt("h1", lab.address("h1"));
         try (var door = new DoorWatch(Witness.tls(cluster.kubeconfig("h3")), lab.address("h3"))) {
             Await.until("answers", SOON, () -> door.served() > 3);

@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;
 
-/** What the pages tell to do about volumes, on machines: a share, and a StatefulSet whose node never comes back. One thread. */
+/** Runs the manual's storage procedures: an NFS share, and a StatefulSet whose node is lost. Not thread-safe. */
 final class LostNode {
     private static final String CLAIM = """
         ---
@@ -34,7 +34,7 @@ final class LostNode {
               spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}
         """;
 
-    /** Types what stands so on a page, with words replaced, on the host h1. */
+    /** Runs a command of the manual on host h1, with placeholders replaced. */
     interface Typist {
         void type(String command, String... replaced);
     }
@@ -57,7 +57,7 @@ final class LostNode {
         machines.kubectl("h1", "delete pvc orders");
     }
 
-    /** Of the servers h1 and h2, and the agent h3: that one ends while the set's only pod and its data are there. */
+    /** With servers h1 and h2, loses the agent h3 while it has the StatefulSet's only pod and its data. */
     void giveUp(Typist page) throws IOException {
         Files.writeString(machines.lab().path("h1", "/root").resolve("ledger.yaml"), SET);
         machines.kubectl("h1", "cordon h1 h2");

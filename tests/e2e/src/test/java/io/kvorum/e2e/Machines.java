@@ -16,11 +16,11 @@ import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
 /**
- * Bare machines: lab hosts that boot systemd, where somebody may use sudo, and a web server on the first with the release. An
- * extension, in a static field.
+ * A JUnit extension, for a static field, with fresh lab hosts that boot systemd and have a user with sudo. The first host serves the
+ * release over HTTP.
  */
 final class Machines implements BeforeAllCallback, AfterEachCallback, AfterAllCallback {
-    /** For a program to be downloaded, unpacked and started while the machine does much else. */
+    /** Time to download, unpack and start the binary on a busy host. */
     static final Duration INSTALL = Duration.ofMinutes(5);
 
     static final Duration COMMAND = Duration.ofMinutes(2);
@@ -61,7 +61,7 @@ final class Machines implements BeforeAllCallback, AfterEachCallback, AfterAllCa
         lab.afterAll(context);
     }
 
-    /** Made by the first who asks; the others wait for it. */
+    /** The first caller creates it; the others wait. */
     private static synchronized Path rootFilesystem() {
         Path script = Lab.repository().resolve("tests/lab/rootfs");
         return Path.of(new Shell()
@@ -109,14 +109,14 @@ final class Machines implements BeforeAllCallback, AfterEachCallback, AfterAllCa
                 () -> lab.log("h1", "releases"));
     }
 
-    /** Where the install script is served. */
+    /** URL of the install script. */
     String script() {
         return "http://%s:%d/install.sh".formatted(lab.address("h1"), RELEASES_PORT);
     }
 
     /**
-     * Links what the program would unpack at its first call on each host, or copies it where the hosts' disks are on another file
-     * system. Without it a host unpacks as a user does.
+     * Saves each host the unpacking: links the unpacked files, or copies them across file systems. Without this call, a host unpacks as
+     * in a real installation.
      */
     void provideUnpacked(String... hosts) throws IOException {
         Path unpacked = ReleaseFolder.unpacked();
@@ -129,7 +129,7 @@ final class Machines implements BeforeAllCallback, AfterEachCallback, AfterAllCa
         }
     }
 
-    /** Serves the same program in another build as a newer version: it unpacks itself again, elsewhere. */
+    /** Serves the same binary as a newer version, which unpacks into another directory. */
     void offerNewerBuild() {
         String script = """
             cd "$0/download"
@@ -152,7 +152,7 @@ final class Machines implements BeforeAllCallback, AfterEachCallback, AfterAllCa
         return lab.address(host);
     }
 
-    /** What root's script prints, which must succeed. */
+    /** Runs a script as root and returns its output. The script must succeed. */
     String root(String host, String script) {
         return tryRoot(host, script).expectSuccess();
     }
@@ -165,13 +165,13 @@ final class Machines implements BeforeAllCallback, AfterEachCallback, AfterAllCa
         return lab.exec(host, limit, "bash", "-ec", script);
     }
 
-    /** As root, once more when the members have just lost sight of each other, as they do on a machine that is overloaded. */
+    /** Runs a script as root, and retries once after a leader change, which happens on an overloaded host. */
     String patiently(String host, String script) {
         return Await.leader(INSTALL, () -> tryRoot(host, INSTALL, script), () -> journal(host))
                 .expectSuccess();
     }
 
-    /** As a person types it who may use sudo. */
+    /** Runs a script as a user with sudo rights. */
     Shell.Outcome asAdmin(String host, Duration limit, String script) {
         return lab.exec(
                 host,
@@ -276,7 +276,7 @@ final class Machines implements BeforeAllCallback, AfterEachCallback, AfterAllCa
         return root(host, "tr '\\0' ' ' </proc/$(systemctl show -p MainPID --value k3s)/cmdline");
     }
 
-    /** Types something that goes on until it is killed. */
+    /** Starts a command that runs until it is killed. */
     void leaveRunning(String host, String command) {
         lab().spawn(host, "typed", List.of("bash", "-c", "cd %s; exec %s".formatted(Lab.repository(), command)));
     }

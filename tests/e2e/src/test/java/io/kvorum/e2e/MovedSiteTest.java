@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Servers that find themselves at other addresses than before. */
+/** Tests servers whose IP addresses have changed. */
 @Tag("ha")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class MovedSiteTest {

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
-/** By the official client. */
+/** The sample operator, implemented with the official Java client. */
 final class OfficialDoorKeeper implements DoorKeeper {
     private final DynamicKubernetesApi doors;
     private final String identity;
@@ -55,7 +55,7 @@ final class OfficialDoorKeeper implements DoorKeeper {
 
                     @Override
                     public void onDelete(DynamicKubernetesObject door, boolean isUnknown) {
-                        // It has been let go before.
+                        // The finalizer was already removed.
                     }
                 });
         informers.startAllRegisteredInformers();

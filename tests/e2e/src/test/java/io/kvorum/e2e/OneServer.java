@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 final class OneServer {
     private static final Duration START_LIMIT = Duration.ofSeconds(90);
     private static final String SERVICE = "kvorum";
-    /** Most users run these. The suites with several servers use the host's programs. */
+    /** Most users run the bundled programs. The suites with several servers use the host's. */
     private static final String BUNDLED = "--prefer-bundled-bin";
 
     private final Lab lab;
@@ -43,7 +43,7 @@ final class OneServer {
         return server;
     }
 
-    /** For a server that the caller starts. */
+    /** Uses a server that the caller starts. */
     static OneServer on(Lab lab) {
         return new OneServer(lab, List.of());
     }

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** One server, used with kubectl as a person would. */
+/** Tests one server through kubectl. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class OneServerTest {
     private static final Duration SOON = Duration.ofSeconds(60);
@@ -65,7 +65,7 @@ class OneServerTest {
     }
 
     @Test
-    void filesInTheServersFolderOfManifestsAreAppliedAndEventsTellWhatIsNot() {
+    void autoDeployManifestsAreAppliedAndFailuresGetEvents() {
         Await.until(
                 "the manifest is applied",
                 Duration.ofSeconds(20),
@@ -80,7 +80,7 @@ class OneServerTest {
     }
 
     @Test
-    void aPodRunsAndAnswersOverHttp() {
+    void aPodRunsAndServesHttp() {
         server.kubectl("run", "web", "--image=nginx");
         server.kubectl("wait", "--for=condition=Ready", "pod/web", "--timeout=60s");
 
@@ -114,7 +114,7 @@ class OneServerTest {
     }
 
     @Test
-    void aManifestOfManyKindsIsAppliedAndItsNamespaceTakesAllOfItAway() {
+    void deletingANamespaceDeletesObjectsOfManyKinds() {
         server.apply(resource("shop.yaml"));
         server.kubectl("-n", "shop", "rollout", "status", "deployment/front", "--timeout=60s");
         server.kubectl("-n", "shop", "wait", "--for=condition=Complete", "job/once", "--timeout=60s");
@@ -170,7 +170,7 @@ class OneServerTest {
     }
 
     @Test
-    void explainAndDiscoveryAnswer() {
+    void explainAndDiscoveryWork() {
         assertThat(server.kubectl("explain", "pod.spec.containers"))
                 .contains("containers")
                 .contains("image");
@@ -224,7 +224,7 @@ class OneServerTest {
         assertThat(server.kubectlWith(brighter, "apply", "--server-side", "--field-manager=other", "-f", "-")
                         .expectFailure())
                 .contains("conflict with \"kubectl-client-side-apply\" using example.com/v1: .spec.watts");
-        // the fields that kubectl owned by its old way of applying become the new way's
+        // Server-side apply takes over the fields of client-side apply.
         for (String next : new String[] {brighter, brighter.replace(", labels: {of: me}", "")}) {
             Shell.Outcome applied = server.kubectlWith(next, "apply", "--server-side", "--force-conflicts", "-f", "-");
             assertThat(applied.expectSuccess()).contains("serverside-applied");
@@ -247,7 +247,7 @@ class OneServerTest {
     }
 
     @Test
-    void whoMayDoWhatIsDecidedByRoles() {
+    void rbacAuthorizesRequests() {
         server.kubectl("create", "serviceaccount", "reader");
         String reader = "--as=system:serviceaccount:default:reader";
         assertThat(server.tryKubectl("auth", "can-i", "list", "pods", reader).out())
@@ -357,7 +357,7 @@ class OneServerTest {
 
     @Test
     @Order(Integer.MAX_VALUE - 1)
-    void aSecondServerOnTheSamePortSaysSoInOneLine() {
+    void aSecondServerOnTheSamePortFailsWithOneLine() {
         Shell.Outcome second = lab.exec("h1", SOON, server.serverCommand("--data-dir", "/tmp/second"));
 
         assertThat(second.expectFailure().lines().filter(line -> line.startsWith("kvorum")))
@@ -376,7 +376,7 @@ class OneServerTest {
     }
 
     @Test
-    void aSingleServerAnswersTheRealEtcdctlAndOursAsAnEtcd() {
+    void aSingleServerServesUpstreamsEtcdctlAndOurs() {
         String tls = "/var/lib/rancher/k3s/server/tls/etcd/";
         List<String> real = List.of(
                 "env",
@@ -448,7 +448,7 @@ class OneServerTest {
 
     @Test
     @Order(Integer.MAX_VALUE)
-    void askedToStopItStopsInOrderAndContainersGoOn() {
+    void aServerStopsCleanlyAndContainersKeepRunning() {
         server.kill("TERM");
         Await.until("the end of the process", Duration.ofSeconds(30), () -> !server.isRunning(), server::log);
 

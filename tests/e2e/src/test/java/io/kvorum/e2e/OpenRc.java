@@ -6,10 +6,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Map;
 
-/**
- * As much of OpenRC as runs a service: its commands in place of systemd's on a host, reading units as OpenRC does, as shell
- * scripts whose command_args are words once more.
- */
+/** A minimal OpenRC that replaces systemd's commands on a host. Like OpenRC, it sources service files and evaluates command_args again. */
 final class OpenRc {
     private static final String OPENRC_RUN = """
             #!/bin/sh
@@ -56,7 +53,7 @@ final class OpenRc {
 
     private OpenRc() {}
 
-    /** From now on the host has OpenRC; what systemd runs there goes on. */
+    /** Switches the host to OpenRC. Services that systemd started keep running. */
     static void replaceSystemd(Machines machines, String host) throws IOException {
         Map<String, String> commands =
                 Map.of("openrc-run", OPENRC_RUN, "rc-service", RC_SERVICE, "rc-update", RC_UPDATE);

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** What a node does with pods of every kind, seen with kubectl; all pods are made at once and live beside each other. */
+/** Tests many kinds of pods on one node through kubectl. All pods are created at once. */
 class PodBehaviourTest {
     private static final Duration SOON = Duration.ofSeconds(60);
 
@@ -49,7 +49,7 @@ class PodBehaviourTest {
     }
 
     @Test
-    void aClaimOfTheDefaultClassKeepsItsDataWhenItsPodIsReplacedAndGoesWithIt() {
+    void aDefaultClaimKeepsItsDataAcrossPodsUntilItIsDeleted() {
         ready("db-0");
         assertThat(sh("db-0", "id -u; cat /data/starts")).isEqualTo("1000\nstarted\n");
         server.kubectl("delete", "pod", "db-0", "--grace-period=1");
@@ -125,7 +125,7 @@ class PodBehaviourTest {
     }
 
     @Test
-    void aPodDoesNotRunWithLessIsolationThanItWants() {
+    void aPodDoesNotRunWithLessIsolationThanRequested() {
         refused("own-users", "Pending", "FailedCreatePodSandBox", "can't set `spec.hostUsers: false`");
         refused("unsafe", "Failed", "SysctlForbidden", "forbidden sysctl: \"net.core.somaxconn\"");
     }
@@ -166,7 +166,7 @@ class PodBehaviourTest {
     }
 
     @Test
-    void endsAreToldWithTheirReasons() {
+    void terminationsAreReportedWithTheirReasons() {
         becomes("crash", "CrashLoopBackOff");
         assertThat(status("crash", "{.lastState.terminated.exitCode} {.lastState.terminated.message}"))
                 .isEqualTo("4 last words\n");
@@ -182,7 +182,7 @@ class PodBehaviourTest {
     }
 
     @Test
-    void whatCannotStartSaysWhy() {
+    void startFailuresAreReportedWithTheirReasons() {
         becomes("noimage", "ErrImageNeverPull");
         becomes("badimage", "InvalidImageName");
         becomes("nosetting", "CreateContainerConfigError");

@@ -21,7 +21,7 @@ import java.util.regex.Pattern;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 
-/** A registry with one image, shop/till, which only who knows the password may pull, and whose authority nobody knows. */
+/** A registry with a password, a private CA and one image, shop/till. */
 final class PrivateRegistry implements AutoCloseable {
     private static final String PASSWORD = "changeit";
     private static final Pattern WANTED = Pattern.compile("/v2/(.+)/(manifests|blobs)/(.+)");
@@ -39,9 +39,9 @@ final class PrivateRegistry implements AutoCloseable {
     }
 
     /**
-     * @param folder for its certificate, {@code registry.pem}, and what it unpacks
+     * @param folder for the certificate, {@code registry.pem}, and the unpacked image
      * @param archive an image as an OCI layout
-     * @param credentials user and password with a colon between
+     * @param credentials {@code user:password}
      */
     static PrivateRegistry start(Path folder, Path archive, String address, String credentials) throws Exception {
         var shell = new Shell();
@@ -146,7 +146,7 @@ final class PrivateRegistry implements AutoCloseable {
         }
     }
 
-    /** Whatever tag is asked for. */
+    /** The only manifest, which is served for any tag. */
     private String only() throws IOException {
         Matcher digest = DIGEST.matcher(Files.readString(layout.resolve("index.json")));
         if (!digest.find()) {

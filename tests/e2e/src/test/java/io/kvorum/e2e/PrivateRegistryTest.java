@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A node that gets its images by what its {@code registries.yaml} says. */
+/** Tests a node that pulls images as its {@code registries.yaml} specifies. */
 class PrivateRegistryTest {
     @TempDir
     static Path folder;
@@ -64,14 +64,14 @@ class PrivateRegistryTest {
     }
 
     @Test
-    void anImageComesFromTheMirrorWithItsCredentialsAndAuthority() {
+    void anImageIsPulledFromTheMirrorWithItsCredentialsAndCa() {
         server.kubectl("run", "till", "--image=registry.example.com/shop/till:1", "--", "sleep", "3600");
         server.kubectl("wait", "--for=condition=Ready", "pod/till", "--timeout=60s");
         assertThat(server.kubectl("describe", "pod", "till")).contains("Successfully pulled image");
     }
 
     @Test
-    void mirrorIsAskedForTheRewrittenName() {
+    void theMirrorReceivesTheRewrittenName() {
         server.kubectl("run", "rewritten", "--image=other.example.com/till:1", "--", "sleep", "3600");
         server.kubectl("wait", "--for=condition=Ready", "pod/rewritten", "--timeout=60s");
         assertThat(server.kubectl("describe", "pod", "rewritten")).contains("Successfully pulled image");
@@ -112,7 +112,7 @@ class PrivateRegistryTest {
     }
 
     @Test
-    void nobodyElseReadsTheCredentials() throws IOException {
+    void onlyRootCanReadTheCredentials() throws IOException {
         Path file = lab.path("h1", "/var/lib/rancher/k3s/agent/etc/containerd/config.toml");
         assertThat(Files.readString(file)).contains("open sesame");
         assertThat(Files.getPosixFilePermissions(file)).hasSize(2);

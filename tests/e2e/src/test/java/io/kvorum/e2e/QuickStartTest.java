@@ -13,7 +13,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What the README tells a newcomer to type first, in the form for a small machine. */
+/** Tests the README's quick start, in its one-server form. */
 final class QuickStartTest {
     private static final Duration LIMIT = Duration.ofMinutes(6);
 
@@ -23,7 +23,7 @@ final class QuickStartTest {
     private final Pages pages = Pages.read(List.of(Lab.repository().resolve("README.md")), "");
 
     @Test
-    void oneCommandBringsANewcomerToARunningPod() throws IOException {
+    void oneCommandRunsAPod() throws IOException {
         // the distribution is built already, by whatever runs this test
         Path maven = Files.writeString(folder.resolve("mvn"), "#!/bin/sh\n");
         Files.setPosixFilePermissions(maven, PosixFilePermissions.fromString("rwx------"));

@@ -7,13 +7,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The release that is made of the built distribution, with an install script for each address that it is served at. */
+/** The release directory of the built distribution, with an install script for each address that serves it. */
 final class ReleaseFolder {
     private static final Duration LIMIT = Duration.ofMinutes(5);
 
     private ReleaseFolder() {}
 
-    /** A folder of the suite's own, whose install script loads from this address; the large files are links. */
+    /** A release directory for one suite, whose install script downloads from the address. Large files are links. */
     static Path servedAt(String address, String suite) throws IOException {
         Path made = made();
         Path served = made.resolveSibling("release-" + suite);
@@ -28,7 +28,7 @@ final class ReleaseFolder {
         return served;
     }
 
-    /** The data folder of the release's program once it has unpacked itself, which takes each host seconds. */
+    /** The data directory after the release's binary has unpacked itself, which would take each host seconds. */
     static synchronized Path unpacked() throws IOException {
         Path made = made();
         Path folder = made.resolveSibling("unpacked");
@@ -39,7 +39,7 @@ final class ReleaseFolder {
         return folder.resolve("data");
     }
 
-    /** Makes the release if there is none of this very build. */
+    /** Creates the release unless there is one of this build. */
     private static synchronized Path made() throws IOException {
         Path dist = Lab.repository().resolve("dist");
         Path release = dist.resolve("target/release");

@@ -7,16 +7,20 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** The commands of a document, as they stand between its fences. */
+/** The code blocks of a Markdown document. */
 final class Runbook {
-    /** @param section the heading that it stands below */
+    /**
+     * A code block.
+     *
+     * @param section the heading above it
+     */
     record Block(String section, String language, String text) {
-        /** What stands before the first line that begins so. */
+        /** The lines before the first line with this prefix. */
         Block until(String line) {
             return new Block(section, language, text.substring(0, position(line)));
         }
 
-        /** From the first line that begins so. */
+        /** The lines from the first line with this prefix. */
         Block from(String line) {
             return new Block(section, language, text.substring(position(line)));
         }
@@ -29,7 +33,7 @@ final class Runbook {
             return found;
         }
 
-        /** With these words replaced, in the order of the map. */
+        /** Applies the substitutions in the order of the map. */
         Block with(Map<String, String> substitutions) {
             String replaced = text;
             for (Map.Entry<String, String> one : substitutions.entrySet()) {
@@ -45,7 +49,7 @@ final class Runbook {
         this.blocks = List.copyOf(blocks);
     }
 
-    /** Of a resource beside this class' tests. */
+    /** Reads a test resource. */
     static Runbook load(String resource) {
         try (var in = Runbook.class.getResourceAsStream(resource)) {
             if (in == null) {

@@ -28,10 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/**
- * A K3s runbook from its first to its last command, on machines that boot systemd and get everything from a release folder.
- * The steps build on each other.
- */
+/** Runs a whole K3s runbook on hosts that boot systemd and install from a release directory. The steps build on each other. */
 @Tag("runbook")
 @Order(1)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
@@ -46,19 +43,19 @@ final class RunbookTest {
     private static final Machines machines = new Machines("runbk", "10.87.0", HOSTS);
 
     private static Runbook runbook;
-    /** Blocks that have been run, to know at the end of any that was not. */
+    /** The blocks that were run, to find any that was not. */
     private static final Set<String> played = new LinkedHashSet<>();
 
-    /** What there was on a host before anything was installed. */
+    /** The state of each host before the installation. */
     private static final Map<String, List<String>> bare = new LinkedHashMap<>();
 
     private static String token = "";
-    /** When the snapshot was taken that is to be restored. */
+    /** Date of the snapshot to restore. */
     private static LocalDate day = LocalDate.EPOCH;
 
     private static BucketHost bucket;
 
-    /** All that is replaced in the runbook's commands. */
+    /** The placeholders of the runbook's commands and their values. */
     private static Map<String, String> substitutions() {
         Map<String, String> table = new LinkedHashMap<>();
         table.put("https://get.k3s.io", machines.script());
@@ -99,7 +96,7 @@ final class RunbookTest {
         return runbook.block(section, number).with(substitutions());
     }
 
-    /** As a person types it who may use sudo. */
+    /** Runs a block as a user with sudo rights. */
     private static String play(String host, Block block) {
         return play(host, block, COMMAND).expectSuccess();
     }
@@ -154,7 +151,7 @@ final class RunbookTest {
 
     @Test
     @Order(3)
-    void theStoreTellsOfItsHealth() {
+    void theDatastoreReportsItsHealth() {
         Block block = block("Verifying etcd Cluster Health", 1);
         String said = play(h(1), block);
         assertThat(said).contains("on-demand-h1");
@@ -213,7 +210,7 @@ final class RunbookTest {
             done
             """);
         Block block = block("Implementing Automated etcd Backups", 2);
-        // all servers at a time: the cluster comes back by itself from having no majority for a moment
+        // All servers at once: the cluster recovers from a short loss of quorum.
         atOnce(() -> install(h(1), block), () -> install(h(2), block), () -> install(h(3), block));
         machines.awaitWhole(h(1), 3, "h1", "h2", "h3");
         Await.until(
@@ -246,7 +243,7 @@ final class RunbookTest {
         assertThat(root(h(2), "systemctl is-failed k3s || true").strip()).isEqualTo("inactive");
         String seen = play(h(1), block.from("# From another server").until("# Restart the server"));
         assertThat(seen).contains("pod/test-pod created");
-        // the load balancer takes three checks to notice
+        // The load balancer needs three health checks to detect the failure.
         String throughIt =
                 "kubectl --server=https://%s:6443 --request-timeout=10s get nodes".formatted(machines.address("h5"));
         Await.until(
@@ -257,7 +254,7 @@ final class RunbookTest {
                         == 0);
         install(h(2), block.from("# Restart the server"));
         machines.awaitWhole(h(1), 3, "h2");
-        // it may have been given to the stopped server, whose node is believed in for a while
+        // The pod may be scheduled to the stopped server, whose node is still Ready for a while.
         kubectl("wait --for=condition=Ready pod/test-pod --timeout=100s");
     }
 
@@ -356,7 +353,7 @@ final class RunbookTest {
     @Order(13)
     void tuningFlagsAct() {
         Block block = block("Optimizing for Edge Constraints", 1);
-        // there the unit's override has a command of its own
+        // On this host, the unit's override has its own command.
         assertThat(play(h(1), block, INSTALL).err()).contains("override.conf").contains("do not act");
         install(h(6), block);
         assertThat(root(h(6), "curl -sf http://127.0.0.1:2381/metrics"))
@@ -369,7 +366,7 @@ final class RunbookTest {
 
     @Test
     @Order(14)
-    void noBlockWasLeftOut() {
+    void everyCodeBlockWasRun() {
         List<String> left = new ArrayList<>();
         Map<String, Integer> numbers = new LinkedHashMap<>();
         for (Block block : runbook.all()) {
@@ -396,7 +393,7 @@ final class RunbookTest {
         assertThat(root(h(2), "crictl ps --name stays -q")).isNotEmpty().isEqualTo(container);
     }
 
-    /** As the system-upgrade-controller makes it of a Plan that names K3s's image and a version. */
+    /** Runs the Job that the system-upgrade-controller creates for a Plan with K3s's image and a version. */
     @Test
     @Order(16)
     void aPlanUpgradesAnAgent() {
@@ -438,7 +435,7 @@ final class RunbookTest {
 
     @Test
     @Order(17)
-    void anUninstalledMachineIsAsItWasAndCanBeInstalledAgain() throws IOException {
+    void anUninstalledHostIsCleanAndCanBeReinstalled() throws IOException {
         assertThat(bare.get(h(4))).contains("/usr/bin/env", "link eth0");
         kubectl("delete node h4 h6 --timeout=100s");
         atOnce(() -> root(h(4), "k3s-agent-uninstall.sh"), () -> root(h(6), "k3s-uninstall.sh"));

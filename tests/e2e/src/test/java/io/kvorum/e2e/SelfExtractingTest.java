@@ -11,7 +11,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What the program in one file keeps on the disk when it unpacks itself; here it holds a few words. */
+/** Tests which files the self-extracting binary keeps on disk, with a small fake payload. */
 final class SelfExtractingTest {
     private static final Duration LIMIT = Duration.ofMinutes(1);
 
@@ -25,7 +25,7 @@ final class SelfExtractingTest {
     @BeforeEach
     void pack() throws IOException {
         ImageScript.write(folder.resolve("packed/bin/k3s"), "#!/bin/sh\necho works\n");
-        // whoever runs this test unpacks where root does
+        // Fake root, so that any user who runs this test unpacks to root's location.
         ImageScript.write(folder.resolve("path/id"), "#!/bin/sh\necho 0\n");
         String script = """
                 lines=$(wc -l <"$1")
@@ -61,7 +61,7 @@ final class SelfExtractingTest {
     }
 
     @Test
-    void whoWaitsAtATerminalIsToldWhyOnce() {
+    void unpackingIsAnnouncedOnceOnATerminal() {
         String[] atTerminal = {"script", "-qec", folder.resolve("program").toString(), "/dev/null"};
         assertThat(run(atTerminal)).contains("unpacks itself").endsWith("works\r\n");
         assertThat(run(atTerminal)).isEqualTo("works\r\n");
@@ -80,7 +80,7 @@ final class SelfExtractingTest {
         assertThat(underWay).exists();
     }
 
-    /** A running containerd looks there, and others such as Multus put theirs there once. */
+    /** A running containerd uses this directory, and add-ons such as Multus install their plugins there only once. */
     @Test
     void thePluginsOfThePodsNetworkAreKept() throws IOException {
         Path plugin = Files.createDirectories(unpacked("cni")).resolve("multus");
@@ -91,7 +91,7 @@ final class SelfExtractingTest {
         assertThat(plugin).hasContent("its own");
     }
 
-    /** K3S_DATA_DIR may name a disk with a folder named data. */
+    /** K3S_DATA_DIR may name a disk that has a directory named data. */
     @Test
     void whatPeopleKeepThereStays() throws IOException {
         Path photos = Files.createDirectories(unpacked("photos"));
@@ -103,7 +103,7 @@ final class SelfExtractingTest {
         assertThat(year).exists();
     }
 
-    /** It has been neither the newest nor the one before since two others were unpacked, of which none has been started. */
+    /** Two newer versions were unpacked after the running one, and neither has been started. */
     @Test
     void theVersionThatAServerRunsIsKept() throws IOException {
         Path unused = Files.createDirectories(unpacked("0".repeat(64)));

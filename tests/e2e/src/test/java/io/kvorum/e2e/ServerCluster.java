@@ -10,16 +10,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Servers on lab hosts that form one cluster, and kubectl for each of them; one thread, but for kubectl. */
+/** A cluster of servers on lab hosts, and kubectl for each. Only kubectl is thread-safe. */
 final class ServerCluster {
     private static final String NO_TRAEFIK = "--disable=traefik";
-    /** Three servers may start at a time on a machine of two cores that does much else. */
+    /** Three servers may start at once on a busy host with two cores. */
     static final Duration START_LIMIT = Duration.ofMinutes(5);
 
     private static final String SERVICE = "kvorum";
 
     private final Lab lab;
-    /** That all servers have. */
+    /** Flags of all servers. */
     private final List<String> sharedFlags;
 
     private final Map<String, Path> kubeconfigs = new TreeMap<>();
@@ -64,7 +64,7 @@ final class ServerCluster {
         startAgain(host);
     }
 
-    /** What there is to do before a server can be started that joins by the address of another. */
+    /** Prepares a host to join through another server's address. */
     void prepareToJoin(String host, String by) {
         prepare(host, List.of("--server", "https://" + lab.address(by) + ":6443", "--token", token(by)));
     }
@@ -73,7 +73,7 @@ final class ServerCluster {
         lab.kill(host, SERVICE, signal);
     }
 
-    /** Its power goes and comes back, and it starts as before. */
+    /** Powers the host off and on, and starts its server with the same flags. */
     void powerCycle(String host) {
         lab.powerOff(host);
         powerOn(host);
@@ -84,7 +84,7 @@ final class ServerCluster {
         startAgain(host);
     }
 
-    /** The servers that have a vote, as this one tells. */
+    /** The number of voting members, as this server reports it. */
     long voters(String host) {
         try {
             return etcdctl(host, "member", "list")
@@ -119,13 +119,13 @@ final class ServerCluster {
         Distribution.provideImages(lab, host);
     }
 
-    /** Takes everything from the host that a server keeps. */
+    /** Deletes all server data of the host. */
     void wipe(String host) {
         lab.exec(host, START_LIMIT, "sh", "-c", "rm -rf /var/lib/rancher/* /etc/rancher/*")
                 .expectSuccess();
     }
 
-    /** From its next start on the server gets one word in place of another, if it had that. */
+    /** Replaces an argument of the server from its next start on. */
     void replaceFlag(String host, String before, String after) {
         List<String> changed = new ArrayList<>(flags.get(host));
         changed.replaceAll(word -> word.equals(before) ? after : word);
@@ -140,7 +140,7 @@ final class ServerCluster {
         lab.spawn(host, SERVICE, command);
     }
 
-    /** Waits until the node is Ready, as the server on that same host tells. */
+    /** Waits until the host's own server reports its node as Ready. */
     void awaitReady(String host) {
         Path onHost = lab.path(host, "/etc/rancher/k3s/k3s.yaml");
         Await.until("the admin's kubeconfig on " + host, START_LIMIT, () -> Files.exists(onHost), () -> log(host));
@@ -160,7 +160,7 @@ final class ServerCluster {
         }
     }
 
-    /** From now on kubectl finds this server there. */
+    /** Makes kubectl use this address for the server. */
     void pointAt(String host, String address) {
         try {
             Path copy = kubeconfig(host);
@@ -221,12 +221,12 @@ final class ServerCluster {
                 .expectSuccess();
     }
 
-    /** Runs one of the distribution's programs on the host. */
+    /** Runs a binary of the distribution on the host. */
     Shell.Outcome command(String host, String program, String... arguments) {
         return lab.exec(host, Duration.ofSeconds(60), Distribution.command(program, arguments));
     }
 
-    /** Starts one of the distribution's programs on the host and kills it as soon as it has said something. */
+    /** Starts a binary of the distribution on the host and kills it when it prints the given words. */
     void killDuring(String host, String words, String program, String... arguments) {
         lab.spawn(host, "killed", Distribution.command(program, arguments));
         Await.until(
@@ -237,7 +237,7 @@ final class ServerCluster {
         Await.until("its end", START_LIMIT, () -> !lab.isRunning(host, "killed"));
     }
 
-    /** As systemctl stops it. */
+    /** Stops the server with SIGTERM, as systemctl does. */
     void stop(String host) {
         lab.kill(host, SERVICE, "TERM");
         Await.until("the end of the server on " + host, START_LIMIT, () -> !isRunning(host), () -> log(host));
@@ -248,7 +248,7 @@ final class ServerCluster {
         return command(host, "kvorum", arguments).expectSuccess();
     }
 
-    /** The one of these servers that leads the store; an election may be under way. */
+    /** The etcd leader among these servers; waits for an election to finish. */
     String leader(List<String> hosts) {
         List<String> found = new ArrayList<>();
         Await.until("a leader among " + hosts, Duration.ofSeconds(30), () -> {

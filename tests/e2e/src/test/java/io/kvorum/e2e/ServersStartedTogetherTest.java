@@ -7,7 +7,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Three servers that are switched on at once, the first of them without a flag; without their node agents. */
+/** Tests three servers that start at the same time, the first without flags, and without kubelets. */
 class ServersStartedTogetherTest {
     private static final List<String> HOSTS = List.of("h1", "h2", "h3");
     /** The first one starts three times until all have joined. */
@@ -19,7 +19,7 @@ class ServersStartedTogetherTest {
     private final ServerCluster cluster = new ServerCluster(lab, List.of("--disable-agent", "--token=secret"));
 
     @Test
-    void theyAreOneClusterThoughTheFirstIsKilledWhileItChangesOverToEtcd() {
+    void theyFormOneClusterThoughTheFirstIsKilledWhileItMigratesToEtcd() {
         cluster.start("h1", List.of());
         for (String host : List.of("h2", "h3")) {
             cluster.start(host, List.of("--server", "https://%s:6443".formatted(lab.address("h1"))));
@@ -34,13 +34,13 @@ class ServersStartedTogetherTest {
         }
         assertThat(cluster.voters("h3")).isEqualTo(3);
         kubectl("h1", "label", "--overwrite", "namespace", "default", "shared=yes");
-        // without a leader for a moment, it answers with what it knows
+        // During a short time without a leader, the server responds from its replica.
         Await.until(
                 "the label by another server",
                 LIMIT,
                 () -> kubectl("h2", "get", "namespace", "default", "-o", "jsonpath={.metadata.labels.shared}")
                         .equals("yes"));
-        // a slow one asks when that is over
+        // A slow server joins only after the migration.
         assertThat(lab.log("h2", "kvorum") + lab.log("h3", "kvorum"))
                 .contains("this server changes over from SQLite to embedded etcd");
     }

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Names and Services as a pod sees them. */
+/** Tests DNS and Services from inside a pod. */
 class ServiceNetworkTest {
     private static final Duration SOON = Duration.ofSeconds(30);
 
@@ -93,7 +93,7 @@ class ServiceNetworkTest {
             """;
 
     @Test
-    void thePodsResolverAsksClusterDns() {
+    void thePodResolverUsesClusterDns() {
         assertThat(server.kubectl("exec", "asker", "--", "cat", "/etc/resolv.conf"))
                 .contains("nameserver 10.43.0.10")
                 .contains("search default.svc.cluster.local svc.cluster.local cluster.local")
@@ -200,7 +200,7 @@ class ServiceNetworkTest {
     }
 
     @Test
-    void aRenewedCertificateCountsFromTheNextConnectionOn() {
+    void aRenewedCertificateIsUsedForTheNextConnection() {
         ingress.aRenewedCertificateCountsFromTheNextConnectionOn();
     }
 
@@ -220,7 +220,7 @@ class ServiceNetworkTest {
     }
 
     @Test
-    void kubectlTopTellsWhatNodesAndPodsUse() {
+    void kubectlTopReportsNodeAndPodUsage() {
         assertThat(server.kubectl("top", "node", "--no-headers"))
                 .matches("h1 +[0-9]+m +[0-9]+% +[0-9]+Mi +[0-9]+%\\s*");
         assertThat(server.kubectl("top", "pod", "-l", "app=web", "--no-headers").lines())
@@ -233,7 +233,7 @@ class ServiceNetworkTest {
         return server.kubectl("get", "service", "front", "--no-headers").split(" +")[3];
     }
 
-    /** Docker and ufw set this policy, which counts for packets between the pods of a node too. */
+    /** Docker and ufw set this policy, which also applies to packets between the pods of a node. */
     @Test
     void podsReachEachOtherWhereTheFirewallDropsWhatIsForwarded() {
         String pod = server.kubectl("get", "pods", "-l", "app=web", "-o", "jsonpath={.items[0].status.podIP}");
@@ -248,7 +248,7 @@ class ServiceNetworkTest {
         }
     }
 
-    /** The pod's policy is there before it, so nobody but the node's probes may ever reach it. */
+    /** The policy exists before the pod, so only the kubelet's probes may ever reach it. */
     @Test
     void aNetworkPolicyActsFromAPodsStartAndFollowsLabels() {
         server.apply(GUARDED);
@@ -318,9 +318,9 @@ class ServiceNetworkTest {
                 .exitCode();
     }
 
-    /** A firewall's reload may begin with this, which takes everybody's rules. */
+    /** A firewall reload may start by flushing all rules. */
     @Test
-    void servicesComeBackWhenTheirRulesAreRemoved() {
+    void serviceRulesAreRestoredAfterRemoval() {
         onHost("nft", "flush", "ruleset");
 
         Await.until(
@@ -362,7 +362,7 @@ class ServiceNetworkTest {
     }
 
     @Test
-    void aServiceWithoutPodsRefusesAtOnce() {
+    void aServiceWithoutPodsRejectsConnectionsAtOnce() {
         Shell.Outcome outcome = server.tryKubectl(
                 "exec", "asker", "--", "curl", "-sS", "--max-time", "5", "http://empty.default.svc.cluster.local/");
 
@@ -403,7 +403,7 @@ class ServiceNetworkTest {
 
     /** As for a database outside the cluster. */
     @Test
-    void aServiceWithoutSelectorLeadsToEndpointsWrittenByHand() {
+    void aServiceWithoutSelectorUsesManualEndpoints() {
         String pod = server.kubectl("get", "pods", "-l", "app=web", "-o", "jsonpath={.items[0].status.podIP}");
         server.apply("""
                 apiVersion: v1

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Runs commands and waits for them. */
 final class Shell {
-    /** What a command said. */
+    /** Exit code and output of a command. */
     record Outcome(List<String> command, int exitCode, String out, String err) {
         /** The command's output, if it succeeded. */
         String expectSuccess() {
@@ -24,7 +24,7 @@ final class Shell {
             return out;
         }
 
-        /** What a failing command said. */
+        /** The output of a command that must have failed. */
         String expectFailure() {
             if (exitCode == 0) {
                 throw new AssertionError("%s succeeded, but should not have:%n%s".formatted(command, out));
@@ -56,7 +56,7 @@ final class Shell {
                     stdin.write(input.getBytes(StandardCharsets.UTF_8));
                 }
             } catch (IOException e) {
-                // it did not want its input
+                // The command did not read its input.
             }
             if (!process.waitFor(limit.toMillis(), TimeUnit.MILLISECONDS)) {
                 process.destroyForcibly();

@@ -22,8 +22,8 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * A cluster of two servers is saved while it is written to, destroyed, and restored: here, and on a bare machine. The database
- * that runs on it keeps all it acknowledged.
+ * Tests that a two-server cluster is snapshotted under load, destroyed, and restored on the same and on a fresh host. A database in the
+ * cluster keeps all acknowledged rows.
  */
 @Order(3)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
@@ -137,7 +137,7 @@ class SnapshotRestoreTest {
 
     @Test
     @Order(3)
-    void oneNamespaceComesBackIntoTheRunningCluster() {
+    void oneNamespaceIsRestoredIntoTheRunningCluster() {
         cluster.kubectl("h1", "delete", "namespace", "shop", "--timeout=60s");
 
         String would = k3s("h1", "etcd-snapshot", "restore", "--dry-run", "--namespace", "shop", "on-demand")
@@ -159,7 +159,7 @@ class SnapshotRestoreTest {
 
     @Test
     @Order(4)
-    void theGuidesRestoreBringsEveryObjectBackAndTheOtherServerJoinsAgain() throws IOException {
+    void aRestoreRecoversEveryObjectAndTheOtherServerRejoins() throws IOException {
         cluster.kubectl("h1", "delete", "namespace", "shop", "--timeout=60s");
         cluster.kubectl("h1", "create", "configmap", "written-later");
         database.write("h1");
@@ -184,7 +184,7 @@ class SnapshotRestoreTest {
 
     @Test
     @Order(5)
-    void aBareMachineWithAnotherAddressBecomesTheClusterEvenIfTheRestoreIsKilledOnce() throws IOException {
+    void aRestoreOnAFreshHostWithAnotherAddressSurvivesAKill() throws IOException {
         cluster.stop("h2");
         cluster.stop("h1");
         Path file;
@@ -212,7 +212,7 @@ class SnapshotRestoreTest {
 
     @Test
     @Order(6)
-    void onTheMachineThatReplacesItsNodeADatabaseWaitsForItsDataInsteadOfBeginningAnew() {
+    void onAReplacementHostADatabaseWaitsForItsDataInsteadOfStartingEmpty() {
         Await.until(
                 "the reason why it waits",
                 SOON,
@@ -237,7 +237,7 @@ class SnapshotRestoreTest {
 
     @Test
     @Order(7)
-    void aBundleBringsConfigurationAndTokenToABareMachineByOneCommand() throws IOException {
+    void aBundleRestoresConfigurationAndTokenOnAFreshHost() throws IOException {
         cluster.stop("h3");
         onHost("h2", "rm -rf /var/lib/rancher/k3s/server /etc/rancher /var/lib/rancher/k3s/agent/*.crt");
         for (String name : List.of("site.bundle", "words")) {
@@ -288,7 +288,7 @@ class SnapshotRestoreTest {
                 "-o",
                 "jsonpath={range .items[*]}{.kind}/{.metadata.namespace}/{.metadata.name} {.metadata.uid} {.data}{'\\n'}{end}");
         uids.lines()
-                // one is written all the time, and a machine that was emptied has a new password
+                // One ConfigMap changes continuously, and a wiped host has a new node password.
                 .filter(line -> !line.startsWith("ConfigMap/default/steady"))
                 .filter(line -> !line.contains(".node-password.k3s "))
                 .map(line -> line.split(" ", 2))

@@ -7,7 +7,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** What stands in the way of a start is said in one line, with a non-zero exit code, and nothing is left running. */
+/** Tests that a failed start is reported in one line, exits with a non-zero code and leaves no process running. */
 class StartFailureTest {
     private static final Duration SOON = Duration.ofSeconds(60);
     private static final String KVORUM = Distribution.program("kvorum").toString();
@@ -41,7 +41,7 @@ class StartFailureTest {
     }
 
     @Test
-    void aKeyThatOthersMayReadIsRefused() {
+    void aKeyThatOthersMayReadIsRejected() {
         run("%s server --data-dir /tmp/mode --disable-agent --node-ip 192.0.2.1");
         String script =
                 "chmod 644 /tmp/mode/server/tls/server-ca.key; exec %s server --data-dir /tmp/mode --disable-agent";
@@ -59,7 +59,7 @@ class StartFailureTest {
     }
 
     @Test
-    void anAddressThatIsNotThisMachinesIsNamed() {
+    void anAddressOfAnotherHostIsReported() {
         assertThat(onlyLine(run("exec %s server --data-dir /tmp/address --disable-agent --node-ip 192.0.2.1")))
                 .contains("192.0.2.1");
     }
@@ -82,8 +82,8 @@ class StartFailureTest {
     }
 
     @Test
-    void anotherUserIsToldHowToReachTheKubeconfig() {
-        // the distribution where everybody may read it: this repository may lie in somebody's closed home
+    void anotherUserGetsAHintAboutTheKubeconfig() {
+        // Mount the distribution at a world-readable path, because the repository may be in a private home directory.
         String script = "mkdir -p /etc/rancher/k3s /run/distribution; rm -f /etc/rancher/k3s/k3s.yaml; "
                 + "install -m 600 /dev/null /etc/rancher/k3s/k3s.yaml; "
                 + "mount --bind \"$(dirname %s)/..\" /run/distribution; "

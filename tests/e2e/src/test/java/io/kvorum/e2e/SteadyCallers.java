@@ -15,7 +15,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Asks for one address without a pause, several callers at a time, until it is closed; every other request has a body. */
+/** Requests one address continuously from several clients until it is closed. Every second request has a body. */
 final class SteadyCallers implements AutoCloseable {
     private static final int CALLERS = 8;
     private static final Duration PATIENCE = Duration.ofSeconds(10);
@@ -55,7 +55,7 @@ final class SteadyCallers implements AutoCloseable {
         }
     }
 
-    /** On a connection of its own, so that no client library repeats it unnoticed. */
+    /** Uses a new connection, so that no client library retries the request. */
     private void order(URI address) {
         try {
             var connection = (HttpURLConnection) address.toURL().openConnection();

@@ -3,7 +3,7 @@ package io.kvorum.e2e;
 import java.time.Duration;
 import java.util.List;
 
-/** Writes a growing number all the time, by whichever server answers, and notes how long nobody did. A thread of its own. */
+/** Writes an increasing number continuously through any available server, and records the outages. Runs on its own thread. */
 final class SteadyWriter implements AutoCloseable {
     private static final Duration FIRST_WRITE = Duration.ofMinutes(1);
 
@@ -50,7 +50,7 @@ final class SteadyWriter implements AutoCloseable {
         return longestGap;
     }
 
-    /** No write is under way after this. */
+    /** No write is in flight afterwards. */
     void stop() {
         isOver = true;
         try {

@@ -6,7 +6,7 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.InvocationInterceptor;
 import org.junit.jupiter.api.extension.ReflectiveInvocationContext;
 
-/** Where each test goes on from the one before: after a failure the others fail at once, naming it. */
+/** An extension for tests that build on each other: after a failure, the remaining tests fail at once and name it. */
 final class StepByStep implements InvocationInterceptor {
     private @Nullable String failed;
 

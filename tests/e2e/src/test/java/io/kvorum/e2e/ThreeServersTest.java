@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Three servers that are one cluster: formed, robbed of power, and made smaller. */
+/** Tests a cluster of three servers: formation, power loss and removal of a server. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ThreeServersTest {
     private static final List<String> HOSTS = List.of("h1", "h2", "h3");
@@ -61,7 +61,7 @@ class ThreeServersTest {
 
     @Test
     @Order(2)
-    void whenTheLeaderLosesPowerTheOthersGoOnAndNothingAcknowledgedIsLost() {
+    void losingTheLeaderLosesNoAcknowledgedWrite() {
         String leader = cluster.leader(HOSTS);
         List<String> others =
                 HOSTS.stream().filter(host -> !host.equals(leader)).toList();
@@ -84,7 +84,7 @@ class ThreeServersTest {
         cluster.awaitReady(leader);
     }
 
-    /** A third of the endpoints of the Service kubernetes is on the dead node, and the API takes a quarter of a minute to say so. */
+    /** A third of the endpoints of the Service kubernetes is on the dead node, and the API takes about 15 s to remove it. */
     private static void awaitCallersOfServicesAreServed(String host) {
         long begun = System.nanoTime();
         String calls = "for i in $(seq 20); do curl -sk --max-time 1 -o /dev/null https://10.43.0.1/ || exit 1; done";
@@ -100,7 +100,7 @@ class ThreeServersTest {
     @Test
     @Tag("ha")
     @Order(3)
-    void withoutAQuorumTheSurvivorReadsRefusesWritesAtOnceAndGoesOnUntilItHasOneAgain() {
+    void withoutQuorumTheSurvivorServesReadsRejectsWritesAndRecovers() {
         cluster.kubectl("h1", "create", "configmap", "before-the-loss");
         String onSurvivor = "{\"spec\":{\"nodeName\":\"h1\"}}";
         cluster.kubectl("h1", "run", "shop", "--image=nginx", "--overrides", onSurvivor);
@@ -130,7 +130,7 @@ class ThreeServersTest {
         assertThat(cluster.tryKubectl("h1", "logs", "shop").exitCode()).isZero();
         assertThat(cluster.kubectl("h1", "exec", "shop", "--", "echo", "still here"))
                 .contains("still here");
-        // its process ends: it starts again in place, though nobody can be told
+        // The container exits and is restarted, although the kubelet cannot report that.
         cluster.tryKubectl("h1", "exec", "shop", "--", "sh", "-c", "touch /tmp/before; kill 1");
         Await.until(
                 "the pod's next life",
@@ -185,7 +185,7 @@ class ThreeServersTest {
 
     @Test
     @Order(4)
-    void afterAPowerCutOfTheWholeSiteAnyTwoBringItBack() {
+    void anyTwoServersRecoverTheClusterAfterAPowerCut() {
         cluster.kubectl("h1", "create", "configmap", "kept");
         HOSTS.forEach(lab::powerOff);
 
@@ -209,7 +209,7 @@ class ThreeServersTest {
 
     @Test
     @Order(5)
-    void aServerLeavesWithItsNodeAndSaysWhyItServesNoMore() {
+    void deletingItsNodeRemovesAServerWhichLogsTheReason() {
         cluster.kubectl("h1", "delete", "node", "h3", "--timeout=30s");
 
         Await.until(

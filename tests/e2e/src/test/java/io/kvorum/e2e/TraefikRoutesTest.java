@@ -129,7 +129,7 @@ class TraefikRoutesTest {
     }
 
     @Test
-    void forwardAuthIsToldTheHostThatIsServed() {
+    void forwardAuthReceivesTheRequestedHost() {
         site.behind("secret", "{forwardAuth: {address: 'http://echo.default/open-only'}}");
         site.awaitStatus(401, "http://secret.example/");
 
@@ -295,7 +295,7 @@ class TraefikRoutesTest {
     }
 
     @Test
-    void thePortsAnswerOnAllAddressesOfTheNodeUnlessRestricted() {
+    void thePortsListenOnAllAddressesOfTheNodeUnlessRestricted() {
         lab.exec("h1", SOON, "ip", "address", "add", "100.64.0.1/32", "dev", "lo")
                 .expectSuccess();
         site.awaitStatus(200, "http://127.0.0.1/", "-H", "Host: plain.example");

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** What the uninstaller does about data on other disks, which may have other things on them. */
+/** Tests how the uninstaller treats data on other disks, which may also hold unrelated files. */
 final class UninstallTest {
     private static final Duration LIMIT = Duration.ofMinutes(1);
     private static final String DISK = "/var/lib/disk";
@@ -44,7 +44,7 @@ final class UninstallTest {
     }
 
     @Test
-    void whatKvorumPutOnAnotherDiskGoesAndTheRestStays() {
+    void onlyKvorumsFilesAreRemovedFromAnotherDisk() {
         uninstall("K3S_DATA_DIR=" + DISK);
 
         assertThat(run("find " + DISK + " -type f -o -type l -o -type d -empty"))
@@ -52,7 +52,7 @@ final class UninstallTest {
     }
 
     @Test
-    void thePlaceIsKnownFromTheInstallation() {
+    void theDataDirectoryIsKnownFromTheInstallation() {
         run("echo 'K3S_DATA_DIR=\"%s\"' >/etc/systemd/system/k3s.service.env".formatted(DISK));
 
         uninstall("");
@@ -61,7 +61,7 @@ final class UninstallTest {
     }
 
     @Test
-    void killallAloneKnowsThePlaceToo() {
+    void killallAlsoKnowsTheDataDirectory() {
         String mount = DISK + "/agent/containerd/tmpmounts/layer";
         run("mkdir -p %1$s; mount -t tmpfs layer %1$s".formatted(mount));
         run("echo 'K3S_DATA_DIR=\"%s\"' >/etc/systemd/system/k3s.service.env".formatted(DISK));
@@ -72,7 +72,7 @@ final class UninstallTest {
     }
 
     @Test
-    void filesOnWhatIsMountedBelowTheNodesFolderStay() {
+    void filesOnMountsBelowTheKubeletDirectoryAreKept() {
         run("mkdir -p /var/lib/kubelet/share /var/lib/kubelet/pods; mount -t tmpfs share /var/lib/kubelet/share");
         run("touch /var/lib/kubelet/share/photo.jpg");
 
@@ -84,7 +84,7 @@ final class UninstallTest {
 
     /** It outlives the service, for the containers' sake. */
     @Test
-    void theContainerdThatWorksThereEnds() {
+    void theContainerdOfThatDirectoryIsStopped() {
         lab.spawn(
                 "h1",
                 "runtime",

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** How a Plan replaces the program of a node; the node, its files and the releases are the test's. */
+/** Tests how an upgrade Plan replaces a node's binary, with a fake node and fake releases. */
 final class UpgradeScriptTest {
     private static final String WANTED = "v1.36.0+kvorum2";
 
@@ -25,7 +25,7 @@ final class UpgradeScriptTest {
     private ImageScript script;
     private Path program;
     private Path release;
-    /** The node's: the script sees no other, and ends none but this. Another follows when it ends, as by systemd. */
+    /** The fake node's process, the only one that the script sees or stops. It is restarted when it exits, as by systemd. */
     private Process process;
 
     private CompletableFuture<Boolean> restarted;
@@ -59,7 +59,7 @@ final class UpgradeScriptTest {
         return "#!/bin/sh\nhash=%s\necho 'k3s version %s (kvorum)'\n".formatted(hash, version);
     }
 
-    /** What the kernel shows of the process. */
+    /** The process's directory in the fake /proc. */
     private Path shown() {
         return folder.resolve("proc/" + process.pid());
     }
@@ -82,7 +82,7 @@ final class UpgradeScriptTest {
     @AfterEach
     void end() {
         process.destroyForcibly();
-        assertThat(restarted).succeedsWithin(Duration.ofSeconds(20)); // the folder is removed next
+        assertThat(restarted).succeedsWithin(Duration.ofSeconds(20)); // The directory is removed next.
     }
 
     private Shell.Outcome upgrade() {
@@ -94,7 +94,7 @@ final class UpgradeScriptTest {
     }
 
     @Test
-    void aNodeThatIsNewerThanThePlanKeepsItsProgram() throws IOException {
+    void aNodeThatIsNewerThanThePlanKeepsItsBinary() throws IOException {
         node("newer", "v1.36.0+kvorum10");
 
         assertThat(upgrade().expectSuccess()).contains("is newer than " + WANTED);
@@ -104,7 +104,7 @@ final class UpgradeScriptTest {
     }
 
     @Test
-    void aDamagedDownloadLeavesTheProgramAndNoFile() throws IOException {
+    void aDamagedDownloadChangesNothing() throws IOException {
         node("older", "v1.36.0+kvorum1");
         Files.writeString(release.resolve("k3s"), "#", StandardOpenOption.APPEND);
 
@@ -115,7 +115,7 @@ final class UpgradeScriptTest {
     }
 
     @Test
-    void anOlderNodeGetsTheProgramAndIsRestarted() throws IOException {
+    void anOlderNodeIsUpgradedAndRestarted() throws IOException {
         node("older", "v1.35.9+kvorum3");
 
         upgrade().expectSuccess();
@@ -124,9 +124,9 @@ final class UpgradeScriptTest {
         assertThat(restarted).succeedsWithin(Duration.ofSeconds(20)).isEqualTo(true);
     }
 
-    /** A try may have ended between the two, such as by its deadline. */
+    /** An earlier attempt may have stopped between the two steps, for example at its deadline. */
     @Test
-    void aNodeWhoseProgramWasReplacedIsStillRestarted() throws IOException {
+    void aNodeWhoseBinaryWasReplacedIsStillRestarted() throws IOException {
         ImageScript.write(program, programOf("wanted", WANTED));
         run("older");
 

@@ -48,14 +48,14 @@ import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 
 /**
- * An operator as people write them: it registers webhooks behind a Service, with an authority of its own, and answers them from this
- * process. It labels ConfigMaps, refuses those named {@code forbidden}, and converts Doors.
+ * A sample operator that registers webhooks behind a Service with its own CA, and serves them from this process. It labels ConfigMaps,
+ * rejects those named {@code forbidden}, and converts Doors.
  */
 final class WebhookOperator implements AutoCloseable {
     private static final String NAMESPACE = "default";
     private static final String NAME = "door-operator";
 
-    /** How it answers about admission. */
+    /** Behaviour of the admission webhook. */
     enum Mood {
         WELL,
         SILENT,
@@ -179,7 +179,7 @@ final class WebhookOperator implements AutoCloseable {
                 .create();
     }
 
-    /** @param definition whose conversion shall be done here */
+    /** @param definition the definition whose conversion webhook this operator serves */
     void register(CustomResourceDefinition definition) {
         client.resource(definition
                         .edit()

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** An operator with webhooks, seen by whoever uses the cluster: while it is well, while it is not, and after its end. */
+/** Tests an operator's webhooks while the operator is healthy, failing and gone. */
 @Timeout(180)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class WebhooksTest {
@@ -59,7 +59,7 @@ class WebhooksTest {
                 .withConfig(Config.fromKubeconfig(Files.readString(server.kubeconfig())))
                 .withHttpClientFactory(new JdkHttpClientFactory())
                 .build();
-        // this machine's own address in the lab's network
+        // The test process's address in the lab network.
         operator = new WebhookOperator(client, folder, lab.address("h1").replaceFirst("\\d+$", "253"));
     }
 
@@ -85,7 +85,7 @@ class WebhooksTest {
 
     @Test
     @Order(1)
-    void itsChangesWarningsAndRefusalsAreSeen() {
+    void itsMutationsWarningsAndRejectionsReachTheClient() {
         operator.registerAdmission();
 
         Shell.Outcome made = server.tryKubectl("create", "configmap", "hall");

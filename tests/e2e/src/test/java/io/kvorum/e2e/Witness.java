@@ -29,9 +29,9 @@ import java.util.regex.Pattern;
 import javax.net.ssl.SSLContext;
 
 /**
- * Writes and reads all the time, by whichever server answers, and remembers what it was promised: each write adds a key of
- * its own, so that one that was acknowledged must be found in the end, and a read begun after a write was acknowledged
- * must show that revision or a later one, or say with a Warning that it may not. Two threads of its own.
+ * Writes and reads continuously through any available server, and checks consistency. Each write adds its own key, which must exist at
+ * the end if it was acknowledged. A read that starts after an acknowledged write must return at least that revision, or carry a Warning.
+ * Runs on two threads.
  */
 final class Witness implements AutoCloseable {
     private static final Pattern REVISION = Pattern.compile("\"resourceVersion\":\\s*\"(\\d+)\"");
@@ -44,7 +44,7 @@ final class Witness implements AutoCloseable {
     private final Lab lab;
     private final String name;
     private final List<Thread> threads = new ArrayList<>();
-    /** By the name of what holds them. */
+    /** Keyed by the name of the object that holds them. */
     private final Map<String, Set<String>> acknowledged = new ConcurrentHashMap<>();
 
     private final Map<String, Long> revisions = new ConcurrentHashMap<>();
@@ -97,7 +97,7 @@ final class Witness implements AutoCloseable {
         return new String(Base64.getDecoder().decode(found.group(1)), StandardCharsets.UTF_8);
     }
 
-    /** From now on it asks these. */
+    /** Sets the servers to use from now on. */
     void ask(List<String> servers) {
         hosts = List.copyOf(servers);
     }
@@ -216,7 +216,7 @@ final class Witness implements AutoCloseable {
         return found.find() ? Long.parseLong(found.group(1)) : 0;
     }
 
-    /** Not a tight loop: the servers share this machine. */
+    /** Avoids a tight loop, because the servers share this host's CPUs. */
     private static void pause() {
         java.util.concurrent.locks.LockSupport.parkNanos(Duration.ofMillis(20).toNanos());
     }
@@ -246,7 +246,7 @@ final class Witness implements AutoCloseable {
         longestGap = Duration.ZERO;
     }
 
-    /** Also one that has not ended. */
+    /** Includes an outage that is still in progress. */
     Duration longestGap() {
         Duration present = Duration.ofNanos(System.nanoTime() - lastWrite);
         return present.compareTo(longestGap) > 0 ? present : longestGap;

@@ -1,4 +1,4 @@
-/** Real clients and real containers against a server on a lab host. */
+/** End-to-end tests with real clients and containers on lab hosts. */
 @NullMarked
 package io.kvorum.e2e;
 
