@@ -161,18 +161,18 @@ public final class ApiServer implements Endpoint, AutoCloseable {
         List<HealthCheck> alive = List.of(HealthCheck.of("ping", "", () -> true));
         List<HealthCheck> ready = new ArrayList<>(alive);
         ready.addAll(parts.checks());
-        ready.add(HealthCheck.of("rbac-cache", "roles and bindings are still being read", authorizer::isReady));
-        ready.add(HealthCheck.of("informer-sync", "what is followed is still being read", webhooks::isReady));
+        ready.add(HealthCheck.of("rbac-cache", "RBAC roles and bindings are still loading", authorizer::isReady));
+        ready.add(HealthCheck.of("informer-sync", "informers have not synced yet", webhooks::isReady));
         ready.add(HealthCheck.of(
                 "poststarthook/crd-informer-synced",
-                "custom resources are still being read",
+                "CustomResourceDefinitions are still loading",
                 this::hasCustomResources));
         ready.add(HealthCheck.of(
                 "poststarthook/apiservice-registration-controller",
-                "APIServices are still being read",
+                "APIServices are still loading",
                 this::hasAggregatedApis));
-        ready.add(
-                HealthCheck.of("poststarthook/bootstrap", "start objects are still being made", this::isBootstrapped));
+        ready.add(HealthCheck.of(
+                "poststarthook/bootstrap", "bootstrap objects are still being created", this::isBootstrapped));
         ready.add(HealthCheck.of("shutdown", "process is shutting down", () -> !isClosed));
         return new ServerPages(
                 config.version(),

@@ -91,7 +91,7 @@ final class RequestPipeline implements Endpoint {
                         .addKeyValue("code", exchange.status())
                         .addKeyValue("took", took)
                         .addKeyValue("from", exchange.remoteAddress())
-                        .log("request answered");
+                        .log("request completed");
             }
         }
     }
@@ -166,7 +166,7 @@ final class RequestPipeline implements Endpoint {
 
     private static void fail(Exchange exchange, ApiException failure, Exception cause) throws IOException {
         if (exchange.isCommitted()) {
-            throw new IOException("the answer broke off: " + cause.getMessage(), cause);
+            throw new IOException("the response was aborted: " + cause.getMessage(), cause);
         }
         // A thread that was interrupted over its time could not write the answer.
         Thread.interrupted();

@@ -245,7 +245,7 @@ class AdmissionWebhooksTest {
                 .startsWith(
                         "Internal error occurred: failed calling webhook \"gone.example.com\": failed to call webhook: "
                                 + "Post \"https://127.0.0.1:%d/gone?timeout=10s\": ".formatted(program.port()))
-                .endsWith("; to go on without it: kubectl delete validatingwebhookconfiguration gone");
+                .endsWith("; to remove the webhook, run: kubectl delete validatingwebhookconfiguration gone");
         assertThat(admin.delete(CONFIGURATIONS + "validatingwebhookconfigurations/gone")
                         .code())
                 .isEqualTo(200);
@@ -284,11 +284,11 @@ class AdmissionWebhooksTest {
         register("mutating", "broken", "");
         program.answer(_ -> Tree.object().put("rub", "bish"));
         assertThat(admin.post(MAPS, MAP.formatted("one")).text())
-                .contains("received invalid webhook response: it has no");
+                .contains("received invalid webhook response: the response field is missing");
 
         program.answer(review(_ -> patch("[{'op':'remove','path':'/not/there'}]")));
         assertThat(admin.post(MAPS, MAP.formatted("one")).text())
-                .contains("the patch of admission webhook \\\"broken.example.com\\\" does not fit the object");
+                .contains("the patch of admission webhook \\\"broken.example.com\\\" cannot be applied to the object");
 
         program.answer(review(_ -> patch("[{'op':'replace','path':'/metadata/namespace','value':'default'}]")));
         assertThat(admin.post(MAPS, MAP.formatted("one")).code()).isEqualTo(400);

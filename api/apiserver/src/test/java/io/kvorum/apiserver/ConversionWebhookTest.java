@@ -211,7 +211,7 @@ class ConversionWebhookTest {
         assertThat(failed.code()).isEqualTo(500);
         assertThat(failed.at("/message").asString())
                 .isEqualTo("Internal error occurred: conversion webhook for example.com/v1beta1, Kind=Door failed: "
-                        + "no response provided; the CustomResourceDefinition doors.example.com names it");
+                        + "no response provided; it is configured in the CustomResourceDefinition doors.example.com");
         assertThat(admin.get(NEW).code()).isEqualTo(200);
     }
 

@@ -9,6 +9,7 @@ final class Durations {
 
     static Duration parse(String text) {
         return GoDuration.read(text)
-                .orElseThrow(() -> new IllegalArgumentException("\"%s\" is no duration such as 1h30m".formatted(text)));
+                .orElseThrow(
+                        () -> new IllegalArgumentException("\"%s\" is not a duration such as 1h30m".formatted(text)));
     }
 }

@@ -176,7 +176,7 @@ public final class Expression {
             private static final long serialVersionUID = 1;
 
             Exceeded() {
-                super("an evaluation has cost more than it may", null, false, false);
+                super("the evaluation exceeded its cost limit", null, false, false);
             }
         }
     }

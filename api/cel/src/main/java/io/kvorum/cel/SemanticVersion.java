@@ -49,7 +49,7 @@ record SemanticVersion(long major, long minor, long patch, List<String> early) i
 
     static SemanticVersion read(String text, boolean isLoose) {
         return parse(isLoose ? normalized(text) : text)
-                .orElseThrow(() -> Functions.failed("\"%s\" is no semantic version such as 1.2.3".formatted(text)));
+                .orElseThrow(() -> Functions.failed("\"%s\" is not a semantic version such as 1.2.3".formatted(text)));
     }
 
     static Optional<SemanticVersion> parse(String text) {

@@ -126,7 +126,7 @@ final class TextFunctions {
 
     static void append(StringBuilder builder, String text) {
         if (builder.length() + text.length() > LONGEST) {
-            throw Functions.failed("the text becomes longer than " + LONGEST + " characters");
+            throw Functions.failed("the resulting string is longer than " + LONGEST + " characters");
         }
         builder.append(text);
     }

@@ -93,7 +93,7 @@ final class ApiPort implements AutoCloseable {
         try {
             server = built.start();
         } catch (IOException e) {
-            throw new UncheckedIOException("etcd's API cannot be served on " + config.listen(), e);
+            throw new UncheckedIOException("cannot serve the etcd API on " + config.listen(), e);
         }
         if (!config.healthListen().isEmpty()) {
             HttpConfig http = HttpConfig.listeningOn(config.healthListen().toArray(InetSocketAddress[]::new));
@@ -184,7 +184,7 @@ final class ApiPort implements AutoCloseable {
             try {
                 boolean ended = running.awaitTermination(2, TimeUnit.SECONDS);
                 if (!ended) {
-                    log.atWarn().log("calls to etcd's API go on while the server stops");
+                    log.atWarn().log("etcd API calls are still running at shutdown");
                 }
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();

@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
 final class EtcdMethods extends HandlerRegistry {
     private static final List<String> SERVICES = List.of("etcdserverpb.", "v3lockpb.", "v3electionpb.");
     private static final Status LATER = Status.UNAVAILABLE.withDescription(
-            "etcdserver: this server changes over from SQLite to embedded etcd, which can do this; try again in a moment");
+            "etcdserver: this request needs embedded etcd, and the server is migrating to it from SQLite; "
+                    + "try again in a moment");
 
     private final Supplier<Optional<String>> changeOver;
 
@@ -46,8 +47,7 @@ final class EtcdMethods extends HandlerRegistry {
     /** Clients do not try again by themselves. */
     private static Status refusal(String obstacle) {
         return Status.FAILED_PRECONDITION.withDescription(
-                "etcdserver: only an embedded etcd can do this, and this server cannot change over to one: "
-                        + obstacle);
+                "etcdserver: this request needs embedded etcd, and the server cannot migrate to it: " + obstacle);
     }
 
     /** Nobody looks at the requests. */

@@ -76,7 +76,7 @@ public final class EtcdServer implements AutoCloseable {
             store.members().describeSelf(names.member(), names.peerUrls(), names.clientUrls());
             return true;
         } catch (StoreException e) {
-            log.atDebug().setCause(e).log("the other members could not be told this member's name yet");
+            log.atDebug().setCause(e).log("failed to publish this member's name to the cluster, retrying");
             return false;
         }
     }

@@ -42,12 +42,12 @@ public record EtcdServerConfig(
         healthListen = List.copyOf(healthListen);
         for (InetSocketAddress address : listen) {
             if (address.getAddress() != null && address.getAddress().isAnyLocalAddress()) {
-                throw new IllegalArgumentException("etcd's API is served on named addresses only, not on " + address);
+                throw new IllegalArgumentException("the etcd API must listen on a specific address, not on " + address);
             }
             if (tls.isEmpty()
                     && (address.getAddress() == null || !address.getAddress().isLoopbackAddress())) {
                 throw new IllegalArgumentException(
-                        "etcd's API without TLS is served on a loopback address only, not on " + address);
+                        "without TLS the etcd API must listen on a loopback address, not on " + address);
             }
         }
     }

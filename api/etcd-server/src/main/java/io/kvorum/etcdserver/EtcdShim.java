@@ -77,7 +77,7 @@ public final class EtcdShim implements AutoCloseable {
     private synchronized ApiPort api() {
         ApiPort running = api;
         if (isClosed) {
-            throw new IllegalStateException("etcd's API is closed");
+            throw new IllegalStateException("the etcd API is closed");
         }
         if (running == null) {
             running = started();

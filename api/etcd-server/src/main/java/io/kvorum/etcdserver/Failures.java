@@ -20,7 +20,7 @@ final class Failures {
             case StoreException refused -> answer(refused);
             case LogUnavailable ignored -> Problem.STOPPED.exception();
             default -> {
-                log.atError().setCause(failure).log("a request to etcd's API failed");
+                log.atError().setCause(failure).log("etcd API request failed");
                 yield Status.INTERNAL
                         .withDescription("etcdserver: " + failure)
                         .withCause(failure)

@@ -141,7 +141,8 @@ final class HealthChecks {
 
     private Optional<String> corruption() {
         if (store.isDamaged()) {
-            return Optional.of("this member's database is damaged: remove the member and join it again, empty");
+            return Optional.of(
+                    "this member's database is corrupt: remove the member and rejoin it with an empty database");
         }
         return store.alarms().stream().anyMatch(alarm -> alarm.kind() == Alarm.Kind.CORRUPT)
                 ? Optional.of("alarm activated: CORRUPT")

@@ -84,9 +84,9 @@ final class Metrics {
                 "etcd_server_health_failures",
                 "The total number of failed health checks",
                 sources.health().failures());
-        text.family("etcd_server_version", "Which version is running.", "gauge");
+        text.family("etcd_server_version", "Running version, given in the label.", "gauge");
         text.line("etcd_server_version", "server_version=\"%s\"".formatted(version), 1);
-        text.family("etcd_cluster_version", "Which version is running.", "gauge");
+        text.family("etcd_cluster_version", "Running version, given in the label.", "gauge");
         text.line("etcd_cluster_version", "cluster_version=\"%s\"".formatted(minor()), 1);
         text.family("etcd_server_id", "Server or member ID in hexadecimal format.", "gauge");
         text.line("etcd_server_id", "server_id=\"%s\"".formatted(store.self()), 1);

@@ -51,7 +51,7 @@ final class OnDemandPort implements AutoCloseable {
             Thread.ofVirtual().name("etcd-door").start(port::accept);
             return port;
         } catch (IOException e) {
-            throw new UncheckedIOException("etcd's API cannot be served on " + address, e);
+            throw new UncheckedIOException("cannot serve the etcd API on " + address, e);
         }
     }
 
@@ -67,7 +67,7 @@ final class OnDemandPort implements AutoCloseable {
                     Thread.ofVirtual().name("etcd-client").start(() -> connect(client));
                 } catch (IOException e) {
                     if (!door.isClosed()) {
-                        log.atWarn().setCause(e).log("a client of etcd's API could not come in");
+                        log.atWarn().setCause(e).log("failed to accept an etcd API connection");
                         Thread.sleep(PAUSE); // such as for want of files, of which others may close some
                     }
                 }
@@ -96,7 +96,7 @@ final class OnDemandPort implements AutoCloseable {
             pass(client, behind);
             back.join();
         } catch (IOException | RuntimeException e) {
-            log.atDebug().setCause(e).log("a client of etcd's API could not be connected");
+            log.atDebug().setCause(e).log("failed to forward an etcd API connection");
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } finally {
@@ -119,7 +119,7 @@ final class OnDemandPort implements AutoCloseable {
         try {
             socket.close();
         } catch (IOException e) {
-            log.atTrace().setCause(e).log("a connection did not close well");
+            log.atTrace().setCause(e).log("failed to close a connection");
         }
     }
 
@@ -128,7 +128,7 @@ final class OnDemandPort implements AutoCloseable {
         try {
             door.close();
         } catch (IOException e) {
-            log.atDebug().setCause(e).log("the door of etcd's API did not close well");
+            log.atDebug().setCause(e).log("failed to close the etcd API listener");
         }
         open.forEach(OnDemandPort::closeQuietly);
     }

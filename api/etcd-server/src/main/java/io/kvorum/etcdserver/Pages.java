@@ -35,7 +35,10 @@ final class Pages {
     /** @param rawQuery as it came, without the question mark */
     Page page(String method, String path, String rawQuery) {
         if (path.startsWith("/v3/")) {
-            return new Page(404, TEXT, "etcd's API is served as gRPC, not as JSON: use etcdctl or a client library\n");
+            return new Page(
+                    404,
+                    TEXT,
+                    "the etcd API is served over gRPC only, without the JSON gateway: use etcdctl or a client library\n");
         }
         if (!method.equals("GET")) {
             return new Page(405, TEXT, "Method Not Allowed\n");

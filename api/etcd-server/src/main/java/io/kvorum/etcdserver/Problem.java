@@ -41,9 +41,7 @@ enum Problem {
     USER_NOT_FOUND(Status.Code.FAILED_PRECONDITION, "etcdserver: user name not found"),
     ROLE_EXISTS(Status.Code.FAILED_PRECONDITION, "etcdserver: role name already exists"),
     ROLE_EMPTY(Status.Code.INVALID_ARGUMENT, "etcdserver: role name is empty"),
-    NAME_TOO_LONG(
-            Status.Code.INVALID_ARGUMENT,
-            "etcdserver: the name of a user or a role has 32768 bytes at most; shorten it"),
+    NAME_TOO_LONG(Status.Code.INVALID_ARGUMENT, "etcdserver: a user or role name must not be longer than 32768 bytes"),
     ROLE_NOT_FOUND(Status.Code.FAILED_PRECONDITION, "etcdserver: role name not found"),
     AUTH_FAILED(Status.Code.INVALID_ARGUMENT, "etcdserver: authentication failed, invalid user ID or password"),
     PERMISSION_DENIED(Status.Code.PERMISSION_DENIED, "etcdserver: permission denied"),

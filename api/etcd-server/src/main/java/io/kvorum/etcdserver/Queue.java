@@ -116,7 +116,7 @@ final class Queue {
                 if (Context.current().isCancelled()) {
                     leave(place.key(), place.created());
                     throw Status.CANCELLED
-                            .withDescription("the caller went away")
+                            .withDescription("the client disconnected")
                             .asRuntimeException();
                 }
             }
@@ -124,7 +124,9 @@ final class Queue {
             // So much has happened that the line must be looked at anew.
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw Status.CANCELLED.withDescription("the server stops").asRuntimeException();
+            throw Status.CANCELLED
+                    .withDescription("the server is shutting down")
+                    .asRuntimeException();
         }
     }
 

@@ -100,7 +100,7 @@ record ServedEngine(EmbeddedStore store) implements ServedStore {
         try {
             log(text);
         } catch (LogUnavailable e) {
-            logger.atDebug().setCause(e).log("the log has stopped and says nothing more");
+            logger.atDebug().setCause(e).log("the Raft log has stopped and reports no status");
         }
     }
 

@@ -25,7 +25,7 @@ final class ServerTls {
         if (!OpenSsl.isAvailable()) {
             log.atWarn()
                     .addKeyValue("reason", OpenSsl.unavailabilityCause().getMessage())
-                    .log("netty's native tls library cannot be used; java's own tls takes more processor time");
+                    .log("netty's native tls library is unavailable; using java's tls, which needs more cpu time");
         }
         return context(tls, OpenSsl.isAvailable() ? SslProvider.OPENSSL_REFCNT : SslProvider.JDK);
     }
@@ -59,7 +59,8 @@ final class ServerTls {
                     .protocols(tls.rules().versions())
                     .build();
         } catch (SSLException e) {
-            throw new IllegalArgumentException("the keys and certificates of etcd's API make no TLS context", e);
+            throw new IllegalArgumentException(
+                    "failed to create a TLS context from the keys and certificates of the etcd API", e);
         }
     }
 }

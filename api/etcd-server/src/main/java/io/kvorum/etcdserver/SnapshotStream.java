@@ -63,7 +63,7 @@ final class SnapshotStream {
                     caller.onCompleted();
                 }
             } catch (RuntimeException e) {
-                log.atWarn().setCause(e).log("a snapshot could not be streamed");
+                log.atWarn().setCause(e).log("failed to stream a snapshot");
                 if (!caller.isCancelled()) {
                     caller.onError(Failures.answer(e));
                 }
@@ -166,7 +166,7 @@ final class SnapshotStream {
             log.atWarn()
                     .setCause(e)
                     .addKeyValue("file", file)
-                    .log("a streamed snapshot's file stays until the restart");
+                    .log("failed to delete the temporary file of a streamed snapshot; it is deleted at the next start");
         }
     }
 }

@@ -151,7 +151,7 @@ class EtcdShimTest {
     @Test
     void whatOnlyAnEtcdCanDoHasTheServerChangeOverToOne() {
         assertThat(etcdctl("lease", "grant", "60", "--command-timeout=2s"))
-                .contains("changes over from SQLite to embedded etcd")
+                .contains("needs embedded etcd, and the server is migrating to it from SQLite")
                 .endsWith("exit 1\n");
         assertThat(changes).hasPositiveValue();
     }
@@ -161,7 +161,7 @@ class EtcdShimTest {
         obstacle = Optional.of("the disk is full");
 
         assertThat(etcdctl("lease", "grant", "60", "--command-timeout=20s"))
-                .contains("cannot change over to one: the disk is full")
+                .contains("cannot migrate to it: the disk is full")
                 .endsWith("exit 1\n");
     }
 }

@@ -77,7 +77,7 @@ final class Housekeeping implements AutoCloseable {
                 compact();
                 expireEvents(term);
             } catch (StoreException e) {
-                LOG.atWarn().setCause(e).log("housekeeping of the store failed; trying again at the next round");
+                LOG.atWarn().setCause(e).log("datastore maintenance failed, retrying at the next interval");
             }
         }
         reachedLastTime = reached;

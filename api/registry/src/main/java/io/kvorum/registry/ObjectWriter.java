@@ -101,7 +101,7 @@ final class ObjectWriter {
                     }
                     if (tries >= NAME_TRIES) {
                         throw path.conflict(
-                                "other requests keep taking the addresses, ports or quota that it needs; try again");
+                                "concurrent requests keep allocating the addresses, ports or quota that it needs; try again");
                     }
                 }
             }

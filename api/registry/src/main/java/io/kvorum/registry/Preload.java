@@ -52,7 +52,9 @@ final class Preload implements AutoCloseable {
                 }
             }
         } catch (StoreException | ApiException e) {
-            LOG.atDebug().addKeyValue("reason", e.getMessage()).log("not all kinds could be read into memory");
+            LOG.atDebug()
+                    .addKeyValue("reason", e.getMessage())
+                    .log("failed to preload some resources into the watch cache");
         }
     }
 

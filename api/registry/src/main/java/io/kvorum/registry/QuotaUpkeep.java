@@ -94,9 +94,12 @@ final class QuotaUpkeep implements AutoCloseable {
                 log.atDebug()
                         .addKeyValue("namespace", namespace)
                         .addKeyValue("reason", e.getMessage())
-                        .log("resource quotas are counted later");
+                        .log("postponing the recalculation of resource quota usage");
             } catch (RuntimeException e) {
-                log.atWarn().setCause(e).addKeyValue("namespace", namespace).log("resource quotas are not counted");
+                log.atWarn()
+                        .setCause(e)
+                        .addKeyValue("namespace", namespace)
+                        .log("failed to recalculate resource quota usage");
             }
         }
     }

@@ -167,7 +167,9 @@ public final class Registry implements AutoCloseable {
 
     /** A built-in type that the server's own work needs. */
     public ResourceType type(GroupVersionResource id) {
-        return kinds.resource(id).orElseThrow(() -> new IllegalStateException("the catalogue lacks " + id.qualified()));
+        return kinds.resource(id)
+                .orElseThrow(
+                        () -> new IllegalStateException("the registry does not define the kind " + id.qualified()));
     }
 
     /** The object as a tree with its resourceVersion; the caller owns it. */

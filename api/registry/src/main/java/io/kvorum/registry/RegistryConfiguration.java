@@ -32,7 +32,7 @@ public record RegistryConfiguration(
     public RegistryConfiguration {
         serviceRanges = List.copyOf(serviceRanges);
         if (serviceRanges.isEmpty()) {
-            throw new IllegalArgumentException("at least one service network is needed, such as 10.43.0.0/16");
+            throw new IllegalArgumentException("at least one service CIDR is required, such as 10.43.0.0/16");
         }
     }
 
@@ -40,7 +40,7 @@ public record RegistryConfiguration(
     public record PortRange(int first, int last) {
         public PortRange {
             if (first < 1 || last > 65535 || first > last) {
-                throw new IllegalArgumentException("not a range of ports: " + first + "-" + last);
+                throw new IllegalArgumentException("invalid port range: " + first + "-" + last);
             }
         }
 

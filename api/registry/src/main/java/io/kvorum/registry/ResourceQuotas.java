@@ -131,7 +131,7 @@ final class ResourceQuotas {
             }
             quotas = quotas(path.namespace(), "");
         }
-        throw path.conflict("its ResourceQuota changes faster than it can be counted; try again");
+        throw path.conflict("its ResourceQuota changes faster than its usage can be calculated; try again");
     }
 
     private boolean hasQuotas(String namespace) {
@@ -272,7 +272,7 @@ final class ResourceQuotas {
                 ObjectFormat format = formats.apply(type);
                 ObjectList list = reader.list(type, ListOptions.ALL.in(namespace));
                 if (list.staleSince() != null) {
-                    throw ApiException.unavailable("resource quotas cannot be counted without a quorum", 1);
+                    throw ApiException.unavailable("resource quota usage cannot be calculated without a quorum", 1);
                 }
                 known.count(type.id(), MappedList.of(list.items(), format::tree), now, total);
             }

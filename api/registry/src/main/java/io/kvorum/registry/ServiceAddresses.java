@@ -170,7 +170,8 @@ final class ServiceAddresses {
         return firstFree(ranges, family, taken)
                 .or(() -> firstFree(allRanges().stream().skip(ranges.size()).toList(), family, taken))
                 .orElseThrow(() -> ApiException.internal(
-                        "failed to allocate a serviceIP: range is full (%s, for service %s); a ServiceCIDR adds another"
+                        ("failed to allocate a serviceIP: range is full (%s, for service %s); create a ServiceCIDR to add "
+                                        + "a range")
                                 .formatted(family, Metadata.of(service).name())));
     }
 

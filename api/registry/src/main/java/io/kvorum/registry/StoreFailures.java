@@ -21,8 +21,8 @@ final class StoreFailures {
         } catch (StoreException e) {
             throw translate(e);
         } catch (UnreadableValue e) {
-            ApiException answer = ApiException.internal("the object stands in the store but cannot be read: "
-                    + e.getMessage() + "; it can only be deleted");
+            ApiException answer = ApiException.internal(
+                    "the stored object cannot be read: " + e.getMessage() + "; it can only be deleted");
             answer.initCause(e);
             throw answer;
         }
@@ -64,13 +64,13 @@ final class StoreFailures {
             case StoreException.Full _ -> ApiException.internal("etcdserver: mvcc: " + what);
             case StoreException.TooLarge _ -> ApiException.tooLarge("etcdserver: " + what);
             case StoreException.ResponseTooLarge _ -> ApiException.internal(what);
-            case StoreException.Deposed _ -> ApiException.unavailable("the leader that asked was deposed: " + what, 1);
+            case StoreException.Deposed _ -> ApiException.unavailable("the writer is no longer the leader: " + what, 1);
             case StoreException.DiskFull _ -> ApiException.unavailable(what, 1);
             case StoreException.Stopped _ -> ApiException.unavailable(what, 1);
             case StoreException.Occupied _ -> ApiException.unavailable(what, 1);
             case StoreException.Compacted e ->
-                ApiException.expired(
-                        "The resourceVersion for the provided list is too old: history begins behind " + e.compacted());
+                ApiException.expired("The resourceVersion for the provided list is too old: history is compacted up to "
+                        + e.compacted());
             case StoreException.FutureRevision _ -> ApiException.timeout("Too large resource version: " + what, 1);
             case StoreException.Invalid _ -> ApiException.internal(what);
             case StoreException.LeaseNotFound _ -> ApiException.internal(what);

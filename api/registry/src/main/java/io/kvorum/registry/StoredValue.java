@@ -45,7 +45,7 @@ final class StoredValue {
         try {
             outline = outline(value);
         } catch (JacksonException e) {
-            throw new UnreadableValue("it is no JSON: " + e.getOriginalMessage(), e);
+            throw new UnreadableValue("it is not JSON: " + e.getOriginalMessage(), e);
         }
         if (!outline.hasName()) {
             throw new UnreadableValue("it has no name");
@@ -122,7 +122,7 @@ final class StoredValue {
         Set<String> fields = new HashSet<>();
         try (JsonParser parser = JSON.createParser(ObjectReadContext.empty(), value.toByteArray())) {
             if (parser.nextToken() != JsonToken.START_OBJECT) {
-                throw new UnreadableValue("it is no JSON object");
+                throw new UnreadableValue("it is not a JSON object");
             }
             while (parser.nextToken() == JsonToken.PROPERTY_NAME) {
                 String field = parser.currentName();

@@ -73,7 +73,7 @@ public final class BootstrapFiles {
             throw new IOException("the bootstrap data is not JSON", e);
         }
         if (!files.has("ServerCA") || !files.has("ServerCAKey")) {
-            throw new IOException("the bootstrap data lacks the cluster's authority (ServerCA, ServerCAKey)");
+            throw new IOException("the bootstrap data lacks the cluster CA (ServerCA, ServerCAKey)");
         }
         for (Map.Entry<String, String> entry : FILES.entrySet()) {
             String content = files.path(entry.getKey()).path("Content").asString("");

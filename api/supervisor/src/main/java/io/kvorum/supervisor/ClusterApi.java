@@ -77,7 +77,7 @@ public final class ClusterApi {
             if (status / 100 == 2 && body instanceof ObjectNode object) {
                 return object;
             }
-            throw new IOException("%s was answered %d: %s"
+            throw new IOException("%s returned status %d: %s"
                     .formatted(request, status, body.path("message").asString("")));
         }
     }

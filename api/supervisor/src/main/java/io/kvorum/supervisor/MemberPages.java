@@ -35,7 +35,7 @@ public final class MemberPages {
         String node = request.path("node").asString("");
         String id = request.path("ID").asString("");
         if (node.isEmpty() || !id.matches("[0-9a-f]{1,16}")) {
-            throw new Refusal(400, "a server that joins must tell its node's name and its member's ID (hex digits)");
+            throw new Refusal(400, "a joining server must send its node name and its member ID (hexadecimal)");
         }
         var newcomer = new StoreMember(
                 id,

@@ -46,7 +46,8 @@ final class NodeCertificates {
         try {
             return InetAddress.ofLiteral(address).getHostAddress();
         } catch (IllegalArgumentException e) {
-            throw new Refusal(400, "the header k3s-Node-IP holds \"%s\", which is no IP address".formatted(address));
+            throw new Refusal(
+                    400, "the header k3s-Node-IP contains \"%s\", which is not an IP address".formatted(address));
         }
     }
 
@@ -66,13 +67,14 @@ final class NodeCertificates {
     private String nodeOf(SupervisorCaller caller, Exchange exchange) throws IOException {
         String name = exchange.requestHeaders().first("k3s-Node-Name").orElse("");
         if (!NODE_NAME.matcher(name).matches()) {
-            throw new Refusal(400, "the header k3s-Node-Name must hold the node's name, not \"%s\"".formatted(name));
+            throw new Refusal(400, "the header k3s-Node-Name must contain the node name, not \"%s\"".formatted(name));
         }
         if (caller.nodeName() != null) {
             if (!caller.nodeName().equals(name)) {
                 throw new Refusal(
                         403,
-                        "the certificate is of node %s, which may not ask for %s".formatted(caller.nodeName(), name));
+                        "the certificate belongs to node %s, which cannot request certificates for %s"
+                                .formatted(caller.nodeName(), name));
             }
             return name;
         }
@@ -83,9 +85,9 @@ final class NodeCertificates {
         if (!passwords.admits(name, password)) {
             throw new Refusal(
                     403,
-                    "node password rejected: another machine has joined as %s. Give this one a name of its own "
+                    "node password rejected: another host has joined as %s. Give this host a unique name "
                                     .formatted(name)
-                            + "(--node-name or --with-node-id), or delete the Node %s if that machine is gone"
+                            + "(--node-name or --with-node-id), or delete the Node %s if the other host no longer exists"
                                     .formatted(name));
         }
         return name;

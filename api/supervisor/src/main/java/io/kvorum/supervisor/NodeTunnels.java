@@ -45,7 +45,7 @@ public final class NodeTunnels implements AutoCloseable {
     /** Serves a node's tunnel until it ends. */
     void serve(String node, Exchange exchange) throws IOException {
         if (!WebSocket.isAskedFor(exchange.requestHeaders())) {
-            throw new Refusal(400, "a node's tunnel is a websocket");
+            throw new Refusal(400, "a node tunnel requires a WebSocket upgrade");
         }
         Optional<String> fault = WebSocket.fault(exchange.requestHeaders());
         if (fault.isPresent()) {
@@ -54,12 +54,12 @@ public final class NodeTunnels implements AutoCloseable {
         try (Exchange.Duplex wire = WebSocket.upgrade(exchange, null)) {
             var tunnel = new Tunnel(new Wire(wire.input(), wire.output(), false, wire::close), Tunnel.nobody(), random);
             if (add(node, tunnel)) {
-                LOG.atInfo().addKeyValue("node", node).log("a node opened its tunnel");
+                LOG.atInfo().addKeyValue("node", node).log("node tunnel opened");
                 try {
                     tunnel.serve();
                 } finally {
                     remove(node, tunnel);
-                    LOG.atInfo().addKeyValue("node", node).log("a node's tunnel ended");
+                    LOG.atInfo().addKeyValue("node", node).log("node tunnel closed");
                 }
             }
         }
@@ -99,7 +99,7 @@ public final class NodeTunnels implements AutoCloseable {
             try {
                 known = open(node);
             } catch (IOException e) {
-                LOG.atWarn().addKeyValue("node", node).setCause(e).log("no door for a tunnel could be opened");
+                LOG.atWarn().addKeyValue("node", node).setCause(e).log("failed to open a listener for a node tunnel");
                 return OptionalInt.empty();
             }
             doors.put(node, known);
@@ -127,7 +127,7 @@ public final class NodeTunnels implements AutoCloseable {
                 }
             } catch (IOException e) {
                 if (!door.isClosed()) {
-                    LOG.atDebug().addKeyValue("node", node).setCause(e).log("a tunnel's door failed");
+                    LOG.atDebug().addKeyValue("node", node).setCause(e).log("the listener of a node tunnel failed");
                 }
             }
         }

@@ -21,9 +21,9 @@ public record Route(String path, List<String> methods, Access access, Handler ha
         ANYBODY(EnumSet.noneOf(Role.class), ""),
         /** Whoever may join, or has joined. So many at a time are served that a whole site may start at once. */
         JOINING(EnumSet.complementOf(EnumSet.of(Role.ANONYMOUS)), ""),
-        NODES(EnumSet.of(Role.NODE), "is for nodes that show their certificate"),
+        NODES(EnumSet.of(Role.NODE), "requires a node's client certificate"),
         /** The authorities' keys are for servers alone, and so is the token that opens them. */
-        SERVERS(EnumSet.of(Role.SERVER), "is for servers; join with the server token, not an agent's"),
+        SERVERS(EnumSet.of(Role.SERVER), "is only for servers; join with the server token, not the agent token"),
         /** What the commands of a server do, such as snapshots. */
         SERVERS_AND_ADMINISTRATORS(EnumSet.of(Role.SERVER, Role.ADMINISTRATOR), SERVERS.refusal);
 
@@ -77,7 +77,7 @@ public record Route(String path, List<String> methods, Access access, Handler ha
     void requireMethod(Exchange exchange) {
         if (!methods.isEmpty() && !methods.contains(exchange.method())) {
             throw new Refusal(
-                    405, "%s takes %s, not %s".formatted(path, String.join(" or ", methods), exchange.method()));
+                    405, "%s accepts %s, not %s".formatted(path, String.join(" or ", methods), exchange.method()));
         }
     }
 }

@@ -31,8 +31,8 @@ record StaticFiles(Path folder) implements Endpoint {
                 return file;
             }
         } catch (InvalidPathException e) {
-            throw new Refusal(404, "no file has such a name");
+            throw new Refusal(404, "invalid file name");
         }
-        throw new Refusal(404, "this server has no %s in its folder server/static".formatted(name));
+        throw new Refusal(404, "%s not found in the directory server/static of this server".formatted(name));
     }
 }

@@ -94,8 +94,8 @@ public final class Supervisor implements Endpoint {
             if (exchange.isCommitted()) {
                 throw e;
             }
-            LOG.atWarn().addKeyValue("path", path).setCause(e).log("a joining node could not be served");
-            refuse(exchange, new Refusal(503, "this server cannot answer now: " + e.getMessage()));
+            LOG.atWarn().addKeyValue("path", path).setCause(e).log("failed to serve a joining node");
+            refuse(exchange, new Refusal(503, "this server is unavailable: " + e.getMessage()));
         }
     }
 
@@ -119,10 +119,10 @@ public final class Supervisor implements Endpoint {
                 .caller(exchange)
                 .orElseThrow(() -> new Refusal(
                         401,
-                        "not authorized: the token is not this cluster's, or has ended; "
-                                + "see server/token in the data folder of a running server"));
+                        "not authorized: the token is invalid or has expired; see server/token in the data directory of "
+                                + "a running server"));
         if (route == null) {
-            throw new Refusal(404, "there is no %s in this version".formatted(path));
+            throw new Refusal(404, "%s is not supported in this version".formatted(path));
         }
         route.access().require(caller, path);
         route.requireMethod(exchange);
@@ -141,11 +141,11 @@ public final class Supervisor implements Endpoint {
         Semaphore limit = exchange.method().equals("GET") ? readers : writers;
         try {
             if (!limit.tryAcquire(PATIENCE.toMillis(), TimeUnit.MILLISECONDS)) {
-                throw new Refusal(429, "many nodes are joining at once; try again");
+                throw new Refusal(429, "too many nodes are joining at once; try again");
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new Refusal(503, "this server stops");
+            throw new Refusal(503, "this server is shutting down");
         }
         try {
             work.run();
@@ -187,10 +187,11 @@ public final class Supervisor implements Endpoint {
     private void connect(SupervisorCaller caller, Exchange exchange) throws IOException {
         NodeTunnels tunnels = parts.tunnels();
         if (tunnels == null) {
-            throw new Refusal(404, "this cluster's servers connect to nodes themselves (--egress-selector-mode)");
+            throw new Refusal(
+                    404, "tunnels are disabled: the servers connect to nodes directly (--egress-selector-mode)");
         }
         if (caller.nodeName() == null) {
-            throw new Refusal(403, "forbidden: the certificate names no node");
+            throw new Refusal(403, "forbidden: the certificate does not belong to a node");
         }
         tunnels.serve(caller.nodeName(), exchange);
     }

@@ -163,7 +163,7 @@ class SupervisorTest {
         assertThat(get("/v1-k3s/config").status()).isEqualTo(401);
         assertThat(get("/v1-k3s/config", "node", "wrong").status()).isEqualTo(401);
         assertThat(get("/v1-k3s/config", "server", "for-agents").status()).isEqualTo(401);
-        assertThat(get("/v1-k3s/config", "admin", "for-servers").body()).contains("not this cluster's");
+        assertThat(get("/v1-k3s/config", "admin", "for-servers").body()).contains("the token is invalid");
     }
 
     @Test

@@ -43,7 +43,7 @@ final class CertificateSubjects implements Plugin {
         if (NodeRestriction.isNode(caller) && !wanted.commonName().equals(caller.user())) {
             throw Subject.forbidden(
                     request,
-                    "%s can ask for certificates of its own name only, not of \"%s\""
+                    "%s can only request certificates for its own name, not for \"%s\""
                             .formatted(caller.user(), wanted.commonName()));
         }
     }
@@ -59,7 +59,7 @@ final class CertificateSubjects implements Plugin {
                     Tree.text(object, "metadata", "name"),
                     List.of(new Cause(
                             "FieldValueInvalid",
-                            "Invalid value: must be a PKCS#10 request in PEM, signed by the key it is for",
+                            "Invalid value: must be a PEM-encoded PKCS#10 request with a valid signature",
                             "spec.request")));
         }
     }

@@ -54,7 +54,7 @@ public record PodSecuritySettings(
             if (!plugin.text("name").equals("PodSecurity")) {
                 log.atWarn()
                         .addKeyValue("plugin", plugin.text("name"))
-                        .log("the settings of this admission plugin do nothing in this version");
+                        .log("the configuration of this admission plugin is ignored in this version");
             } else if (plugin.has("path")) {
                 found = SettingsFile.read(
                         file.resolveSibling(plugin.text("path")),

@@ -100,7 +100,7 @@ public final class AggregatedApis implements AutoCloseable {
             return Optional.empty();
         }
         if (found == null) {
-            throw ApiException.unavailable("this server still reads which APIs other servers serve", 1);
+            throw ApiException.unavailable("APIServices are still loading", 1);
         }
         return Optional.of(found);
     }
@@ -194,7 +194,7 @@ public final class AggregatedApis implements AutoCloseable {
             log.atWarn()
                     .addKeyValue("apiservice", remote.name())
                     .addKeyValue("reason", e.getMessage())
-                    .log("another server's API cannot be asked for: the APIService's caBundle is damaged");
+                    .log("cannot proxy to an aggregated API server: the APIService's caBundle is invalid");
             return new AggregatedApi(remote, relay(remote.service().provenBy(new Proof.By(""))));
         }
     }

@@ -52,7 +52,7 @@ final class CallerHeaders {
     private static String checked(String value) {
         if (value.chars().anyMatch(sign -> sign < ' ' || sign > '~')) {
             throw ApiException.badRequest(
-                    "another API server cannot be told of a caller whose name or groups are not plain ASCII");
+                    "cannot proxy to an aggregated API server: the user name or a group is not ASCII");
         }
         return value;
     }

@@ -92,7 +92,7 @@ final class RemoteDocuments implements AutoCloseable {
             log.atDebug()
                     .addKeyValue("api", groupVersion.apiVersion())
                     .addKeyValue("reason", e.getMessage())
-                    .log("another server's API is not described now");
+                    .log("failed to fetch the discovery or OpenAPI document of an aggregated API");
             return false;
         }
         String path = groupVersion.path().substring(1);
@@ -116,7 +116,7 @@ final class RemoteDocuments implements AutoCloseable {
         Headers headers = CallerHeaders.add(new Headers().add("Accept", "application/json"), CallerHeaders.AGGREGATOR);
         OtherServer.Document answer = server.get(path, headers, AggregatedApi.PATIENCE);
         if (answer.status() != 200) {
-            throw new IOException("%s is answered %d".formatted(path, answer.status()));
+            throw new IOException("%s returned status %d".formatted(path, answer.status()));
         }
         return JsonMapper.shared().readTree(answer.text());
     }

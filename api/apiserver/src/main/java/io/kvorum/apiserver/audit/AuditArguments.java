@@ -48,7 +48,7 @@ public final class AuditArguments {
         if (policyFile.isPresent() != path.isPresent()) {
             log.atWarn()
                     .addKeyValue("missing", policyFile.isPresent() ? "audit-log-path" : "audit-policy-file")
-                    .log("no audit events are recorded: that takes both a policy and a log");
+                    .log("audit logging is disabled: set both audit-policy-file and audit-log-path");
         }
     }
 

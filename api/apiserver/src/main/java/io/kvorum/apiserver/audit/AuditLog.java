@@ -75,7 +75,7 @@ final class AuditLog implements AutoCloseable {
                 .register(metrics);
         this.lost = Counter.builder()
                 .name("apiserver_audit_error_total")
-                .help("Audit events lost, since the disk was full or too slow.")
+                .help("Audit events dropped because the disk was full or too slow.")
                 .labelNames("plugin")
                 .register(metrics);
         this.writer = Thread.ofPlatform().daemon().name("audit-log").start(this::run);
@@ -93,7 +93,7 @@ final class AuditLog implements AutoCloseable {
                     isStalled = true;
                 }
             } else {
-                lose("the disk does not keep up");
+                lose("the disk is too slow");
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -111,7 +111,7 @@ final class AuditLog implements AutoCloseable {
             log.atError()
                     .addKeyValue("reason", why)
                     .addKeyValue("lost", (long) lost.labelValues(PLUGIN).get())
-                    .log("audit events are lost; make room on the disk of the audit log, or record less");
+                    .log("dropping audit events; free space on the audit log's disk or reduce the audit policy");
         }
     }
 

@@ -50,9 +50,8 @@ record Policy(List<Rule> rules) {
 
     /** Upstream reads such policies too, so there are some in use. */
     private static void passOver(List<Place> unknown) {
-        unknown.forEach(field -> log.atWarn()
-                .addKeyValue("field", field.path())
-                .log("the audit policy has a field that does not exist; it counts for nothing"));
+        unknown.forEach(field ->
+                log.atWarn().addKeyValue("field", field.path()).log("ignoring an unknown field in the audit policy"));
     }
 
     private static Rule rule(Section rule, Set<Stage> alsoOmitted, boolean omitsManagedFields) {
@@ -76,7 +75,8 @@ record Policy(List<Rule> rules) {
         if (!urls.isEmpty() && (!resources.isEmpty() || rule.has("namespaces"))) {
             rule.problems()
                     .forbidden(
-                            rule.at("nonResourceURLs"), "rules cannot apply to both regular resources and other URLs");
+                            rule.at("nonResourceURLs"),
+                            "rules cannot apply to both regular resources and non-resource URLs");
         }
         for (int i = 0; i < urls.size(); i++) {
             String url = urls.get(i);
@@ -85,7 +85,7 @@ record Policy(List<Rule> rules) {
                         .invalid(
                                 rule.at("nonResourceURLs").index(i),
                                 url,
-                                "must begin with '/' and may have '*' at its end alone");
+                                "must begin with '/' and may contain '*' only at the end");
             }
         }
         return new Rule(
@@ -147,7 +147,7 @@ record Policy(List<Rule> rules) {
                     .invalid(section.at("group"), resources.group(), "must be an API group without its version");
         }
         if (resources.resources().isEmpty() && !resources.names().isEmpty()) {
-            section.problems().required(section.at("resources"), "resourceNames need the resources that they are of");
+            section.problems().required(section.at("resources"), "resourceNames requires at least one resource");
         }
         return resources;
     }

@@ -132,10 +132,7 @@ final class RotatedFile extends OutputStream {
             try {
                 tidy(now);
             } catch (IOException e) {
-                log.atWarn()
-                        .addKeyValue("file", file)
-                        .addKeyValue("reason", e)
-                        .log("old audit logs cannot be cleared away");
+                log.atWarn().addKeyValue("file", file).addKeyValue("reason", e).log("failed to delete old audit logs");
             }
         });
     }

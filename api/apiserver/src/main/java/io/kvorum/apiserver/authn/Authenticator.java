@@ -76,7 +76,7 @@ public final class Authenticator implements AutoCloseable {
             }
         }
         return new TokenAnswer.Refused(
-                reasons.isEmpty() ? "the token is not one of this cluster" : String.join(", ", reasons));
+                reasons.isEmpty() ? "the token was not issued by this cluster" : String.join(", ", reasons));
     }
 
     private Caller caller(RequestInfo request, Exchange exchange) {
@@ -103,7 +103,7 @@ public final class Authenticator implements AutoCloseable {
                 log.atDebug()
                         .addKeyValue("reason", refused.reason())
                         .addKeyValue("from", exchange.remoteAddress())
-                        .log("bearer token refused");
+                        .log("bearer token rejected");
                 throw ApiException.unauthorized();
             }
         };

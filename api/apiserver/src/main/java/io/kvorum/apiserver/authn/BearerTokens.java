@@ -94,7 +94,7 @@ public final class BearerTokens implements TokenAuthenticator {
         if (holder.isEmpty()) {
             boolean isLegacy = claims.expiresAt().isEmpty();
             return isLegacy
-                    ? Optional.of("the token's Secret " + bond.name() + " holds another token")
+                    ? Optional.of("the token's Secret " + bond.name() + " contains a different token")
                     : Optional.empty();
         }
         onSecretUse.accept(holder.get());

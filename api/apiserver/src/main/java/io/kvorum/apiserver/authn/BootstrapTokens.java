@@ -45,12 +45,12 @@ final class BootstrapTokens implements TokenAuthenticator {
                 .filter(secret -> isSame(value(secret, "token-id"), id))
                 .filter(secret -> isSame(value(secret, "token-secret"), parts.group(2)))
                 .map(secret -> caller(id, secret))
-                .orElseGet(() -> new TokenAnswer.Refused("there is no such bootstrap token")));
+                .orElseGet(() -> new TokenAnswer.Refused("bootstrap token not found")));
     }
 
     private TokenAnswer caller(String id, ObjectNode secret) {
         if (!value(secret, "usage-bootstrap-authentication").equals("true")) {
-            return new TokenAnswer.Refused("bootstrap token %s is not for authentication".formatted(id));
+            return new TokenAnswer.Refused("bootstrap token %s is not enabled for authentication".formatted(id));
         }
         if (isExpired(value(secret, "expiration"))) {
             return new TokenAnswer.Refused("bootstrap token %s has expired".formatted(id));
@@ -64,7 +64,7 @@ final class BootstrapTokens implements TokenAuthenticator {
                 .filter(group -> !GROUP.matcher(group).matches())
                 .findFirst()
                 .<TokenAnswer>map(wrong -> new TokenAnswer.Refused(
-                        "bootstrap token %s has the group \"%s\", which is none of system:bootstrappers:*"
+                        "bootstrap token %s has the group \"%s\", which does not match system:bootstrappers:*"
                                 .formatted(id, wrong)))
                 .orElseGet(() ->
                         new TokenAnswer.Known(new Caller("system:bootstrap:" + id, "", groups, Map.of()), List.of()));

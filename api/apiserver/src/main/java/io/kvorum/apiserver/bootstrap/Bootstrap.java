@@ -103,9 +103,9 @@ public final class Bootstrap implements AutoCloseable {
             step.run();
             return true;
         } catch (ApiException e) {
-            log.atDebug().addKeyValue("reason", e.getMessage()).log("bootstrap objects not written, trying again");
+            log.atDebug().addKeyValue("reason", e.getMessage()).log("failed to write the bootstrap objects, retrying");
         } catch (RuntimeException e) {
-            log.atError().setCause(e).log("bootstrap objects not written, trying again");
+            log.atError().setCause(e).log("failed to write the bootstrap objects, retrying");
         }
         return false;
     }
@@ -234,7 +234,7 @@ public final class Bootstrap implements AutoCloseable {
     private ResourceType type(Entry entry) {
         return registry.kinds()
                 .resource(entry.resource())
-                .orElseThrow(() -> new IllegalStateException(
-                        "the registry.kinds() lacks " + entry.resource().qualified()));
+                .orElseThrow(() -> new IllegalStateException("the registry does not define the kind "
+                        + entry.resource().qualified()));
     }
 }

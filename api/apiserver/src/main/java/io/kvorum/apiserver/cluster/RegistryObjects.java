@@ -98,12 +98,12 @@ public final class RegistryObjects implements ClusterObjects {
                 log.atDebug()
                         .addKeyValue("resource", type.id().qualified())
                         .addKeyValue("reason", missed.getMessage())
-                        .log("following anew");
+                        .log("restarting the watch");
             } catch (RuntimeException e) {
                 log.atWarn()
                         .setCause(e)
                         .addKeyValue("resource", type.id().qualified())
-                        .log("following failed, following anew");
+                        .log("watch failed, restarting");
             }
         }
 

@@ -12,12 +12,12 @@ final class HealthIndicators {
     private final PrometheusRegistry registry = new PrometheusRegistry();
     private final Gauge latest = Gauge.builder()
             .name("kubernetes_healthcheck")
-            .help("Whether the check passed when this page was asked for.")
+            .help("Whether the health check passed at the time of this scrape.")
             .labelNames("name", "type")
             .register(registry);
     private final Counter total = Counter.builder()
             .name("kubernetes_healthchecks_total")
-            .help("How often the check was made for this page, by its result.")
+            .help("Health checks run for this endpoint, by result.")
             .labelNames("name", "status", "type")
             .register(registry);
 

@@ -53,7 +53,7 @@ final class ConversionWebhook implements ObjectConverter {
             return answer(calls.ask(address, review, TIMEOUT), id, version);
         } catch (WebhookFailure e) {
             throw ApiException.internal(
-                    "conversion webhook for %s, Kind=%s failed: %s; the CustomResourceDefinition %s names it"
+                    "conversion webhook for %s, Kind=%s failed: %s; it is configured in the CustomResourceDefinition %s"
                             .formatted(
                                     apiVersion,
                                     Tree.text(definition.names(), "kind"),

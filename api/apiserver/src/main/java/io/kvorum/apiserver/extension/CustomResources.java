@@ -163,13 +163,13 @@ public final class CustomResources implements AutoCloseable {
                 log.atDebug()
                         .addKeyValue("definition", each.name())
                         .addKeyValue("reason", e.getMessage())
-                        .log("custom resource definition is tried again");
+                        .log("failed to reconcile a custom resource definition, retrying");
                 isSettled = false;
             } catch (RuntimeException e) {
                 log.atWarn()
                         .setCause(e)
                         .addKeyValue("definition", each.name())
-                        .log("custom resource definition is left alone until it changes");
+                        .log("skipping a custom resource definition until it changes");
             }
         }
         return isSettled;
@@ -222,7 +222,7 @@ public final class CustomResources implements AutoCloseable {
             JsonNode known = last.get();
             if (known == null) {
                 known = objects.find(KnownResources.DEFINITIONS, "", name)
-                        .orElseThrow(() -> ApiException.unavailable(name + " is not defined any more", 1));
+                        .orElseThrow(() -> ApiException.unavailable(name + " is no longer defined", 1));
                 last = new WeakReference<>(known);
             }
             return known;

@@ -22,36 +22,36 @@ final class FlowMetrics {
     FlowMetrics(PrometheusRegistry registry, Seats seats, Supplier<Collection<LevelSettings>> levels) {
         this.inFlight = Gauge.builder()
                 .name("apiserver_current_inflight_requests")
-                .help("Short requests being answered now.")
+                .help("Requests in flight, excluding long-running requests.")
                 .labelNames("request_kind")
                 .register(registry);
         inFlight.initLabelValues("readOnly");
         inFlight.initLabelValues("mutating");
         this.waiting = Gauge.builder()
                 .name("apiserver_flowcontrol_current_inqueue_requests")
-                .help("Requests that wait for their priority level.")
+                .help("Requests queued at their priority level.")
                 .labelNames("priority_level", "flow_schema")
                 .register(registry);
         this.dispatched = Counter.builder()
                 .name("apiserver_flowcontrol_dispatched_requests_total")
-                .help("Requests that were let through.")
+                .help("Requests dispatched.")
                 .labelNames("priority_level", "flow_schema")
                 .register(registry);
         this.rejected = Counter.builder()
                 .name("apiserver_flowcontrol_rejected_requests_total")
-                .help("Requests that got 429.")
+                .help("Requests rejected with status 429.")
                 .labelNames("priority_level", "flow_schema", "reason")
                 .register(registry);
         GaugeWithCallback.builder()
                 .name("apiserver_flowcontrol_nominal_limit_seats")
-                .help("How many seats each priority level has of its own.")
+                .help("Nominal number of seats of each priority level.")
                 .labelNames("priority_level")
                 .callback(gauge -> levels.get()
                         .forEach(level -> gauge.call(seats.figure(level.name(), PriorityLevel::nominal), level.name())))
                 .register(registry);
         GaugeWithCallback.builder()
                 .name("apiserver_flowcontrol_current_executing_seats")
-                .help("How many seats the requests of each priority level use now.")
+                .help("Seats in use at each priority level.")
                 .labelNames("priority_level")
                 .callback(gauge -> levels.get()
                         .forEach(level -> gauge.call(seats.figure(level.name(), PriorityLevel::inUse), level.name())))

@@ -84,9 +84,11 @@ final class FlowUpkeep implements AutoCloseable {
             tellOfLevels();
             return true;
         } catch (ApiException e) {
-            log.atDebug().addKeyValue("reason", e.getMessage()).log("flow control objects not written, trying again");
+            log.atDebug()
+                    .addKeyValue("reason", e.getMessage())
+                    .log("failed to write the flow control objects, retrying");
         } catch (RuntimeException e) {
-            log.atWarn().setCause(e).log("flow control objects not written, trying again");
+            log.atWarn().setCause(e).log("failed to write the flow control objects, retrying");
         }
         return false;
     }

@@ -46,7 +46,8 @@ final class AdmissionGate implements Gate {
 
     @Override
     public void check(@Nullable ObjectNode object, @Nullable ObjectNode old) {
-        AdmissionContext shared = Objects.requireNonNull(context, "a try begins with changes");
+        AdmissionContext shared =
+                Objects.requireNonNull(context, "mutating admission must run before validating admission");
         AdmissionRequest request = request(object, old, shared);
         call.request().notes().nameObject(request.objectName());
         try {

@@ -197,7 +197,7 @@ final class Answers {
     private static void unreadable(Call call, List<String> paths) {
         if (!paths.isEmpty()) {
             String first = String.join(", ", paths.subList(0, Math.min(MOST_NAMED, paths.size())));
-            call.warn("%d %s cannot be read and are left out of this list: %s%s; get one by its name to see why"
+            call.warn("%d %s cannot be read and are omitted from this list: %s%s; get one by name to see why"
                     .formatted(
                             paths.size(),
                             call.type().id().qualified(),

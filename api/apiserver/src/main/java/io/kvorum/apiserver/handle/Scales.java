@@ -29,8 +29,8 @@ final class Scales {
                     .number(Tree.number(row.object(), "status", "replicas"))
                     .age(),
             Column.named(),
-            Column.number("Desired", "How many replicas are wanted."),
-            Column.number("Available", "How many replicas there are."),
+            Column.number("Desired", "Desired number of replicas."),
+            Column.number("Available", "Current number of replicas."),
             Column.age());
 
     private final Registry registry;

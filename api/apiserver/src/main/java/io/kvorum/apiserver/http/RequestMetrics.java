@@ -25,19 +25,19 @@ public final class RequestMetrics {
         this.catalogue = catalogue;
         this.total = Counter.builder()
                 .name("apiserver_request_total")
-                .help("Requests answered, by verb, resource and code.")
+                .help("Completed requests, by verb, resource and code.")
                 .labelNames("verb", "group", "version", "resource", "subresource", "scope", "component", "code")
                 .register(registry);
         this.duration = Histogram.builder()
                 .name("apiserver_request_duration_seconds")
-                .help("How long requests took, watches and other long ones apart.")
+                .help("Request duration, excluding watches and other long-running requests.")
                 .labelNames("verb", "group", "version", "resource", "subresource", "scope", "component")
                 .classicOnly()
                 .classicUpperBounds(0.005, 0.025, 0.05, 0.1, 0.2, 0.4, 0.6, 0.8, 1, 1.5, 2, 3, 4, 5, 10, 15, 30, 60)
                 .register(registry);
         this.longRunning = Gauge.builder()
                 .name("apiserver_longrunning_requests")
-                .help("Watches, logs, execs and other long requests being answered now.")
+                .help("Active long-running requests, such as watch, logs and exec.")
                 .labelNames("verb", "group", "version", "resource", "subresource", "scope", "component")
                 .register(registry);
     }

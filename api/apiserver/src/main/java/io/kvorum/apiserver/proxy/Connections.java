@@ -124,7 +124,7 @@ public final class Connections {
     /** Nodes, pods and services: whatever is asked goes on, whatever comes back is the answer. */
     public void proxy(Authorized request, Exchange exchange) throws IOException {
         RequestInfo info = request.request();
-        GroupVersionResource resource = Objects.requireNonNull(info.resource(), "a proxy names a resource");
+        GroupVersionResource resource = Objects.requireNonNull(info.resource(), "a proxy request must name a resource");
         String rest = rawRest(exchange.rawPath(), info.hasNamespacePrefix());
         String path = "/" + rest + query(exchange.rawQuery());
         ProxyName name = ProxyName.parse(info.name());

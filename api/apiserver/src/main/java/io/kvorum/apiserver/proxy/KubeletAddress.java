@@ -89,7 +89,6 @@ final class KubeletAddress {
                 }
             }
         }
-        throw ApiException.internal(
-                "node %s has told no address by which its kubelet can be reached".formatted(Fields.name(node)));
+        throw ApiException.internal("node %s reports no address for its kubelet".formatted(Fields.name(node)));
     }
 }

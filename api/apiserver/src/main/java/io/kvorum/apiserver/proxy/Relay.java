@@ -292,7 +292,7 @@ final class Relay {
                 new ApiException(new io.kvorum.apimachinery.status.ApiStatus(
                         404, "NotFound", "the server could not find the requested resource: " + text, null));
             case 503 -> ApiException.unavailable(text, 0);
-            default -> ApiException.internal(text.isEmpty() ? "the node answered " + status : text);
+            default -> ApiException.internal(text.isEmpty() ? "the node returned " + status : text);
         };
     }
 

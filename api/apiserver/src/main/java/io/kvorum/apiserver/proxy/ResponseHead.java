@@ -15,7 +15,7 @@ public record ResponseHead(int status, Headers headers) {
         while (text.length() < MAX_BYTES) {
             int next = in.read();
             if (next < 0) {
-                throw new EOFException("the connection closed before an answer was complete");
+                throw new EOFException("the connection closed before the response was complete");
             }
             text.append((char) next);
             if (next == '\n'
@@ -24,14 +24,14 @@ public record ResponseHead(int status, Headers headers) {
                 return parse(text.toString());
             }
         }
-        throw new IOException("the answer's head is longer than " + MAX_BYTES + " bytes");
+        throw new IOException("the response header is longer than " + MAX_BYTES + " bytes");
     }
 
     private static ResponseHead parse(String text) throws IOException {
         String[] lines = text.split("\r\n");
         String[] words = lines[0].split(" ", 3);
         if (words.length < 2 || !words[0].startsWith("HTTP/1.")) {
-            throw new IOException("not an HTTP answer: " + lines[0]);
+            throw new IOException("invalid HTTP response: " + lines[0]);
         }
         Headers headers = new Headers();
         for (int i = 1; i < lines.length; i++) {
@@ -45,7 +45,7 @@ public record ResponseHead(int status, Headers headers) {
         try {
             return new ResponseHead(Integer.parseInt(words[1]), headers);
         } catch (NumberFormatException e) {
-            throw new IOException("not an HTTP status: " + words[1], e);
+            throw new IOException("invalid HTTP status: " + words[1], e);
         }
     }
 }

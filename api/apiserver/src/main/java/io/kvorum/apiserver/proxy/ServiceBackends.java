@@ -150,7 +150,7 @@ public final class ServiceBackends implements AutoCloseable {
     private void awaitSlices() {
         try {
             if (!known.await(PATIENCE.toMillis(), TimeUnit.MILLISECONDS)) {
-                throw ApiException.unavailable("the endpoints of services are still being read", 1);
+                throw ApiException.unavailable("service endpoints are still loading", 1);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

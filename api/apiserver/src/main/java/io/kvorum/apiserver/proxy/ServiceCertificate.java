@@ -57,7 +57,7 @@ final class ServiceCertificate extends X509ExtendedTrustManager {
 
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String type) throws CertificateException {
-        throw new CertificateException("servers alone are trusted by their Service's name");
+        throw new CertificateException("only server certificates can be verified by Service name");
     }
 
     @Override

@@ -56,7 +56,7 @@ public record ServiceReference(String namespace, String name, int port, Proof pr
                     .findFirst()
                     .orElseThrow();
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("this JVM has no trusted authorities", e);
+            throw new IllegalStateException("this JVM has no trusted CAs", e);
         }
     }
 }

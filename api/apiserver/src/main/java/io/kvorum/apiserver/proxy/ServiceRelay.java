@@ -112,7 +112,7 @@ public final class ServiceRelay {
             throw new InterruptedIOException("interrupted while waiting for " + service.serverName());
         } catch (TimeoutException e) {
             sent.cancel(true);
-            throw new HttpTimeoutException("no whole answer within " + patience.toSeconds() + " s");
+            throw new HttpTimeoutException("no complete response within " + patience.toSeconds() + " s");
         } catch (ExecutionException e) {
             throw e.getCause() instanceof IOException failure ? failure : new IOException(e.getCause());
         }
@@ -141,7 +141,7 @@ public final class ServiceRelay {
             } catch (InterruptedIOException e) {
                 throw e;
             } catch (IOException e) {
-                String reason = "%s does not answer: %s"
+                String reason = "%s does not respond: %s"
                         .formatted(
                                 backend.authority(),
                                 e.getMessage() == null ? e.getClass().getSimpleName() : e.getMessage());

@@ -154,7 +154,7 @@ final class UpgradedConnection implements AutoCloseable {
         try {
             return digits.isEmpty() ? 0 : Math.max(0, Integer.parseInt(digits, 16));
         } catch (NumberFormatException e) {
-            throw new IOException("not a chunk's length: " + line, e);
+            throw new IOException("invalid chunk length: " + line, e);
         }
     }
 

@@ -18,7 +18,7 @@ import tools.jackson.databind.node.JsonNodeType;
 public record Section(JsonNode node, Place place, Problems problems) {
     /** Complains of all other fields, which are misspelt or from another release. */
     public Section with(String... fields) {
-        beside(fields).forEach(other -> problems.forbidden(other, "there is no such field"));
+        beside(fields).forEach(other -> problems.forbidden(other, "unknown field"));
         return this;
     }
 

@@ -29,7 +29,7 @@ public final class SettingsFile {
         JsonNode root = root(file);
         String version = Tree.text(root, "apiVersion");
         if (!Tree.text(root, "kind").equals(kind) || !versions.contains(version)) {
-            throw new OperatorError("%s holds a %s of %s, and must hold a %s of %s"
+            throw new OperatorError("%s contains a %s of %s, but must contain a %s of %s"
                     .formatted(
                             file,
                             Tree.has(root, "kind") ? Tree.scalar(root, "kind") : "document without kind",
@@ -39,7 +39,7 @@ public final class SettingsFile {
         }
         T settings = reader.apply(new Section(root, Place.ROOT, problems));
         if (problems.count() > 0) {
-            throw new OperatorError(file + " is no valid " + kind + ": "
+            throw new OperatorError(file + " is not a valid " + kind + ": "
                     + problems.causes().stream().map(SettingsFile::text).collect(Collectors.joining("; ")));
         }
         return settings;
@@ -53,14 +53,15 @@ public final class SettingsFile {
         try {
             List<JsonNode> documents = YamlDocuments.read(Files.readString(file));
             if (documents.size() != 1) {
-                throw new OperatorError("%s must hold one document, and holds %d".formatted(file, documents.size()));
+                throw new OperatorError(
+                        "%s must contain one document, but contains %d".formatted(file, documents.size()));
             }
             return documents.getFirst();
         } catch (IOException e) {
             throw new OperatorError("%s cannot be read: %s".formatted(file, e), e);
         } catch (IllegalArgumentException e) {
             throw new OperatorError(
-                    "%s is no YAML: %s"
+                    "%s is not valid YAML: %s"
                             .formatted(file, String.valueOf(e.getMessage()).replaceAll("\\s*\\n\\s*", ", ")),
                     e);
         }

@@ -39,7 +39,7 @@ final class Deadline implements AutoCloseable {
         socket = next;
         if (isOver) {
             close(next);
-            throw new SocketException("the time is over");
+            throw new SocketException("deadline exceeded");
         }
     }
 

@@ -40,7 +40,7 @@ sealed interface Destination {
         public List<Target> targets() {
             URI uri = URI.create(url);
             if (uri.getHost() == null) {
-                throw new IllegalArgumentException("its URL names no valid host");
+                throw new IllegalArgumentException("its URL has no valid host");
             }
             String host = uri.getHost().replaceAll("[\\[\\]]", "");
             int port = uri.getPort() < 0 ? HTTPS : uri.getPort();

@@ -57,7 +57,7 @@ final class HostLookup {
         try {
             return answer.get(patience.toNanos(), TimeUnit.NANOSECONDS);
         } catch (TimeoutException e) {
-            throw new UnknownHostException(host + " (the name service does not answer)");
+            throw new UnknownHostException(host + " (the DNS lookup timed out)");
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("interrupted while looking up " + host);

@@ -57,9 +57,9 @@ public final class WebhookCalls implements AutoCloseable {
             }
         } catch (JacksonException e) {
             throw new WebhookFailure(
-                    "the answer of %s is not JSON: %s".formatted(address.url(timeout), e.getOriginalMessage()));
+                    "the response of %s is not JSON: %s".formatted(address.url(timeout), e.getOriginalMessage()));
         }
-        throw new WebhookFailure("the answer of %s is not a JSON object".formatted(address.url(timeout)));
+        throw new WebhookFailure("the response of %s is not a JSON object".formatted(address.url(timeout)));
     }
 
     /** Lets go of the connections to all others. */

@@ -76,7 +76,7 @@ final class WebhookClient implements AutoCloseable {
             String pem = new String(Base64.getMimeDecoder().decode(address.authorities()), StandardCharsets.UTF_8);
             List<X509Certificate> authorities = Pem.certificatesIn(pem);
             if (authorities.isEmpty()) {
-                throw new WebhookFailure("its caBundle holds no certificate");
+                throw new WebhookFailure("its caBundle contains no certificate");
             }
             return Trust.clientContext(authorities, null);
         } catch (IllegalArgumentException | PkiException | GeneralSecurityException e) {
@@ -88,7 +88,7 @@ final class WebhookClient implements AutoCloseable {
         long deadline = System.nanoTime() + timeout.toNanos();
         try {
             if (!places.tryAcquire(timeout.toNanos(), TimeUnit.NANOSECONDS)) {
-                throw failure(timeout, "it has not answered %d earlier calls".formatted(MOST_CALLS), null);
+                throw failure(timeout, "it has %d pending calls".formatted(MOST_CALLS), null);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -123,7 +123,7 @@ final class WebhookClient implements AutoCloseable {
                 throw outOfTime();
             }
             throw failure(
-                    timeout, end.isOver() ? "no answer within %d s".formatted(timeout.toSeconds()) : reason(e), e);
+                    timeout, end.isOver() ? "no response within %d s".formatted(timeout.toSeconds()) : reason(e), e);
         }
     }
 
@@ -145,7 +145,7 @@ final class WebhookClient implements AutoCloseable {
 
     /** Each in turn until one takes the connection. */
     private WebhookConnection connect(List<Target> targets, long deadline, Deadline end) throws IOException {
-        IOException refused = new ConnectException("nobody listens there");
+        IOException refused = new ConnectException("connection refused");
         for (Target target : targets) {
             String host = target.address().getHostString();
             for (InetAddress each : lookup.addresses(host, Duration.ofNanos(deadline - System.nanoTime()))) {
@@ -232,7 +232,9 @@ final class WebhookClient implements AutoCloseable {
         String text = new String(reply.body().toByteArray(), StandardCharsets.UTF_8).strip();
         String shown = text.length() > SHOWN_CHARS ? text.substring(0, SHOWN_CHARS) + "..." : text;
         throw failure(
-                timeout, "it answered %d %s".formatted(reply.status(), shown).strip(), null);
+                timeout,
+                "the server returned %d %s".formatted(reply.status(), shown).strip(),
+                null);
     }
 
     private static String reason(IOException e) {

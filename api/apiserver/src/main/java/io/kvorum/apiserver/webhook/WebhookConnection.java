@@ -78,7 +78,7 @@ final class WebhookConnection implements Closeable {
             secure.getOutputStream().write(request);
             in.mark(1);
             if (in.read() < 0) {
-                throw new EOFException("the connection closed without an answer");
+                throw new EOFException("the connection closed without a response");
             }
             in.reset();
         } catch (IOException e) {
@@ -106,7 +106,7 @@ final class WebhookConnection implements Closeable {
         try {
             return Integer.parseUnsignedInt(text.strip(), radix);
         } catch (NumberFormatException e) {
-            throw new IOException("not a length: " + text, e);
+            throw new IOException("invalid length: " + text, e);
         }
     }
 
@@ -116,7 +116,7 @@ final class WebhookConnection implements Closeable {
         }
         byte[] bytes = in.readNBytes(length);
         if (bytes.length < length) {
-            throw new EOFException("the answer broke off");
+            throw new EOFException("the response is truncated");
         }
         return bytes;
     }
@@ -148,7 +148,7 @@ final class WebhookConnection implements Closeable {
         var line = new ByteArrayOutputStream();
         for (int next = in.read(); next != '\n'; next = in.read()) {
             if (next < 0 || line.size() > 8192) {
-                throw new EOFException("the answer broke off");
+                throw new EOFException("the response is truncated");
             }
             line.write(next);
         }
@@ -156,7 +156,7 @@ final class WebhookConnection implements Closeable {
     }
 
     private static IOException tooLong(int mostBytes) {
-        return new IOException("the answer is longer than %d bytes".formatted(mostBytes));
+        return new IOException("the response is longer than %d bytes".formatted(mostBytes));
     }
 
     /** At once and without a farewell, which could wait for a webhook that does not read. */

@@ -63,13 +63,13 @@ class CertificateSubjectsTest {
             ask(NODE, signer, own);
             ask(ANN, signer, others);
             assertThatThrownBy(() -> ask(NODE, signer, others))
-                    .hasMessageContaining("system:node:h1 can ask for certificates of its own name only");
+                    .hasMessageContaining("system:node:h1 can only request certificates for its own name");
         }
     }
 
     @Test
     void whatIsNoRequestIsRefusedAtOnce() {
         assertThatThrownBy(() -> ask(ANN, "kubelet-serving", "eA=="))
-                .hasMessageContaining("spec.request: Invalid value: must be a PKCS#10 request in PEM");
+                .hasMessageContaining("spec.request: Invalid value: must be a PEM-encoded PKCS#10 request");
     }
 }

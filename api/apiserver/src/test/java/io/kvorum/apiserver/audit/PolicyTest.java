@@ -96,7 +96,7 @@ class PolicyTest {
                 - {level: Metadata, verbs: get, resources: [{group: apps/v1, resourceNames: [x]}]}
                 """))
                 .isInstanceOf(OperatorError.class)
-                .hasMessageContaining("policy.yaml is no valid Policy: ")
+                .hasMessageContaining("policy.yaml is not a valid Policy: ")
                 .hasMessageContaining("omitStages[0]: Unsupported value: \"Received\"")
                 .hasMessageContaining("rules[0].level: Unsupported value: \"Everything\"")
                 .hasMessageContaining("rules[1].users: Invalid value")
@@ -108,10 +108,10 @@ class PolicyTest {
                 .hasMessageContaining("rules[3].resources[0].resources: Required value");
         assertThatThrownBy(() -> policy("rules: []")).hasMessageContaining("rules: Required value");
         assertThatThrownBy(() -> policy("rules: [\n- }"))
-                .hasMessageContaining("is no YAML")
+                .hasMessageContaining("is not valid YAML")
                 .hasMessageContaining("line");
         assertThatThrownBy(() -> Policy.read(folder.resolve("none.yaml"))).hasMessageContaining("none.yaml");
         assertThatThrownBy(() -> Policy.read(Files.writeString(folder.resolve("old.yaml"), "kind: Policy")))
-                .hasMessageContaining("must hold a Policy of audit.k8s.io/v1");
+                .hasMessageContaining("must contain a Policy of audit.k8s.io/v1");
     }
 }

@@ -31,7 +31,7 @@ class HostLookupTest {
         for (int i = 0; i < 3; i++) {
             assertThatThrownBy(() -> lookup.addresses("hook.example", Duration.ofMillis(20)))
                     .isInstanceOf(UnknownHostException.class)
-                    .hasMessage("hook.example (the name service does not answer)");
+                    .hasMessage("hook.example (the DNS lookup timed out)");
         }
         end.countDown();
         assertThat(lookup.addresses("hook.example", Duration.ofSeconds(10)))

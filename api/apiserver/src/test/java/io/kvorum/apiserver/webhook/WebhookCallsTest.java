@@ -143,7 +143,7 @@ class WebhookCallsTest {
         long start = System.nanoTime();
         assertThatThrownBy(() -> calls.ask(service(program.authorities()), QUESTION, Duration.ofSeconds(1)))
                 .isInstanceOf(WebhookFailure.class)
-                .hasMessageEndingWith("no answer within 1 s");
+                .hasMessageEndingWith("no response within 1 s");
         assertThat(Duration.ofNanos(System.nanoTime() - start)).isBetween(Duration.ofSeconds(1), Duration.ofSeconds(8));
         end.countDown();
     }
@@ -167,7 +167,7 @@ class WebhookCallsTest {
     void aBundleWithoutCertificatesIsSaidToBeOne() {
         assertThatThrownBy(() -> calls.ask(service("bm90aGluZw=="), QUESTION, SOON))
                 .isInstanceOf(WebhookFailure.class)
-                .hasMessage("its caBundle holds no certificate");
+                .hasMessage("its caBundle contains no certificate");
     }
 
     @Test
@@ -175,7 +175,7 @@ class WebhookCallsTest {
         var address = new WebhookAddress(new AtUrl("https://my_host/check"), program.authorities());
         assertThatThrownBy(() -> calls.ask(address, QUESTION, SOON))
                 .isInstanceOf(WebhookFailure.class)
-                .hasMessage("Post \"https://my_host/check?timeout=20s\": its URL names no valid host");
+                .hasMessage("Post \"https://my_host/check?timeout=20s\": its URL has no valid host");
     }
 
     @Test

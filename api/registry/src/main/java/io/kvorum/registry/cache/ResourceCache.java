@@ -341,7 +341,7 @@ final class ResourceCache {
                 throw ApiException.unavailable("the server is shutting down", 1);
             }
             if (epoch != cursorEpoch) {
-                throw ApiException.expired("the watch cache began anew; list again");
+                throw ApiException.expired("the watch cache was reset; list again");
             }
             if (!ring.holds(position)) {
                 throw ApiException.expired("too old resource version: the watcher fell behind " + ring.since());

@@ -28,7 +28,7 @@ public record ValueReader(UnaryOperator<Bytes> toJson, Function<StoreException, 
             LOG.atWarn()
                     .addKeyValue("key", item.key())
                     .addKeyValue("reason", e.getMessage())
-                    .log("a stored object cannot be read; lists leave it out, and it can be deleted by its name");
+                    .log("failed to read a stored object; it is omitted from lists and can be deleted by name");
             return null;
         }
     }

@@ -287,13 +287,13 @@ public final class WatchCache implements AutoCloseable {
             try (WatchStream stream = store.watch(new WatchRequest(KeyRange.all(), upTo.next(), false))) {
                 follow(stream);
             } catch (StoreException.Compacted e) {
-                LOG.atWarn().addKeyValue("reached", upTo).log("watch cache fell behind compaction and begins anew");
+                LOG.atWarn().addKeyValue("reached", upTo).log("watch cache fell behind compaction, reloading");
                 beginAnew();
             } catch (StoreException.Stopped e) {
                 isClosed = true;
                 caches.values().forEach(ResourceCache::close);
             } catch (StoreException e) {
-                LOG.atWarn().setCause(e).log("watch on the store failed; trying again");
+                LOG.atWarn().setCause(e).log("datastore watch failed, retrying");
                 pause();
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
@@ -302,7 +302,7 @@ public final class WatchCache implements AutoCloseable {
                 LOG.atError()
                         .setCause(e)
                         .addKeyValue("reached", upTo)
-                        .log("watch cache failed on a change and begins anew");
+                        .log("watch cache failed to apply a change, reloading");
                 beginAnew();
                 pause();
             }

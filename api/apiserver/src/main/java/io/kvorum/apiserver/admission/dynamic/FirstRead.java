@@ -38,7 +38,7 @@ public final class FirstRead {
                 throw ApiException.forbidden(
                         request.type().id(),
                         request.name(),
-                        "not yet ready to handle request: %s are being read".formatted(what));
+                        "not yet ready to handle request: %s are still loading".formatted(what));
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -77,7 +77,7 @@ public final class RequestVersions {
      * @return whether the request's object is another now
      */
     public boolean replace(ObjectNode changed, ResourceType seen) {
-        ObjectNode object = Objects.requireNonNull(asked.object(), "only what there is can be changed");
+        ObjectNode object = Objects.requireNonNull(asked.object(), "the request has no object to mutate");
         ObjectNode after = returned(changed, seen, object);
         if (after.equals(object)) {
             return false;

@@ -67,7 +67,7 @@ final class MutatingPolicies implements Plugin {
         } catch (EvaluationFailed e) {
             concerned.failed(String.valueOf(e.getMessage()));
         } catch (ApiException e) {
-            concerned.failed("the change does not fit the object: " + e.getMessage());
+            concerned.failed("the mutation cannot be applied to the object: " + e.getMessage());
         }
     }
 
@@ -86,7 +86,7 @@ final class MutatingPolicies implements Plugin {
         if (made instanceof ObjectNode configuration) {
             return concerned.replace(applied(configuration, object, seen.type()));
         }
-        throw ApiException.badRequest("an apply configuration is an Object{}");
+        throw ApiException.badRequest("an apply configuration must evaluate to an Object{}");
     }
 
     /**

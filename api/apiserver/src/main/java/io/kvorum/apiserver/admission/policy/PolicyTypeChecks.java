@@ -94,7 +94,7 @@ public final class PolicyTypeChecks implements AutoCloseable {
                 log.atWarn()
                         .setCause(e)
                         .addKeyValue("policy", Fields.name(policy))
-                        .log("the types in a policy's expressions are not checked");
+                        .log("failed to type-check the expressions of a policy");
             }
         }
         return isDone;

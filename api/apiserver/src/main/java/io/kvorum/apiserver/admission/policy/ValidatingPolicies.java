@@ -45,7 +45,7 @@ final class ValidatingPolicies implements Plugin {
         try {
             check = new Check(concerned, findings);
         } catch (ApiException e) {
-            concerned.failed("failed to show the object to the policy: " + e.getMessage());
+            concerned.failed("failed to convert the object for the policy: " + e.getMessage());
             return;
         }
         check.run();

@@ -37,7 +37,7 @@ record Answer(
      */
     static Answer read(ObjectNode review, String id, String version, boolean mayPatch) {
         if (!(Tree.at(review, "response") instanceof ObjectNode response)) {
-            throw invalid("it has no response");
+            throw invalid("the response field is missing");
         }
         String apiVersion = "admission.k8s.io/" + version;
         boolean isStrict = version.equals("v1");
@@ -47,7 +47,7 @@ record Answer(
         boolean isReview = Tree.text(review, "apiVersion").equals(apiVersion)
                 && Tree.text(review, "kind").equals("AdmissionReview");
         if (isStrict && !isReview) {
-            throw invalid("it is \"%s, Kind=%s\" instead of \"%s, Kind=AdmissionReview\""
+            throw invalid("got \"%s, Kind=%s\" instead of \"%s, Kind=AdmissionReview\""
                     .formatted(Tree.text(review, "apiVersion"), Tree.text(review, "kind"), apiVersion));
         }
         return new Answer(
@@ -68,13 +68,13 @@ record Answer(
             return null;
         }
         if (isStrict && patch.isEmpty() == hasType) {
-            throw invalid("response.patch and response.patchType come together or not at all");
+            throw invalid("response.patch and response.patchType must be set together");
         }
         if (patch.isEmpty()) {
             return null;
         }
         if (isStrict && !Tree.text(response, "patchType").equals("JSONPatch")) {
-            throw invalid("response.patchType is \"%s\", but only JSONPatch is known"
+            throw invalid("response.patchType is \"%s\", but only JSONPatch is supported"
                     .formatted(Tree.scalar(response, "patchType")));
         }
         try {

@@ -98,6 +98,6 @@ final class Consultation {
     }
 
     private static String wayOut(Webhook webhook) {
-        return "; to go on without it: " + webhook.removal();
+        return "; to remove the webhook, run: " + webhook.removal();
     }
 }

@@ -92,7 +92,7 @@ final class MutatingWebhooks implements Plugin {
         try {
             return versions.replace(patch.applyTo(before), seen.type());
         } catch (ApiException e) {
-            throw ApiException.internal("the patch of admission webhook \"%s\" does not fit the object: %s"
+            throw ApiException.internal("the patch of admission webhook \"%s\" cannot be applied to the object: %s"
                     .formatted(webhook.name(), e.getMessage()));
         }
     }

@@ -71,7 +71,7 @@ final class ValidatingWebhooks implements Plugin {
         } catch (RuntimeException e) {
             throw e;
         } catch (Exception e) {
-            throw new IllegalStateException("asking a webhook throws nothing that is checked", e);
+            throw new IllegalStateException("unexpected checked exception from a webhook call", e);
         }
     }
 }

@@ -50,7 +50,8 @@ public final class AuthenticationArguments {
         boolean hasFlags = arguments.names().anyMatch(name -> name.startsWith("oidc-"));
         if (file.isPresent() && hasFlags) {
             throw new OperatorError(
-                    "--kube-apiserver-arg: %s and oidc-* are mutually exclusive; say all in the file".formatted(FILE));
+                    "--kube-apiserver-arg: %s and oidc-* are mutually exclusive; move all settings to the file"
+                            .formatted(FILE));
         }
         this.issuers = content.map(AuthenticationFile::issuers)
                 .orElseGet(() -> hasFlags ? List.of(issuer(arguments)) : List.of());
@@ -114,7 +115,7 @@ public final class AuthenticationArguments {
         } catch (IllegalArgumentException e) {
             // It is refused as any other text that is no such URL.
         }
-        throw new OperatorError("--kube-apiserver-arg %s must be a URL with https, not \"%s\"".formatted(ISSUER, url));
+        throw new OperatorError("--kube-apiserver-arg %s must be an https URL, not \"%s\"".formatted(ISSUER, url));
     }
 
     private static List<X509Certificate> authorities(String file) {
@@ -126,7 +127,7 @@ public final class AuthenticationArguments {
         } catch (IOException | PkiException e) {
             throw new OperatorError("--kube-apiserver-arg oidc-ca-file: %s cannot be read: %s".formatted(file, e), e);
         }
-        throw new OperatorError("--kube-apiserver-arg oidc-ca-file: %s holds no certificate".formatted(file));
+        throw new OperatorError("--kube-apiserver-arg oidc-ca-file: %s contains no certificate".formatted(file));
     }
 
     private static Set<SigningAlgorithm> algorithms(String names) {
@@ -135,8 +136,8 @@ public final class AuthenticationArguments {
             algorithms.add(Arrays.stream(SigningAlgorithm.values())
                     .filter(each -> each.name().equals(name.strip()))
                     .findFirst()
-                    .orElseThrow(
-                            () -> new OperatorError("--kube-apiserver-arg oidc-signing-algs is some of %s, not \"%s\""
+                    .orElseThrow(() -> new OperatorError(
+                            "--kube-apiserver-arg oidc-signing-algs must be a subset of %s, not \"%s\""
                                     .formatted(List.of(SigningAlgorithm.values()), name))));
         }
         return algorithms;

@@ -117,7 +117,7 @@ public record AuthenticationFile(List<OpenIdIssuer> issuers, Optional<AnonymousA
         } catch (IllegalArgumentException e) {
             // It is reported as any other text that is no such URL.
         }
-        issuer.problems().invalid(issuer.at(field), text, "must be a URL with https, without user, query or fragment");
+        issuer.problems().invalid(issuer.at(field), text, "must be an https URL without user, query or fragment");
         return URI.create("https://nowhere.invalid");
     }
 
@@ -126,7 +126,7 @@ public record AuthenticationFile(List<OpenIdIssuer> issuers, Optional<AnonymousA
         try {
             List<X509Certificate> found = pem.isEmpty() ? List.of() : Pem.certificatesIn(pem);
             if (!pem.isEmpty() && found.isEmpty()) {
-                issuer.problems().invalid(issuer.at("certificateAuthority"), "holds no certificate in PEM");
+                issuer.problems().invalid(issuer.at("certificateAuthority"), "contains no PEM certificate");
             }
             return found;
         } catch (PkiException | IllegalArgumentException e) {
@@ -195,7 +195,7 @@ public record AuthenticationFile(List<OpenIdIssuer> issuers, Optional<AnonymousA
         }
         if (section.has("expression")) {
             if (section.has("claim") || section.has("prefix")) {
-                section.problems().forbidden(section.place(), "expression stands alone, without claim and prefix");
+                section.problems().forbidden(section.place(), "expression cannot be combined with claim or prefix");
             }
             return expression(section, "expression", UserMapping.CLAIMS_SCOPE, ValueType.ANY)
                     .<ClaimValue>map(ClaimValue.Computed::new)
@@ -206,7 +206,7 @@ public record AuthenticationFile(List<OpenIdIssuer> issuers, Optional<AnonymousA
         }
         if (hasPrefix && !section.has("prefix")) {
             section.problems()
-                    .required(section.at("prefix"), "prefix is required when claim is set; \"\" stands for none");
+                    .required(section.at("prefix"), "prefix is required when claim is set; use \"\" for no prefix");
         }
         return new ClaimValue.OfClaim(section.text("claim"), section.text("prefix"));
     }
@@ -220,7 +220,7 @@ public record AuthenticationFile(List<OpenIdIssuer> issuers, Optional<AnonymousA
                         .invalid(
                                 each.at("key"),
                                 key,
-                                "must be a path in lower case below a domain of your own, such as example.com/tenant");
+                                "must be a lower-case path prefixed with your own domain, such as example.com/tenant");
             }
             Optional<Expression> value = expression(each, "valueExpression", UserMapping.CLAIMS_SCOPE, ValueType.ANY);
             if (value.isPresent() && extra.put(key, value.get()) != null) {

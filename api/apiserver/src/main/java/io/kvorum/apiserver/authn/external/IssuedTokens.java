@@ -70,7 +70,7 @@ final class IssuedTokens implements TokenAuthenticator {
                     ? SSLContext.getDefault()
                     : Trust.clientContext(issuer.authorities(), null);
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("this JVM has no TLS", e);
+            throw new IllegalStateException("this JVM does not support TLS", e);
         }
     }
 
@@ -78,15 +78,15 @@ final class IssuedTokens implements TokenAuthenticator {
         JsonNode description = calls.get(issuer.discovery());
         String name = Tree.text(description, "issuer");
         if (!name.equals(issuer.url())) {
-            throw new IOException("%s calls itself \"%s\"".formatted(issuer.discovery(), name));
+            throw new IOException("%s reports the issuer \"%s\"".formatted(issuer.discovery(), name));
         }
         URI place = URI.create(Tree.text(description, "jwks_uri"));
         if (!place.isAbsolute()) {
-            throw new IOException(issuer.discovery() + " does not say where its keys are");
+            throw new IOException(issuer.discovery() + " has no jwks_uri");
         }
         JsonWebKeys found = JsonWebKeys.read(calls.get(place));
         if (found.isEmpty()) {
-            throw new IOException(place + " holds no key for signatures");
+            throw new IOException(place + " contains no signing key");
         }
         return found;
     }
@@ -117,7 +117,7 @@ final class IssuedTokens implements TokenAuthenticator {
         log.atLevel(isDue ? Level.INFO : Level.DEBUG)
                 .addKeyValue("issuer", issuer.url())
                 .addKeyValue("reason", refusal.getMessage())
-                .log("a token is refused");
+                .log("oidc token rejected");
     }
 
     private void requireValidity(ObjectNode claims) throws TokenRefused {

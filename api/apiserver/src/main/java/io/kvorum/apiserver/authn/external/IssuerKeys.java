@@ -110,10 +110,10 @@ final class IssuerKeys implements AutoCloseable {
             log.atLevel(isFailing ? Level.DEBUG : Level.WARN)
                     .addKeyValue("issuer", issuer)
                     .addKeyValue("reason", e.getMessage())
-                    .log("the keys of a token issuer cannot be fetched; it is asked again");
+                    .log("failed to fetch the keys of a token issuer, retrying");
         }
         if (isFailing && fetched != null) {
-            log.atInfo().addKeyValue("issuer", issuer).log("the keys of a token issuer are there");
+            log.atInfo().addKeyValue("issuer", issuer).log("fetched the keys of a token issuer");
         }
         isFailing = fetched == null;
         synchronized (this) {

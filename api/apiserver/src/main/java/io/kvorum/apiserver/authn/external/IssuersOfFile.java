@@ -79,11 +79,13 @@ final class IssuersOfFile implements TokenAuthenticator {
                     .map(each -> IssuedTokens.of(each, keys(each, before), clock))
                     .toList();
             before.forEach(IssuedTokens::close);
-            log.atInfo().addKeyValue("file", file).log("the issuers of users' tokens have changed");
+            log.atInfo()
+                    .addKeyValue("file", file)
+                    .log("reloaded the token issuers from the authentication configuration");
         } catch (OperatorError e) {
             log.atError()
                     .addKeyValue("reason", e.getMessage())
-                    .log("the authentication configuration has changed and makes no sense; the one before holds");
+                    .log("the changed authentication configuration is invalid; keeping the previous one");
         }
     }
 

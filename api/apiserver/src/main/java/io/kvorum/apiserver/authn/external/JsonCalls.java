@@ -60,7 +60,10 @@ final class JsonCalls implements AutoCloseable {
         try {
             HttpResponse<byte[]> answer = call.get(deadline.toMillis(), TimeUnit.MILLISECONDS);
             if (answer.statusCode() / 100 != 2) {
-                throw failure(request, "it answered %d %s".formatted(answer.statusCode(), shown(answer.body())), null);
+                throw failure(
+                        request,
+                        "the server returned %d %s".formatted(answer.statusCode(), shown(answer.body())),
+                        null);
             }
             return JsonMapper.shared().readTree(answer.body());
         } catch (ExecutionException e) {
@@ -69,9 +72,9 @@ final class JsonCalls implements AutoCloseable {
                     cause.getMessage() == null ? cause.getClass().getSimpleName() : String.valueOf(cause.getMessage());
             throw failure(request, message, cause);
         } catch (TimeoutException e) {
-            throw failure(request, "no answer within %d s".formatted(deadline.toSeconds()), e);
+            throw failure(request, "no response within %d s".formatted(deadline.toSeconds()), e);
         } catch (JacksonException e) {
-            throw failure(request, "the answer is not JSON", e);
+            throw failure(request, "the response is not JSON", e);
         } finally {
             call.cancel(true);
         }

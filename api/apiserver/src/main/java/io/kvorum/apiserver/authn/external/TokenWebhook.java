@@ -64,11 +64,11 @@ final class TokenWebhook implements TokenAuthenticator {
             answers.keep(key, answer, clock.instant().plus(settings.memory()));
             return Optional.of(answer);
         } catch (IOException e) {
-            log.atWarn().addKeyValue("reason", e.getMessage()).log("the token webhook cannot be asked");
+            log.atWarn().addKeyValue("reason", e.getMessage()).log("failed to call the token webhook");
             return Optional.of(new TokenAnswer.Refused(String.valueOf(e.getMessage())));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            return Optional.of(new TokenAnswer.Refused("the token webhook did not answer in time"));
+            return Optional.of(new TokenAnswer.Refused("the token webhook timed out"));
         }
     }
 
@@ -85,7 +85,7 @@ final class TokenWebhook implements TokenAuthenticator {
         ArrayNode wanted = spec.putArray("audiences");
         audiences.forEach(wanted::add);
         if (!places.tryAcquire(DEADLINE.toMillis(), TimeUnit.MILLISECONDS)) {
-            throw new IOException("the token webhook has not answered %d earlier questions".formatted(MOST_CALLS));
+            throw new IOException("the token webhook has %d pending requests".formatted(MOST_CALLS));
         }
         try {
             WebhookKubeconfig address = settings.address();
@@ -100,7 +100,7 @@ final class TokenWebhook implements TokenAuthenticator {
         JsonNode user = Tree.at(status, "user");
         if (!Tree.flag(status, "authenticated") || Tree.text(user, "username").isEmpty()) {
             String error = Tree.text(status, "error");
-            return new TokenAnswer.Refused(error.isEmpty() ? "the token webhook does not know the token" : error);
+            return new TokenAnswer.Refused(error.isEmpty() ? "the token webhook rejected the token" : error);
         }
         Map<String, List<String>> extra = new TreeMap<>();
         Tree.at(user, "extra").properties().forEach(each -> extra.put(each.getKey(), Tree.texts(each.getValue())));

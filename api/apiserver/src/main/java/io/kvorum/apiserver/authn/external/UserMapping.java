@@ -165,7 +165,7 @@ public record UserMapping(
                 if (rule.expression().isTrue(variables, budget)) {
                     continue;
                 }
-                failure = rule.message().isEmpty() ? "it is false" : rule.message();
+                failure = rule.message().isEmpty() ? "evaluated to false" : rule.message();
             } catch (EvaluationFailed e) {
                 failure = String.valueOf(e.getMessage());
             }

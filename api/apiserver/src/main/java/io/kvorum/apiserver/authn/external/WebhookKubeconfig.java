@@ -34,12 +34,12 @@ record WebhookKubeconfig(URI server, SSLContext tls, String authorization) {
         try {
             List<JsonNode> documents = YamlDocuments.read(Files.readString(file));
             if (documents.size() != 1) {
-                throw new IllegalArgumentException("it must hold one document");
+                throw new IllegalArgumentException("the file must contain exactly one document");
             }
             return read(documents.getFirst(), file);
         } catch (IOException | IllegalArgumentException | PkiException e) {
             throw new OperatorError(
-                    "%s is no kubeconfig of a webhook: %s"
+                    "%s is not a valid webhook kubeconfig: %s"
                             .formatted(file, e instanceof IOException ? e.toString() : e.getMessage()),
                     e);
         }
@@ -89,7 +89,7 @@ record WebhookKubeconfig(URI server, SSLContext tls, String authorization) {
         if (!authorities.isEmpty()) {
             List<X509Certificate> believed = Pem.certificatesIn(authorities);
             if (believed.isEmpty()) {
-                throw new IllegalArgumentException("clusters[].cluster.certificate-authority holds no certificate");
+                throw new IllegalArgumentException("clusters[].cluster.certificate-authority contains no certificate");
             }
             return Trust.clientContext(believed, identity);
         }
@@ -99,7 +99,7 @@ record WebhookKubeconfig(URI server, SSLContext tls, String authorization) {
         try {
             return SSLContext.getDefault();
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("this JVM has no TLS", e);
+            throw new IllegalStateException("this JVM does not support TLS", e);
         }
     }
 

@@ -288,7 +288,7 @@ class IssuedTokensTest {
                 .hasMessageContaining("jwt[0].claimMappings.username.prefix: Required value")
                 .hasMessageContaining("jwt[0].claimMappings.groups.expression: Invalid value")
                 .hasMessageContaining("jwt[0].claimMappings.extra[0].key: Invalid value")
-                .hasMessageContaining("jwt[0].userRules: Forbidden: there is no such field");
+                .hasMessageContaining("jwt[0].userRules: Forbidden: unknown field");
         assertThatThrownBy(() -> byFile("claimMappings: {username: {expression: claims.email}}"))
                 .hasMessageContaining("claims.email_verified must be used");
     }
@@ -309,7 +309,7 @@ class IssuedTokensTest {
         assertThatThrownBy(() -> byFlags("authentication-config", file)).hasMessageContaining("mutually exclusive");
         assertThatThrownBy(() -> open(Map.of("oidc-issuer-url", issuer.url())))
                 .hasMessageContaining("oidc-issuer-url and oidc-client-id must be specified together");
-        assertThatThrownBy(() -> byFlags("oidc-issuer-url", "http://127.0.0.1")).hasMessageContaining("with https");
+        assertThatThrownBy(() -> byFlags("oidc-issuer-url", "http://127.0.0.1")).hasMessageContaining("an https URL");
         assertThatThrownBy(() -> byFlags("oidc-signing-algs", "none")).hasMessageContaining("RS256");
     }
 }
