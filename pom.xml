@@ -14,7 +14,7 @@
     </license>
   </licenses>
 
-  <!-- From the ground floor up; a floor may use the floors below it. docs/ARCHITECTURE.md has the drawing. -->
+  <!-- From the lowest layer up; a layer may use the layers below it. See docs/ARCHITECTURE.md. -->
   <modules>
     <module>base/model</module>
     <module>base/files</module>
@@ -87,14 +87,14 @@
     <tcnative.version>2.0.81.Final</tcnative.version>
     <protoc.version>4.35.1</protoc.version>
     <protoc-gen-grpc.version>1.83.0</protoc-gen-grpc.version>
-    <!-- The second compiler costs more than it gives, but where much is signed: it alone knows the processor's quick ways. -->
+    <!-- C2 costs tests more than it saves, except where they sign much: only C2 uses the CPU's cryptographic instructions. -->
     <test.compilers>-XX:TieredStopAtLevel=1</test.compilers>
     <test.jvm>-XX:+UseSerialGC -Xmx1g ${test.compilers} --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</test.jvm>
     <argLine>${test.jvm}</argLine>
-    <!-- For a test that would never end: it fails, with what each thread did. -->
+    <!-- A hanging test fails with a thread dump. -->
     <test.limit>10 m</test.limit>
     <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
-    <!-- A machine can be too busy for one moment; ./check names each test that passed only when it was repeated. -->
+    <!-- A host can be briefly overloaded; ./check names each test that passed only on retry. -->
     <surefire.rerunFailingTestsCount>1</surefire.rerunFailingTestsCount>
   </properties>
 
@@ -120,7 +120,7 @@
         <version>${tcnative.version}</version>
         <classifier>linux-x86_64</classifier>
         <exclusions>
-          <!-- Each platform's jar asks for those of all others. -->
+          <!-- Each platform's jar depends on those of all others. -->
           <exclusion>
             <groupId>io.netty</groupId>
             <artifactId>netty-tcnative-boringssl-static</artifactId>
@@ -133,7 +133,7 @@
         <version>${tcnative.version}</version>
         <classifier>linux-aarch_64</classifier>
         <exclusions>
-          <!-- Each platform's jar asks for those of all others. -->
+          <!-- Each platform's jar depends on those of all others. -->
           <exclusion>
             <groupId>io.netty</groupId>
             <artifactId>netty-tcnative-boringssl-static</artifactId>
@@ -753,7 +753,7 @@
           <trimStackTrace>false</trimStackTrace>
           <redirectTestOutputToFile>true</redirectTestOutputToFile>
           <properties>
-            <!-- One test at a time, but for classes that say @Execution(CONCURRENT): those that mostly wait. -->
+            <!-- One test at a time, except in classes with @Execution(CONCURRENT), which mostly wait. -->
             <configurationParameters>
               junit.jupiter.execution.parallel.enabled = true
               junit.jupiter.execution.parallel.config.strategy = fixed
@@ -789,7 +789,7 @@
               <compilerArgs>
                 <arg>-Xlint:all,-path,-processing,-serial,-classfile,-exports,-requires-automatic,-this-escape</arg>
                 <arg>-Werror</arg>
-                <!-- Of .mvn; where nobody has compiled it, javac does without, and takes twice the time. -->
+                <!-- From .mvn. If it is not compiled, javac runs without it and takes twice as long. -->
                 <arg>-XDprocloader=SharedPluginLoader</arg>
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>

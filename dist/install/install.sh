@@ -1,16 +1,16 @@
 #!/bin/sh
-# Installs Kvorum as a service on this machine, or changes how it runs; also upgrades, when run again.
+# Installs Kvorum as a service on this host. Run it again to change the configuration or to upgrade.
 #
 #   curl -sfL ADDRESS | sh -s - server --cluster-init
 #   curl -sfL ADDRESS | K3S_URL=https://10.0.0.1:6443 K3S_TOKEN=... sh -
 #
 # Arguments are the command (server or agent) and its flags; without a command it is agent when K3S_URL is set, else
-# server. What the environment says:
+# server. Environment variables:
 #
 #   K3S_*                       kept in the service's environment file (mode 0600), such as K3S_TOKEN and K3S_URL
-#   GITHUB_URL                  where releases are: GITHUB_URL/download/VERSION/k3s (a file: address or a folder will do)
+#   GITHUB_URL                  base URL or directory of the releases: GITHUB_URL/download/VERSION/k3s
 #   INSTALL_K3S_VERSION         the version; else what GITHUB_URL's file CHANNEL (INSTALL_K3S_CHANNEL, stable) names
-#   INSTALL_K3S_SKIP_DOWNLOAD   true: the program is at BIN_DIR/k3s already
+#   INSTALL_K3S_SKIP_DOWNLOAD   true: the binary is at BIN_DIR/k3s already
 #   INSTALL_K3S_EXEC            command and flags, put before the arguments; quotes and backslashes keep words together as in
 #                               a shell, all else is text
 #   INSTALL_K3S_NAME            service name behind "k3s-"
@@ -35,8 +35,7 @@ info() { echo "[INFO]  $*"; }
 warn() { echo "[WARN]  $*" >&2; }
 fatal() { echo "[ERROR] $*" >&2; exit 1; }
 
-# Takes the next word off $rest into $word as a shell would, but to it only white space, quotes and backslashes mean
-# something: all else is text.
+# Moves the next word of $rest into $word. Only white space, quotes and backslashes are special; nothing is expanded.
 next_word() {
   while :; do
     rest=${rest#"${rest%%[!$white]*}"}
@@ -59,14 +58,14 @@ next_word() {
         ;;
       '"'*) rest=${rest#?}; next_quoted ;;
       '\'?*) take_escaped ;;
-      "'"*) fatal "INSTALL_K3S_EXEC has a quote (') without an end" ;;
+      "'"*) fatal "INSTALL_K3S_EXEC has an unterminated quote (')" ;;
       '\') word=$word$rest rest= ;;
       *) break ;;
     esac
   done
 }
 
-# The rest of a word in double quotes, where a backslash counts only before what it can take the meaning of.
+# Reads the rest of a double-quoted word, in which a backslash escapes only special characters.
 next_quoted() {
   while :; do
     plain=${rest%%[\\\"]*}
@@ -76,12 +75,12 @@ next_quoted() {
       '"'*) rest=${rest#?}; return ;;
       '\'[\\\"\$\`"$line_break"]*) take_escaped ;;
       '\'*) word="$word\\" rest=${rest#?} ;;
-      *) fatal "INSTALL_K3S_EXEC has a double quote without an end" ;;
+      *) fatal "INSTALL_K3S_EXEC has an unterminated double quote" ;;
     esac
   done
 }
 
-# What stands behind a backslash; a line that ends in one goes on in the next.
+# Reads the character after a backslash. A backslash at the end of a line continues the line.
 take_escaped() {
   rest=${rest#?}
   after=${rest#?}
@@ -90,7 +89,7 @@ take_escaped() {
   rest=$after
 }
 
-# One argument each, so that a shell reads them back as they are.
+# Quotes each argument for a shell.
 quoted() {
   for word in "$@"; do
     text=$(printf '%s.' "$word" | sed "s/'/'\\\\''/g")
@@ -98,7 +97,7 @@ quoted() {
   done
 }
 
-# The same for a command line of systemd, which has escapes and variables of its own, and ends with the line.
+# Quotes each argument for a systemd command line, which has its own escapes and variables and ends at a newline.
 systemd_words() {
   for word in "$@"; do
     text=$(printf '%s.' "$word" |
@@ -115,14 +114,14 @@ decide_architecture() {
   case $(uname -m) in
     x86_64 | amd64) arch=amd64 suffix= ;;
     aarch64 | arm64) arch=arm64 suffix=-arm64 ;;
-    *) fatal "there is no Kvorum for $(uname -m); it runs on x86_64 and aarch64" ;;
+    *) fatal "$(uname -m) is not supported; Kvorum runs on x86_64 and aarch64" ;;
   esac
   # Raspberry Pi OS (32-bit) boots a 64-bit kernel on newer boards.
   [ "$(getconf LONG_BIT 2>/dev/null)" != 32 ] ||
     fatal "this is a 32-bit system with a 64-bit kernel; install a 64-bit system, such as Raspberry Pi OS (64-bit)"
 }
 
-# Checks what the program needs to unpack and start, before anything is written.
+# Checks the prerequisites for unpacking and starting the binary, before anything is written.
 check_host() {
   for tool in tar gzip sha256sum; do
     command -v $tool >/dev/null 2>&1 || fatal "$tool is not installed; install it with your package manager, then run this again"
@@ -144,7 +143,7 @@ decide_command() {
   given=$#
   rest=${INSTALL_K3S_EXEC:-}
   while next_word; do set -- "$@" "$word"; done
-  while [ "$given" -gt 0 ]; do # the variable's words stand first
+  while [ "$given" -gt 0 ]; do # INSTALL_K3S_EXEC comes before the arguments
     set -- "$@" "$1"
     shift
     given=$((given - 1))
@@ -159,13 +158,13 @@ decide_command() {
   esac
   if [ "$command" = agent ] && [ -z "${K3S_URL:-}" ] && ! has_flag --server -s "$@" && [ ! -e /etc/rancher/k3s/config.yaml ] &&
     [ ! -d /etc/rancher/k3s/config.yaml.d ]; then
-    fatal "an agent needs a server: set K3S_URL, or give --server https://HOST:6443"
+    fatal "an agent needs a server: set K3S_URL, or pass --server https://HOST:6443"
   fi
   hide_secrets "$@"
 }
 
-# Everybody may read a unit and a list of processes: tokens, and the datastore's password, go into the environment file
-# instead, with a variable that lets them count as the flags that they were, above config.yaml.
+# Units and process lists are world-readable, so tokens and the datastore password go into the environment file instead. A variable
+# marks them as flags, so that they still override config.yaml.
 hide_secrets() {
   arguments= unit_arguments= hidden=
   while [ $# -gt 0 ]; do
@@ -217,7 +216,7 @@ decide_places() {
     service=k3s-$command
   fi
   case $service in
-    *[!a-zA-Z0-9._-]*) fatal "a service cannot be named $service" ;;
+    *[!a-zA-Z0-9._-]*) fatal "invalid service name $service" ;;
   esac
   bin=${INSTALL_K3S_BIN_DIR:-}
   if [ -z "$bin" ]; then
@@ -228,9 +227,9 @@ decide_places() {
     fi
   fi
   systemd=${INSTALL_K3S_SYSTEMD_DIR:-/etc/systemd/system}
-  for folder in "$bin" "$systemd"; do
-    case $folder in
-      *[!a-zA-Z0-9/._+@:,-]* | [!/]*) fatal "units and scripts cannot name the folder '$folder': give one with a plain absolute path" ;;
+  for directory in "$bin" "$systemd"; do
+    case $directory in
+      *[!a-zA-Z0-9/._+@:,-]* | [!/]*) fatal "invalid directory '$directory': use an absolute path without special characters" ;;
     esac
   done
   if command -v systemctl >/dev/null 2>&1 && [ -d /run/systemd/system ]; then
@@ -238,9 +237,9 @@ decide_places() {
   elif command -v openrc-run >/dev/null 2>&1 || [ -x /sbin/openrc-run ]; then
     init=openrc
   elif command -v systemctl >/dev/null 2>&1 && [ "${INSTALL_K3S_SKIP_START:-}" = true ]; then
-    init=systemd # of the image of a machine, which runs nothing yet
+    init=systemd # a host image that is not running yet
   else
-    fatal "neither systemd nor OpenRC runs here; start '$bin/k3s $command' by what does"
+    fatal "neither systemd nor OpenRC is running; start '$bin/k3s $command' with your init system"
   fi
   if [ "$init" = systemd ]; then
     unit=$systemd/$service.service
@@ -253,12 +252,12 @@ decide_places() {
   type=${INSTALL_K3S_TYPE:-}
   [ -n "$type" ] || { if [ "$command" = server ]; then type=notify; else type=exec; fi; }
   case $type in
-    *[!a-z-]*) fatal "INSTALL_K3S_TYPE is exec or notify, not $type" ;;
+    *[!a-z-]*) fatal "INSTALL_K3S_TYPE must be exec or notify, not $type" ;;
   esac
   before=$(fingerprint)
 }
 
-# The program by its place on the disk, which it has anew when this script replaces it: to read it takes a slow card seconds.
+# Identifies the binary by its inode, which changes when this script replaces it. Reading it would take seconds on a slow SD card.
 fingerprint() {
   as_root ls -li "$bin/k3s" 2>/dev/null || true
   as_root sha256sum "$unit" "$environment" 2>/dev/null || true
@@ -275,11 +274,11 @@ fetch() {
 install_program() {
   if [ "${INSTALL_K3S_SKIP_DOWNLOAD:-}" = true ] || [ "${INSTALL_K3S_SKIP_DOWNLOAD:-}" = binary ] ||
     [ "${INSTALL_K3S_BIN_DIR_READ_ONLY:-}" = true ]; then
-    as_root test -x "$bin/k3s" || fatal "there is no $bin/k3s, and INSTALL_K3S_SKIP_DOWNLOAD or INSTALL_K3S_BIN_DIR_READ_ONLY forbids to fetch it"
+    as_root test -x "$bin/k3s" || fatal "$bin/k3s does not exist, and INSTALL_K3S_SKIP_DOWNLOAD or INSTALL_K3S_BIN_DIR_READ_ONLY prevents the download"
     return
   fi
   releases=${GITHUB_URL:-$DEFAULT_RELEASES}
-  [ -n "$releases" ] || fatal "set GITHUB_URL to where the releases are"
+  [ -n "$releases" ] || fatal "set GITHUB_URL to the URL or directory of the releases"
   version=${INSTALL_K3S_VERSION:-}
   if [ -z "$version" ]; then
     version=$(fetch "$releases/channels/${INSTALL_K3S_CHANNEL:-stable}")
@@ -288,7 +287,7 @@ install_program() {
   info "installing version $version"
   sums=$(fetch "$releases/download/$version/sha256sum-$arch.txt")
   wanted=$(echo "$sums" | awk -v name="k3s$suffix" '$2 == name || $2 == "*" name { print $1 }')
-  [ -n "$wanted" ] || fatal "the list of checksums of $version has none for k3s$suffix"
+  [ -n "$wanted" ] || fatal "the checksum file of $version has no entry for k3s$suffix"
   if [ "$(as_root sha256sum "$bin/k3s" 2>/dev/null | cut -d' ' -f1)" = "$wanted" ]; then
     info "$bin/k3s is this version already"
     return
@@ -301,7 +300,7 @@ install_program() {
   found=$(as_root sha256sum "$bin/.k3s.new" | cut -d' ' -f1)
   [ "$found" = "$wanted" ] || fatal "the download is incomplete or damaged: its SHA-256 is $found, not $wanted; try again"
   as_root chmod 755 "$bin/.k3s.new"
-  # a power cut must not leave an empty file under the program's name
+  # A power loss must not leave an empty file under the binary's name.
   sync
   as_root mv -f "$bin/.k3s.new" "$bin/k3s"
 }
@@ -315,17 +314,17 @@ link_tools() {
     elif [ -z "$other" ] || [ "${INSTALL_K3S_SYMLINK:-}" = force ]; then
       as_root ln -sf k3s "$bin/$tool"
     else
-      info "left $other as it is; 'k3s $tool' is ours"
+      info "kept the existing $other; use 'k3s $tool' for the bundled one"
     fi
   done
 }
 
 write_file() {
-  # write_file MODE FILE: standard input goes there at once or not at all
+  # write_file MODE FILE: writes standard input to the file atomically.
   as_root sh -c 'umask 077; cat >"$1.new" && chmod "$0" "$1.new" && mv -f "$1.new" "$1"' "$@"
 }
 
-# Values may hold anything; the file is for root alone.
+# Values may contain any character. Only root can read the file.
 write_environment() {
   as_root mkdir -p "$(dirname "$environment")"
   write_releases
@@ -349,7 +348,7 @@ write_environment() {
   done | write_file 600 "$environment"
 }
 
-# Tells Plans that upgrade the node where releases are. In the environment file another address would restart the service.
+# Records the release URL for upgrade Plans. In the environment file, a changed URL would restart the service.
 write_releases() {
   export KVORUM_RELEASES_FILE="${environment%.env}.releases"
   releases=${GITHUB_URL:-$DEFAULT_RELEASES}
@@ -385,7 +384,7 @@ TimeoutStartSec=0
 NotifyAccess=main
 Restart=always
 RestartSec=5s
-# a JVM ends so when it is asked to
+# The JVM exits with this status on SIGTERM.
 SuccessExitStatus=143
 ExecStartPre=-/sbin/modprobe br_netfilter
 ExecStartPre=-/sbin/modprobe overlay
@@ -393,16 +392,16 @@ ExecStart=$bin/k3s $(systemd_words "$command")$unit_arguments
 UNIT
 }
 
-# An administrator's own command stands above the one that is written here.
+# An administrator's override takes precedence over the command that is written here.
 tell_of_override() {
   [ "$init" = systemd ] && [ -n "$arguments" ] || return 0
   overrides=$(as_root grep -ls '^ExecStart=[^[:space:]]' -r "$unit.d" || true)
   [ -z "$overrides" ] ||
-    warn "$overrides has a command of its own: flags given here do not act before they are there, or in /etc/rancher/k3s/config.yaml"
+    warn "$overrides overrides the command, so these flags have no effect; add them there or to /etc/rancher/k3s/config.yaml"
 }
 
 write_openrc_unit() {
-  # OpenRC reads these words twice: in this file, and when it starts the program
+  # OpenRC evaluates these words twice: when it reads this file, and when it starts the service.
   twice=$(printf '%s' "$(quoted "$command")$arguments" | sed 's/[\\"$`]/\\&/g')
   write_file 755 "$unit" <<UNIT
 #!/sbin/openrc-run
@@ -453,7 +452,7 @@ UNINSTALL
 }
 
 start_service() {
-  # what is not to come up with the machine is not started either
+  # A service that is not enabled is not started either.
   [ "${INSTALL_K3S_SKIP_ENABLE:-}" != true ] || return 0
   info "enabling $service"
   if [ "$init" = systemd ]; then
@@ -464,7 +463,7 @@ start_service() {
   fi
   [ "${INSTALL_K3S_SKIP_START:-}" != true ] || return 0
   if [ "$before" = "$(fingerprint)" ] && [ "${INSTALL_K3S_FORCE_RESTART:-}" != true ] && is_running; then
-    info "nothing changed; $service goes on"
+    info "nothing changed; $service was not restarted"
     return 0
   fi
   check_configuration
@@ -479,8 +478,7 @@ start_service() {
   tell_what_to_type
 }
 
-# Who may not read the kubeconfig would be refused by the first command that everybody types. Root may, but perhaps not the person
-# who became root by sudo.
+# The suggested command needs sudo if the kubeconfig is readable only by root and the user ran this script with sudo.
 tell_what_to_type() {
   kubeconfig=/etc/rancher/k3s/k3s.yaml
   [ "$command" = server ] && [ -e "$kubeconfig" ] || return 0
@@ -502,6 +500,6 @@ write_environment
 if [ "$init" = systemd ]; then write_systemd_unit; else write_openrc_unit; fi
 write_removers
 tell_of_override
-# A machine may be unplugged right after this, to be carried to where it belongs.
+# The host may be unplugged right after the installation.
 sync
 start_service

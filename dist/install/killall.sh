@@ -1,12 +1,12 @@
 #!/bin/sh
-# Stops Kvorum and everything it runs on this machine: services, containers, mounts, links, rules. Data stays.
+# Stops Kvorum and everything it runs on this host: services, containers, mounts, network interfaces and rules. Keeps the data.
 [ "$(id -u)" = 0 ] || exec sudo ${K3S_DATA_DIR:+--preserve-env=K3S_DATA_DIR} "$0" "$@"
-# where the service was told to keep its data
+# The service's data directory.
 [ -n "${K3S_DATA_DIR:-}" ] ||
   K3S_DATA_DIR=$(cat /etc/systemd/system/k3s*.service.env /etc/rancher/k3s/k3s*.env 2>/dev/null |
     sed -n "s/^\(export \)\{0,1\}K3S_DATA_DIR=[\"']\(.*\)[\"']\$/\2/p" | head -n 1)
 data=${K3S_DATA_DIR:-/var/lib/rancher/k3s}
-# the programs that the node used, else the bundled ones
+# Use the programs that the node selected, or else the bundled ones.
 PATH=/run/k3s/bin:$PATH:/usr/sbin:/sbin:$data/data/current/programs/bin
 
 for service in /etc/systemd/system/k3s*.service; do
@@ -24,7 +24,7 @@ processes() {
   done
 }
 
-# containers first: a shim's death leaves its containers to nobody
+# Stop containers first: killing a shim would orphan its containers.
 with_descendants() {
   for process in "$@"; do
     echo "$process"
@@ -40,7 +40,7 @@ for pid in $(processes '*containerd*/agent/etc/containerd/config.toml*'); do
 done
 
 unmount_below() {
-  # the deepest first; twice, since one may lie over another
+  # Unmount the deepest first, and twice, because mounts can be stacked.
   for _ in 1 2; do
     awk -v place="$1" '$2 == place || index($2, place "/") == 1 { print $2 }' /proc/self/mounts | sort -r |
       while read -r mount; do umount -f -- "$mount" 2>/dev/null || umount -l -- "$mount" 2>/dev/null; done
@@ -61,7 +61,7 @@ done
 ip link delete cni0 2>/dev/null
 ip link delete flannel.1 2>/dev/null
 ip address delete 169.254.20.10/32 dev lo 2>/dev/null
-# only while the table of Services guards it may the loopback's addresses be led to pods
+# Routing loopback addresses to pods is safe only while the Service rules protect it.
 if nft list table ip kvorum-services >/dev/null 2>&1; then
   echo 0 >/proc/sys/net/ipv4/conf/all/route_localnet
 fi
@@ -69,14 +69,14 @@ for table in kvorum-services kvorum-policies kvorum-pods; do
   nft delete table ip "$table" 2>/dev/null
 done
 
-# iptables may keep rules in two places, of which its plain name stands for one
+# iptables has two backends, and the plain command uses only one of them.
 filters() {
   echo iptables
   ! grep -q . /proc/net/ip_tables_names 2>/dev/null || echo iptables-legacy
   ! nft list tables 2>/dev/null | grep -Eqx 'table ip (nat|filter)' || echo iptables-nft
 }
 
-# What leads to the chains of our network's pods (cbr0) goes, and those chains; portmap's common chains go with their last user.
+# Remove the chains of the pod network (cbr0) and the rules that jump to them. Remove portmap's shared chains with their last user.
 remove_host_ports() {
   "$1-save" -t nat 2>/dev/null | awk '
     /^:CNI-HOSTPORT-/ { common[substr($1, 2)] }
@@ -102,20 +102,20 @@ for filter in $(filters); do
   done
   remove_host_ports "$filter"
 done
-# iptables leaves its tables behind; one without a rule does nothing
+# iptables leaves its tables behind; a table without rules has no effect.
 for table in 'ip filter' 'ip nat' 'ip6 nat'; do
   nft "list table $table" 2>/dev/null |
     grep -Evq '^[[:space:]]*(table .* \{|chain (INPUT|FORWARD|OUTPUT|PREROUTING|POSTROUTING) \{|type .* policy accept;|\}|)$' ||
     nft "delete table $table" 2>/dev/null
 done
-# the kernel takes a moment to bury them
+# The kernel needs a moment to reap the processes.
 for _ in 1 2 3 4 5 6 7 8 9 10; do
   [ -n "$(find /sys/fs/cgroup -path '*kubepods*' -name cgroup.procs -exec cat {} + 2>/dev/null)" ] || break
   sleep 0.2
 done
 [ ! -d /sys/fs/cgroup/kubepods.slice ] || systemctl stop kubepods.slice 2>/dev/null
 find /sys/fs/cgroup -depth -type d -path '*kubepods*' -exec rmdir {} + 2>/dev/null
-# Shims and runc use these directories for every containerd of the host, so only what is no longer in use goes.
+# Shims and runc share these directories between all containerd instances, so remove only unused entries.
 for socket in /run/containerd/s/* /run/nri/nri.sock; do
   grep -qF "$socket" /proc/net/unix || rm -f "$socket"
 done

@@ -1,6 +1,6 @@
-# Removes Kvorum and all its data from this machine.
+# Removes Kvorum and all its data from this host.
 [ "$(id -u)" = 0 ] || exec sudo ${K3S_DATA_DIR:+--preserve-env=K3S_DATA_DIR} "$0" "$@"
-# where the service was told to keep its data
+# The service's data directory.
 [ -n "${K3S_DATA_DIR:-}" ] ||
   K3S_DATA_DIR=$(sed -n "s/^\(export \)\{0,1\}K3S_DATA_DIR=[\"']\(.*\)[\"']\$/\2/p" "$environment" 2>/dev/null)
 export K3S_DATA_DIR
@@ -17,10 +17,10 @@ rm -f "/etc/init.d/$service" "/etc/logrotate.d/$service" "/var/log/$service.log"
 rm -rf "$systemd/$service.service.d"
 ! command -v systemctl >/dev/null 2>&1 || systemctl daemon-reload 2>/dev/null
 
-# another service of this kind still needs the rest
+# Another Kvorum service still needs the remaining files.
 for other in "$systemd"/k3s*.service /etc/init.d/k3s*; do
   if [ -e "$other" ]; then
-    echo "$other is still installed; the program and the data stay"
+    echo "$other is still installed; keeping the binary and the data"
     rm -f "$0"
     exit 0
   fi
@@ -29,7 +29,7 @@ for tool in kubectl crictl ctr etcdctl; do
   [ "$(readlink "$bin/$tool" 2>/dev/null)" != k3s ] || rm -f "$bin/$tool"
 done
 rm -rf /etc/rancher/k3s /etc/rancher/node /run/k3s /run/flannel /var/lib/rancher/k3s /var/log/k3s-crash.log
-# data elsewhere, which may be a disk of its own with other things on it, such as a folder named data
+# A custom data directory may be a separate disk with unrelated files, even a directory named data.
 if [ -n "$K3S_DATA_DIR" ]; then
   programs=$K3S_DATA_DIR/data
   for unpacked in "$programs"/*; do
@@ -41,7 +41,7 @@ if [ -n "$K3S_DATA_DIR" ]; then
   rm -f "$programs/current" "$programs/previous"
   rmdir "$programs" 2>/dev/null
 fi
-# what 'k3s certificate trust' put there
+# Certificates that 'k3s certificate trust' installed.
 for renew in update-ca-certificates:/usr/local/share/ca-certificates update-ca-trust:/etc/pki/ca-trust/source/anchors \
   update-ca-certificates:/etc/pki/trust/anchors; do
   if ls "${renew#*:}"/kvorum-*.crt >/dev/null 2>&1; then
@@ -49,9 +49,9 @@ for renew in update-ca-certificates:/usr/local/share/ca-certificates update-ca-t
     "${renew%%:*}" >/dev/null 2>&1
   fi
 done
-# a disk of their own may be mounted there; what is mounted below, such as a share that could not be unmounted, keeps its files
-for folder in /var/lib/kubelet /var/lib/cni /var/log/pods /var/log/containers; do
-  [ ! -d "$folder" ] || { find "$folder" -xdev -mindepth 1 -delete 2>/dev/null; rmdir "$folder" 2>/dev/null; }
+# These directories may be mount points. File systems that are still mounted below them, such as NFS shares, keep their files.
+for directory in /var/lib/kubelet /var/lib/cni /var/log/pods /var/log/containers; do
+  [ ! -d "$directory" ] || { find "$directory" -xdev -mindepth 1 -delete 2>/dev/null; rmdir "$directory" 2>/dev/null; }
 done
 rmdir /etc/rancher /var/lib/rancher 2>/dev/null
 rm -f "$bin/k3s" "$bin/k3s-killall.sh" "$0"

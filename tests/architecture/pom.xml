@@ -8,7 +8,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>architecture</artifactId>
-  <description>The directions between rooms and the calls each room must not make.</description>
+  <description>Tests of module dependencies, banned calls, wording and the generated reference pages.</description>
 
   <dependencies>
     <dependency>

@@ -122,7 +122,7 @@
     <!-- The long suites: ./dev ha, ./dev clients, ./dev runbook, ./dev pages and ./dev traefik run them. -->
     <e2e.excluded>ha | languages | runbook | pages | traefik</e2e.excluded>
     <e2e.quiet>true</e2e.quiet>
-    <!-- Servers here live for minutes and are never measured: the second compiler would take half of their processor time. -->
+    <!-- Servers here live for minutes and are never measured: C2 would take half of their CPU time. -->
     <e2e.jvm>-XX:TieredStopAtLevel=1</e2e.jvm>
     <e2e.suites>3</e2e.suites>
     <test.limit>20 m</test.limit>

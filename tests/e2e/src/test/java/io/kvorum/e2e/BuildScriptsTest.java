@@ -79,13 +79,13 @@ final class BuildScriptsTest {
 
         assertThat(root.resolve("said"))
                 .content()
-                .contains("failed beside others, repeated alone: io.kvorum.e2e.AgentsTest.one: late")
-                .contains("failed beside others, repeated alone: io.kvorum.jraft.ClusterTest.one: late")
+                .contains("failed in the parallel run, retried alone: io.kvorum.e2e.AgentsTest.one: late")
+                .contains("failed in the parallel run, retried alone: io.kvorum.jraft.ClusterTest.one: late")
                 .endsWith("2 passed, 0 failed, 0 skipped\n");
         List<String> runs = Files.readAllLines(root.resolve("runs"));
         assertThat(runs).filteredOn(words -> words.contains(" package")).hasSize(1);
         assertThat(runs.getLast())
-                .contains("-pl tests/e2e,store/jraft -am")
+                .contains("-pl store/jraft,tests/e2e -am")
                 .contains("-Dtest=io.kvorum.e2e.AgentsTest,io.kvorum.jraft.ClusterTest ");
     }
 

@@ -40,7 +40,7 @@ final class QuickStartTest {
         type(shell, pages.take("./quickstart down", Map.of()));
         try {
             String said = type(shell, pages.take("./quickstart one", Map.of()));
-            assertThat(said).contains("Welcome to nginx!", "deployment.apps/hello created", "How to go on");
+            assertThat(said).contains("Welcome to nginx!", "deployment.apps/hello created", "Next steps");
             assertThat(said)
                     .as("an operator has acted on a custom resource")
                     .containsPattern("website.example.com/shop created\n.*curl .*\nFresh bread from seven o'clock\n");

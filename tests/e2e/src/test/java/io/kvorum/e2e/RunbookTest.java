@@ -354,7 +354,7 @@ final class RunbookTest {
     void tuningFlagsAct() {
         Block block = block("Optimizing for Edge Constraints", 1);
         // On this host, the unit's override has its own command.
-        assertThat(play(h(1), block, INSTALL).err()).contains("override.conf").contains("do not act");
+        assertThat(play(h(1), block, INSTALL).err()).contains("override.conf").contains("have no effect");
         install(h(6), block);
         assertThat(root(h(6), "curl -sf http://127.0.0.1:2381/metrics"))
                 .containsPattern("etcd_server_quota_backend_bytes 2\\.?147483648");

@@ -63,7 +63,7 @@ final class SelfExtractingTest {
     @Test
     void unpackingIsAnnouncedOnceOnATerminal() {
         String[] atTerminal = {"script", "-qec", folder.resolve("program").toString(), "/dev/null"};
-        assertThat(run(atTerminal)).contains("unpacks itself").endsWith("works\r\n");
+        assertThat(run(atTerminal)).contains("unpacking into").endsWith("works\r\n");
         assertThat(run(atTerminal)).isEqualTo("works\r\n");
     }
 
