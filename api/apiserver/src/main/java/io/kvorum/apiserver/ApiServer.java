@@ -48,8 +48,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The Kubernetes API: give it to an HTTPS door, to in-process calls, or to both. Started and closed once; requests come
- * on any thread, one each.
+ * The Kubernetes API server. Serves an HTTPS listener, in-process calls, or both. Start and close it once; each request runs on its own
+ * thread.
  */
 public final class ApiServer implements Endpoint, AutoCloseable {
     private final ApiServerConfig config;

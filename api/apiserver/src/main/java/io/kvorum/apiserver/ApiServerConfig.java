@@ -8,9 +8,9 @@ import io.kvorum.apiserver.memory.Heap;
 import java.time.Duration;
 
 /**
- * How this API server answers.
+ * Settings of the API server.
  *
- * @param externalAddress host and port by which clients reach it, such as {@code 10.0.0.1:6443}; shown by discovery
+ * @param externalAddress host and port at which clients reach it, such as {@code 10.0.0.1:6443}; reported by discovery
  */
 public record ApiServerConfig(
         AuthenticationConfig authentication,
@@ -20,12 +20,12 @@ public record ApiServerConfig(
         Limits limits,
         AdmissionSettings admission) {
     /**
-     * What one server takes on; watches, logs and execs do not count.
+     * Request limits of one server. Long-running requests (watch, logs, exec) are exempt.
      *
-     * @param maxReading short reading requests at the same time; above it callers get 429
-     * @param maxMutating short changing requests at the same time
-     * @param requestTimeout after which a short request is given up
-     * @param heap from whose limit the memory budgets follow
+     * @param maxReading concurrent read-only requests; further ones get 429
+     * @param maxMutating concurrent mutating requests
+     * @param requestTimeout after which a request is aborted
+     * @param heap its limit determines the memory budgets
      */
     public record Limits(int maxReading, int maxMutating, Duration requestTimeout, Heap heap) {
         public Limits(int maxReading, int maxMutating, Duration requestTimeout) {

@@ -14,14 +14,14 @@ import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 
 /**
- * What the API server works with; all of it belongs to the composition root, which starts and closes it.
+ * Dependencies of the API server. The composition root starts and closes them.
  *
- * @param kubeletTls trusts kubelets' certificates and shows the server's own to them; asked anew for each connection, and
- *     must give the same object until certificates change
+ * @param kubeletTls verifies kubelets and presents the server's client certificate; called for each connection, and must return the same
+ *     object until certificates change
  * @param tunnels to kubelets that cannot be reached at their address
- * @param frontProxy shows other API servers the certificate by which they believe whom we call for
- * @param chance for any thread and hard to guess, such as SecureRandom
- * @param checks what else must be well before this server is ready, such as the store
+ * @param frontProxy presents the front proxy certificate to aggregated API servers
+ * @param chance thread-safe and unpredictable, such as SecureRandom
+ * @param checks additional readiness checks, such as the datastore's
  */
 public record ApiServerParts(
         Registry registry,

@@ -4,9 +4,9 @@ import java.io.IOException;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** The watches, logs and execs that run now, so that a stop can end them; any thread. */
+/** Tracks the running watch, log and exec requests, so that shutdown can cancel them. Thread-safe. */
 final class LongRequests {
-    /** What a request does. */
+    /** The handler of a long-running request. */
     @FunctionalInterface
     interface Work {
         void run() throws IOException;

@@ -32,12 +32,12 @@ import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A request's way through the stages, and the one place where failures become answers; any thread, one per request. */
+/** Runs a request through all stages and turns failures into responses. Thread-safe. */
 final class RequestPipeline implements Endpoint {
     private static final Logger log = LoggerFactory.getLogger(RequestPipeline.class);
     private static final int MAX_ID_CHARS = 64;
 
-    /** The stages in the order of a request. */
+    /** The stages, in the order in which a request passes them. */
     record Stages(
             RequestMetrics metrics,
             Audit audit,

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Admission policies over HTTPS. Each test has a namespace of its own, which its policies are bound to. */
+/** Tests admission policies over HTTPS. Each test binds its policies to a separate namespace. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class AdmissionPoliciesTest {
     private static final String GROUP = "/apis/admissionregistration.k8s.io/v1/";

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Admission webhooks of a whole API server, from their configurations to what they do to a write. */
+/** Tests admission webhooks on a complete API server. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(120)
 class AdmissionWebhooksTest {

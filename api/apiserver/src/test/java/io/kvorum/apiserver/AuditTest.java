@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** What stands in the audit log after requests of several sorts, as those read it who look for upstream's events. */
+/** Tests that the audit log has upstream's events for various requests. */
 @Timeout(120)
 class AuditTest {
     @TempDir

@@ -23,7 +23,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** A custom resource whose versions say the same in other fields: v1 has a host and a port, v1beta1 both in one field. */
+/** Tests conversion with a custom resource that has host and port fields in v1, and one combined field in v1beta1. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(120)
 class ConversionWebhookTest {

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Measures what custom resources cost, in processor time and memory, so that a busy machine matters little; run by name. */
+/** Benchmarks custom resources by CPU time and memory, which host load hardly affects. Run it by name. */
 class CustomResourceFigures {
     private static final int DEFINITIONS = 100;
     private static final int VERSIONS = 25;

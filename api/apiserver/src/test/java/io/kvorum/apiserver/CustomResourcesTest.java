@@ -16,7 +16,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
-/** Custom resources over HTTPS, from the definition's creation to its end. */
+/** Tests custom resources over HTTPS, from the definition's creation to its deletion. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class CustomResourcesTest {
     private static final String DEFINITIONS = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions";

@@ -3,7 +3,7 @@ package io.kvorum.apiserver;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** The smallest object that each resource takes, without its metadata; single quotes stand for double ones. */
+/** The smallest valid object of each resource, without metadata. Single quotes stand for double quotes. */
 final class EveryResource {
     private static final String TEMPLATE =
             "{'metadata':{'labels':{'app':'a'}},'spec':{'containers':[{'name':'c','image':'i'}]}}";

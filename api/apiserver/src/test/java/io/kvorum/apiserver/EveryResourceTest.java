@@ -21,7 +21,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
-/** What every resource of discovery must do, over HTTPS. */
+/** Tests the behaviour common to all discovered resources, over HTTPS. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class EveryResourceTest {
     private static final JsonMapper JSON = JsonMapper.shared();
@@ -34,7 +34,7 @@ class EveryResourceTest {
     /** Before any test defines custom resources. */
     private List<Resource> builtIn;
 
-    /** A resource as discovery tells of it. */
+    /** A resource as discovery reports it. */
     record Resource(String group, String version, String name, String kind, boolean isNamespaced, List<String> verbs) {
         String qualified() {
             return group.isEmpty() ? name : name + "." + group;

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Callers with tokens that the cluster has not made, by the flags of K3s's users. */
+/** Tests OIDC and webhook token authentication, configured with the flags that K3s users set. */
 @Timeout(120)
 class ExternalTokensTest {
     @TempDir

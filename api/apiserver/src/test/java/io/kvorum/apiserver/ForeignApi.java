@@ -22,8 +22,8 @@ import java.util.Base64;
 import java.util.List;
 
 /**
- * Another API server behind a Service of the namespace kube-system, with an authority of its own. Of its callers it believes those
- * alone who show a certificate of the front proxy, which it learns from the cluster, as such servers do.
+ * A fake extension API server behind a Service in kube-system, with its own CA. It trusts only callers with a front proxy certificate,
+ * whose CA it reads from the cluster.
  */
 final class ForeignApi implements AutoCloseable {
     private static final String SLICES = "/apis/discovery.k8s.io/v1/namespaces/kube-system/endpointslices";

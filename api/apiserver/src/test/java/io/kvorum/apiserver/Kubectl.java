@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/** The real kubectl, as a judge. */
+/** Runs the real kubectl. */
 record Kubectl(Path folder, Path kubeconfig) {
     private static Optional<Path> program() {
         return Stream.concat(

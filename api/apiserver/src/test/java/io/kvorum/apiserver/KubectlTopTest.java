@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** kubectl and a server of metrics beside each other: neither knows Kvorum. */
+/** Tests {@code kubectl top} against an aggregated metrics API. */
 @Timeout(120)
 class KubectlTopTest {
     @TempDir

@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 
-/** What a server of metrics.k8s.io/v1beta1 answers about one node and one pod, and its documents. */
+/** Canned metrics.k8s.io/v1beta1 responses for one node and one pod, with their discovery documents. */
 final class MetricsApi implements Endpoint {
     private static final String API = "/apis/metrics.k8s.io/v1beta1";
     private static final String KIND = "'x-kubernetes-group-version-kind':"

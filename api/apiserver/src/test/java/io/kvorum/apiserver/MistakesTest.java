@@ -12,7 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What callers who err are told. */
+/** Tests the error responses to invalid requests. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class MistakesTest {
     private static final String MAPS = "/api/v1/namespaces/default/configmaps";

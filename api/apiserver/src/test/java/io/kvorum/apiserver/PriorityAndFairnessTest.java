@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A server that answers ten short requests at once. */
+/** Tests a server with a concurrency limit of ten. */
 @Timeout(90)
 class PriorityAndFairnessTest {
     private static final String SCHEMAS = "/apis/flowcontrol.apiserver.k8s.io/v1/flowschemas";

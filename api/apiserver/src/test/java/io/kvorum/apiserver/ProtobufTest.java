@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Speaks to the server as Go clients do: protobuf where a kind has it. */
+/** Tests protobuf requests as Go clients send them. */
 @Timeout(90)
 class ProtobufTest {
     private static final ProtobufCodec CODEC = ProtobufCodec.builtIn();

@@ -67,7 +67,7 @@ import javax.net.ssl.SSLContext;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** A whole API server behind its HTTPS door, on a real store, for tests. */
+/** A complete API server with an HTTPS listener and a real store, for tests. */
 final class RunningServer implements AutoCloseable {
     static final String AUDIENCE = "https://kubernetes.default.svc.cluster.local";
     private static final Kinds KINDS = BuiltInKinds.load();
@@ -288,14 +288,14 @@ final class RunningServer implements AutoCloseable {
         store.close();
     }
 
-    /** An answer. */
+    /** A response. */
     record Answer(int code, String text, java.net.http.HttpHeaders headers) {
         JsonNode at(String pointer) {
             return Objects.requireNonNull(JsonMapper.shared().readTree(text)).at(pointer);
         }
     }
 
-    /** Somebody who calls. */
+    /** A client with one identity. */
     final class Client {
         private final HttpClient http;
         private final String token;

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Exec and port-forward by websocket, as newer clients speak it, before a kubelet that speaks SPDY. */
+/** Tests exec and port-forward over WebSocket against a kubelet that uses SPDY. */
 @Timeout(60)
 class SocketSessionTest {
     private static final byte END = (byte) 255;
@@ -66,7 +66,7 @@ class SocketSessionTest {
         server.runPod("shell", "session-node", kubelet);
     }
 
-    /** What came in on each channel, and the end. */
+    /** Records the data of each channel, and the close. */
     private static final class Seen implements WebSocket.Listener {
         private final Map<Integer, ByteArrayOutputStream> channels = new ConcurrentHashMap<>();
         private final ByteArrayOutputStream whole = new ByteArrayOutputStream();

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Watches by websocket, as fabric8's client asks for them, seen by the JDK's own websockets. */
+/** Tests watches over WebSocket, as the fabric8 client requests them, with the JDK's client. */
 class SocketWatchTest {
     private static final String MAPS = "/api/v1/namespaces/sockets/configmaps";
 
@@ -44,7 +44,7 @@ class SocketWatchTest {
                 .isEqualTo(201);
     }
 
-    /** What came in, whole messages, and the end. */
+    /** Records complete messages, and the close. */
     private static final class Seen implements WebSocket.Listener {
         private final BlockingQueue<String> events = new LinkedBlockingQueue<>();
         private final CompletableFuture<Integer> end = new CompletableFuture<>();

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Measures what a validating webhook adds to a write beyond the time that it takes itself; run by name, on a quiet machine. */
+/** Benchmarks the overhead that calling a validating webhook adds to a write. Run it by name on an idle host. */
 class WebhookFigures {
     private static final int WARM_UP = 1000;
     private static final int WRITES = 2000;

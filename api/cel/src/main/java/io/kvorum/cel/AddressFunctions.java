@@ -10,7 +10,7 @@ import java.math.BigInteger;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** IP addresses and networks. Stateless. */
+/** The CEL functions for IP addresses and CIDRs. Stateless. */
 final class AddressFunctions {
     private static final Pattern LEADING_ZERO = Pattern.compile("(.*[./])?0[0-9].*");
 

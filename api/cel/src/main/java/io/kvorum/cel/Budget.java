@@ -1,8 +1,8 @@
 package io.kvorum.cel;
 
 /**
- * What the rules for one request may still cost, in steps: one for each part of an expression that is computed, and more where it
- * touches long texts and lists. Upstream allows the same numbers. One thread.
+ * The remaining CEL cost budget of one request: one unit per evaluated subexpression, and more for long strings and lists. The limits
+ * are upstream's. Not thread-safe.
  */
 public final class Budget {
     private static final long FOR_REQUEST = 10_000_000;

@@ -19,9 +19,9 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.MissingNode;
 
 /**
- * How much an expression can cost for values of a schema, in the units of the language's first implementation: one for each step, one
- * for ten characters that are looked at, and all that as often as a list has elements. Where nothing is known it says less, so that
- * no rule is refused here that upstream takes. One expression, one thread.
+ * Estimates the worst-case cost of an expression for a schema, in cel-go's units: one per step and one per ten characters read,
+ * multiplied by list sizes. Unknown sizes are underestimated, so that no rule that upstream accepts is rejected. One instance per
+ * expression, not thread-safe.
  */
 final class CostEstimator {
     private static final double PER_CHARACTER = 0.1;
@@ -61,11 +61,11 @@ final class CostEstimator {
     private static final Set<String> OF_LIST = Set.of("isSorted", "sum", "max", "min", "indexOf", "lastIndexOf");
 
     /**
-     * What is known of a value.
+     * Size bounds of a value.
      *
-     * @param size characters or elements at most
-     * @param schema missing where nothing is known of its parts
-     * @param element of a list that the expression makes; null where the schema knows
+     * @param size maximum characters or elements
+     * @param schema missing if its parts are unknown
+     * @param element of a list that the expression builds; null if the schema describes it
      */
     private record Value(
             double size, JsonNode schema, @Nullable Value element) {

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** What a claim or a class of devices wants of each device. Immutable, any thread. */
+/** A CEL device selector of a ResourceClaim or DeviceClass. Immutable. */
 public final class DeviceExpression {
     private static final int LONGEST = 10 * 1024;
     private static final String VARIABLE = "device";
@@ -101,7 +101,7 @@ public final class DeviceExpression {
         return ValueType.readBy(MapType.create(SimpleType.STRING, ofDomain), node -> new Domains(node, group));
     }
 
-    /** Of a domain that is not there, an expression sees an empty object. */
+    /** Returns an empty object for an unknown domain. */
     @SuppressWarnings("Immutable")
     private static final class Domains extends ObjectView {
         private final ValueType group;

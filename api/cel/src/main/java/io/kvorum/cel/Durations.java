@@ -3,7 +3,7 @@ package io.kvorum.cel;
 import io.kvorum.model.GoDuration;
 import java.time.Duration;
 
-/** Spans of time as Go writes them, such as {@code 1h30m}. Stateless. */
+/** Parses and formats Go durations, such as {@code 1h30m}. Stateless. */
 final class Durations {
     private Durations() {}
 

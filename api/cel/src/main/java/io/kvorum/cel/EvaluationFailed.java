@@ -1,6 +1,6 @@
 package io.kvorum.cel;
 
-/** An expression that gave no value, for it met what it does not expect, such as a missing field. */
+/** Thrown when an expression fails at run time, for example on a missing field. */
 public class EvaluationFailed extends Exception {
     private static final long serialVersionUID = 1;
 
@@ -8,7 +8,7 @@ public class EvaluationFailed extends Exception {
         super(message);
     }
 
-    /** It has cost more than it may. */
+    /** The cost limit was exceeded. */
     public static final class TooExpensive extends EvaluationFailed {
         private static final long serialVersionUID = 1;
 

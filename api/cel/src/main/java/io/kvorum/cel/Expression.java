@@ -132,7 +132,7 @@ public final class Expression {
         };
     }
 
-    /** Counts the steps of one evaluation, and ends it. */
+    /** Counts the steps of one evaluation, and aborts it at the limit. */
     private static final class Meter {
         private final long most;
         private long steps;
@@ -171,7 +171,7 @@ public final class Expression {
             };
         }
 
-        /** No exception, for {@code &&} and {@code ||} go on after one of these. */
+        /** An Error, because {@code &&} and {@code ||} continue after an exception. */
         private static final class Exceeded extends Error {
             private static final long serialVersionUID = 1;
 

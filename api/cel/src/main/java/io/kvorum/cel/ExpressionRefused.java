@@ -1,6 +1,6 @@
 package io.kvorum.cel;
 
-/** A text that is no expression, or not one of the wanted type; the message shows the place. */
+/** Thrown when an expression does not compile or has the wrong type. The message shows the position. */
 public final class ExpressionRefused extends Exception {
     private static final long serialVersionUID = 1;
 

@@ -32,8 +32,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Compiles expressions of the Common Expression Language with the functions that Kubernetes adds to it. Any thread. The language
- * is loaded when this class is first used, so who has no expressions does not pay for it.
+ * Compiles Common Expression Language (CEL) expressions with the Kubernetes libraries. CEL is loaded at the first use of this class, so
+ * clusters without expressions do not pay for it. Thread-safe.
  */
 public final class Expressions {
     private static final int MOST_ITERATIONS = 1_000_000;

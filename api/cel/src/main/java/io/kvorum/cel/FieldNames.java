@@ -5,7 +5,7 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Names of fields as expressions write them: {@code my-field} is {@code my__dash__field} there. Stateless. */
+/** Escapes field names for CEL: {@code my-field} becomes {@code my__dash__field}. Stateless. */
 final class FieldNames {
     /** Reserved words of the language. */
     private static final Set<String> RESERVED = Set.of(

@@ -18,12 +18,12 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 
-/** Known forms of texts, each of which says what is wrong with one. Stateless. */
+/** The CEL format library, which validates strings against named formats. Stateless. */
 final class FormatFunctions {
     private static final Pattern UUID =
             Pattern.compile("(?i)[0-9a-f]{8}-?[0-9a-f]{4}-?[0-9a-f]{4}-?[0-9a-f]{4}-?[0-9a-f]{12}");
 
-    /** @param complaints none for a good text */
+    /** @param complaints returns the errors; empty for a valid string */
     private record Format(String name, Function<String, List<String>> complaints) {
         Optional<List<String>> validate(String text) {
             return Optional.of(complaints.apply(text)).filter(each -> !each.isEmpty());

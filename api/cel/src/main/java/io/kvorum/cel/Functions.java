@@ -20,15 +20,15 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Functions of our own, as the language wants to be told of them. Filled once, then used by any thread. */
+/** Collects custom function declarations and bindings for CEL. Filled once, then thread-safe. */
 final class Functions implements CelCompilerLibrary, CelRuntimeLibrary {
     /** The language's own function, to which single overloads are added; it finds them by their types alone. */
     private static final String CONVERSION = "string";
 
-    /** What a function takes or gives. */
+    /** The type of a function's argument or result. */
     record Parameter<T>(CelType cel, Class<T> java) {}
 
-    /** What a function does with any number of arguments. */
+    /** The implementation of a function with any number of arguments. */
     interface Body {
         Object apply(Object[] arguments);
     }

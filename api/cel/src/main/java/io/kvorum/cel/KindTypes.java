@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The types of kinds as the catalogue knows them, to check expressions before there are objects. What a text stands for is left open,
- * since objects reach expressions as JSON. One use, one thread.
+ * Derives CEL types from the schemas of kinds, for type checking. Formatted strings stay dynamic, because objects reach expressions as
+ * JSON. Single use, not thread-safe.
  */
 public final class KindTypes {
     private final Catalogue catalogue;

@@ -7,7 +7,7 @@ import dev.cel.common.types.TypeParamType;
 import io.kvorum.cel.Functions.Parameter;
 import java.util.Collection;
 
-/** All functions that the language does not have by itself, by their subjects. Stateless. */
+/** Registers all Kubernetes CEL libraries. Stateless. */
 final class KubernetesFunctions {
     static final Parameter<String> TEXT = new Parameter<>(SimpleType.STRING, String.class);
     static final Parameter<Long> INTEGER = new Parameter<>(SimpleType.INT, Long.class);

@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Named values, each of which is computed when an expression first looks at it. One thread. */
+/** Named values that are computed when an expression first reads them. Not thread-safe. */
 @SuppressWarnings("Immutable")
 public final class LazyValues extends CelValue implements SelectableValue<Object> {
     /** Computes a value. */

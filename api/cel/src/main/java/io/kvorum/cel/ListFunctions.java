@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.LongStream;
 
-/** What can be asked of whole lists. Stateless. */
+/** The CEL list library. Stateless. */
 final class ListFunctions {
     private static final int LONGEST = 100_000;
 

@@ -4,7 +4,7 @@ import java.util.AbstractList;
 import java.util.RandomAccess;
 import tools.jackson.databind.JsonNode;
 
-/** A list of a tree as expressions see it. As immutable as the tree. */
+/** A CEL view of a JSON array. As immutable as the array. */
 final class ListView extends AbstractList<Object> implements RandomAccess {
     private final JsonNode array;
     private final ValueType items;

@@ -27,8 +27,8 @@ import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * Objects that expressions make: {@code Object{spec: Object.spec{replicas: 1}}} and {@code JSONPatch{op: "remove", path: "/data"}}. They
- * may have any field; what the object that they change does not have is told when it is changed. Stateless.
+ * Object literals, such as {@code Object{spec: Object.spec{replicas: 1}}} and {@code JSONPatch{op: "remove", path: "/data"}}. Any field
+ * is accepted; unknown fields are reported when the mutation is applied. Stateless.
  */
 final class Literals {
     private static final Pattern KNOWN = Pattern.compile("JSONPatch|Object(\\.\\w+)*");

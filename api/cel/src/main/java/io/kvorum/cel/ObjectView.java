@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /**
- * An object of a tree as expressions see it. It is a value of the language's own, since of any other map the runtime looks at each
- * entry whenever the map is touched. As immutable as the tree.
+ * A CEL view of a JSON object. It is a native CEL value, because the runtime visits every entry of any other map on each access. As
+ * immutable as the object.
  */
 @SuppressWarnings("Immutable")
 class ObjectView extends CelValue implements SelectableValue<Object>, Map<Object, Object> {

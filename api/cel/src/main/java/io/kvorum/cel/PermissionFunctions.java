@@ -8,9 +8,9 @@ import io.kvorum.cel.Functions.Parameter;
 import io.kvorum.cel.Permissions.Act;
 import io.kvorum.cel.Permissions.Verdict;
 
-/** Questions about what somebody may do, such as {@code authorizer.group('').resource('pods').check('get').allowed()}. Stateless. */
+/** The CEL authorizer library, as in {@code authorizer.group('').resource('pods').check('get').allowed()}. Stateless. */
 final class PermissionFunctions {
-    /** A question that still lacks its verb. */
+    /** An authorization check without its verb. */
     record Question(Permissions permissions, Act act) {
         Verdict ask(String verb) {
             return permissions.judge(new Act(
@@ -25,10 +25,10 @@ final class PermissionFunctions {
         }
     }
 
-    /** A group of which no resource is named yet. */
+    /** An API group without a resource. */
     private record Group(Permissions permissions, String name) {}
 
-    /** A URL that names no resource. */
+    /** A non-resource path. */
     private record Path(Permissions permissions, String path) {}
 
     static final Parameter<Permissions> AUTHORIZER =

@@ -1,12 +1,12 @@
 package io.kvorum.cel;
 
-/** What somebody may do, for expressions that ask their {@code authorizer}. */
+/** The authorizer behind the CEL variable {@code authorizer}. */
 public interface Permissions {
     /**
-     * Something that somebody wants to do.
+     * The attributes of an authorization check.
      *
-     * @param path a URL that names no resource; empty for an act on a resource
-     * @param fieldSelector which objects alone are concerned; empty for all
+     * @param path a non-resource path; empty for a resource
+     * @param fieldSelector restricts the objects; empty for all
      */
     record Act(
             String verb,

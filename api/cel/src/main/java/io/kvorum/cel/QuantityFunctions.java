@@ -9,7 +9,7 @@ import io.kvorum.cel.Functions.Parameter;
 import io.kvorum.model.Quantity;
 import java.math.BigDecimal;
 
-/** Amounts such as {@code 100m} and {@code 1Gi}. Stateless. */
+/** The CEL library for quantities, such as {@code 100m} and {@code 1Gi}. Stateless. */
 final class QuantityFunctions {
     static final Parameter<Quantity> QUANTITY =
             new Parameter<>(OpaqueType.create("kubernetes.Quantity"), Quantity.class);

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Map;
 import tools.jackson.databind.JsonNode;
 
-/** How long the values of a structural schema can be when nothing but its bounds and the size of a request limits them. Stateless. */
+/** Computes the maximum sizes of values from a structural schema and the request size limit. Stateless. */
 public final class SchemaSizes {
     private static final double LARGEST_REQUEST = 3 << 20;
     /** What is left of a request within one pair of quotes or brackets. */

@@ -4,10 +4,10 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * What an expression may use. Immutable.
+ * The variables and features available to an expression. Immutable.
  *
- * @param hasObjects whether it can make objects and patches
- * @param hasBindings whether it can give names to parts of itself, by {@code cel.bind}
+ * @param hasObjects whether it can build objects and patches
+ * @param hasBindings whether it can use {@code cel.bind}
  */
 public record Scope(Map<String, ValueType> variables, boolean hasObjects, boolean hasBindings) {
     public static final Scope EMPTY = new Scope(Map.of(), false, false);

@@ -15,9 +15,9 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A version such as {@code 1.2.3-rc.1}, ordered as semver.org says. Immutable.
+ * A version such as {@code 1.2.3-rc.1}, ordered according to semver.org. Immutable.
  *
- * @param early what stands before the release, such as {@code rc} and {@code 1}; empty for the release itself
+ * @param early the pre-release identifiers, such as {@code rc} and {@code 1}; empty for a release
  */
 record SemanticVersion(long major, long minor, long patch, List<String> early) implements Comparable<SemanticVersion> {
     private static final String NUMBER = "(0|[1-9][0-9]{0,17})";

@@ -15,7 +15,7 @@ import java.util.Collection;
 import java.util.Iterator;
 import java.util.List;
 
-/** Searching and replacing in texts. Positions count characters, not parts of them. Stateless. */
+/** The CEL functions that search and replace in strings. Positions count code points. Stateless. */
 final class TextFunctions {
     /** More than an object may have. Without it a short expression makes a text that fills the memory. */
     private static final int LONGEST = 4 << 20;

@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** URLs: absolute ones, and absolute paths. Stateless. */
+/** The CEL library for absolute URLs and absolute paths. Stateless. */
 final class UrlFunctions {
     private static final Parameter<URI> URL = new Parameter<>(OpaqueType.create("kubernetes.URL"), URI.class);
 

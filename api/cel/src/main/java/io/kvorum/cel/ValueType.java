@@ -27,7 +27,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
-/** What a value is to expressions, and how a JSON tree is read as it, without being copied. Immutable, any thread. */
+/** The CEL type of a value. Reads a JSON tree as that type without copying it. Immutable. */
 public abstract sealed class ValueType {
     /** Anything; whether an expression fits it shows when it is evaluated. */
     public static final ValueType ANY = new Plain(SimpleType.DYN);
@@ -192,7 +192,7 @@ public abstract sealed class ValueType {
         return Stream.empty();
     }
 
-    /** A scalar, or anything. */
+    /** A scalar or dynamic type. */
     private static final class Plain extends ValueType {
         private final CelType type;
 
@@ -225,7 +225,7 @@ public abstract sealed class ValueType {
         }
     }
 
-    /** A number that is no whole one, even where JSON writes it so. */
+    /** A double, even if the JSON number has no fraction. */
     private static final class Fraction extends ValueType {
         @Override
         CelType celType() {
@@ -238,12 +238,12 @@ public abstract sealed class ValueType {
         }
     }
 
-    /** How a text of some format is read. */
+    /** Parses a formatted string. */
     private interface Reader {
         Object read(String text);
     }
 
-    /** A text that stands for something else. */
+    /** A string that is parsed into another type. */
     private static final class Formatted extends ValueType {
         private final String format;
         private final CelType type;
@@ -355,7 +355,7 @@ public abstract sealed class ValueType {
         }
     }
 
-    /** A tree that stands for something else. */
+    /** A JSON tree that is converted to another type. */
     private static final class Read extends ValueType {
         private final CelType type;
         private final Function<JsonNode, Object> reader;

@@ -1,4 +1,4 @@
-/** Rules that users write in the Common Expression Language (CEL), as Kubernetes has it: compiled, bounded, evaluated. */
+/** The Common Expression Language (CEL) as Kubernetes defines it: compilation, cost limits and evaluation. */
 @NullMarked
 package io.kvorum.cel;
 

@@ -8,7 +8,7 @@ import io.etcd.jetcd.api.ResponseHeader;
 import io.kvorum.mvcc.Alarm;
 import java.util.List;
 
-/** Alarms as etcd's API has them. Stateless; any thread. */
+/** Converts alarms to and from etcd messages. Stateless. */
 final class AlarmMessages {
     private AlarmMessages() {}
 

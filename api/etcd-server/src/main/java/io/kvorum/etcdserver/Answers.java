@@ -9,7 +9,7 @@ import io.etcd.jetcd.api.TxnResponse;
 import io.kvorum.mvcc.Answer;
 import io.kvorum.mvcc.KeyValue;
 
-/** The store's answers as messages. Used by one thread, once. */
+/** Converts the store's results to etcd responses. Single use, not thread-safe. */
 final class Answers {
     private final ResponseHeader header;
     private final long revision;

@@ -37,8 +37,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Where etcd's clients come in: gRPC and a few pages on the same port, and the pages alone on another. Started once, closed
- * once; addresses from any thread.
+ * The etcd client listeners: gRPC and the HTTP endpoints on one port, and the HTTP endpoints alone on another. Start and close it once;
+ * any thread may read the addresses.
  */
 final class ApiPort implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(ApiPort.class);

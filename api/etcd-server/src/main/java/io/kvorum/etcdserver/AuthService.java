@@ -48,7 +48,7 @@ import io.kvorum.mvcc.AuthUser;
 import io.kvorum.store.StoreException;
 import java.util.function.Supplier;
 
-/** etcd's Auth service: users, roles, permissions, and coming in. Any thread; calls block. */
+/** etcd's Auth service: users, roles, permissions and authentication. Thread-safe; calls block. */
 final class AuthService extends AuthGrpc.AuthImplBase {
     private final EmbeddedStore store;
     private final Accounts accounts;

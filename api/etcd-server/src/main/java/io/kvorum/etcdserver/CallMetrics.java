@@ -20,7 +20,7 @@ final class CallMetrics extends ServerStreamTracer.Factory {
     private final LongAdder receivedBytes = new LongAdder();
     private final LongAdder sentBytes = new LongAdder();
 
-    /** What is counted of one method. */
+    /** The counters of one method. */
     static final class OfMethod {
         private final MethodType type;
         final LongAdder started = new LongAdder();

@@ -14,10 +14,10 @@ import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 
 /**
- * Who calls.
+ * The credentials of a client.
  *
- * @param token what it was given when it came in; empty for none
- * @param commonName of the certificate it has shown; empty for none
+ * @param token its auth token; empty for none
+ * @param commonName of its client certificate; empty for none
  */
 record Caller(String token, String commonName) {
     static final Context.Key<Caller> KEY = Context.key("caller");
@@ -40,7 +40,9 @@ record Caller(String token, String commonName) {
         return "caller " + commonName;
     }
 
-    /** Notes who calls; turns away who shows no certificate, and who wants a leader when there is none. */
+    /**
+     * Records the client's credentials. Rejects calls without a required certificate, and require-leader calls while there is no leader.
+     */
     record Desk(LeaderWatch leader, boolean needsCertificate) implements ServerInterceptor {
         @Override
         public <Q, A> ServerCall.Listener<Q> interceptCall(

@@ -19,7 +19,7 @@ import io.kvorum.raft.MemberId;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
-/** etcd's Cluster service: who belongs to the cluster. Any thread; calls block. */
+/** etcd's Cluster service: membership. Thread-safe; calls block. */
 final class ClusterService extends ClusterGrpc.ClusterImplBase {
     private final EmbeddedStore store;
     private final Headers headers;

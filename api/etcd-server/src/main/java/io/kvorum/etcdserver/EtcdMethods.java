@@ -13,8 +13,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers methods that only an etcd has, such as those that grant leases: has one made, and asks the caller to come again, or
- * says why there can be none.
+ * Handles methods that need embedded etcd, such as LeaseGrant: starts the migration and tells the client to retry, or reports why
+ * migration is impossible.
  */
 final class EtcdMethods extends HandlerRegistry {
     private static final List<String> SERVICES = List.of("etcdserverpb.", "v3lockpb.", "v3electionpb.");
@@ -50,7 +50,7 @@ final class EtcdMethods extends HandlerRegistry {
                 "etcdserver: this request needs embedded etcd, and the server cannot migrate to it: " + obstacle);
     }
 
-    /** Nobody looks at the requests. */
+    /** Discards requests without parsing them. */
     private enum Unread implements MethodDescriptor.Marshaller<InputStream> {
         INSTANCE;
 

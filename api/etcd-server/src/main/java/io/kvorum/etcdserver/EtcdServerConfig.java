@@ -7,18 +7,17 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * How etcd's API is served.
+ * Settings of the etcd API.
  *
- * @param listen where clients come in; never a wildcard address
- * @param tls who this server is and whom it believes; without it the addresses must be loopback ones
- * @param healthListen where health and metrics are answered without TLS; empty for nowhere
- * @param clusterId names the cluster in every answer
- * @param names what this member tells the others about itself
- * @param version the version of etcd whose API this is
- * @param maxRequestBytes the largest request
- * @param progressEvery how long a watch that asked for it stays without news of how far it has come
- * @param leaderLookEvery how often is looked whether there is a leader; after three looks without one, streams of
- *     callers who want one are cut
+ * @param listen the client addresses; never a wildcard address
+ * @param tls the server certificate and trusted CAs; without it the addresses must be loopback addresses
+ * @param healthListen serves health and metrics without TLS; empty to disable
+ * @param clusterId sent in every response header
+ * @param names the attributes that this member publishes
+ * @param version the etcd version to report
+ * @param maxRequestBytes the maximum request size
+ * @param progressEvery interval of progress notifications, for watches that request them
+ * @param leaderLookEvery interval of the leader check; after three checks without a leader, require-leader streams are cancelled
  */
 public record EtcdServerConfig(
         List<InetSocketAddress> listen,
@@ -99,7 +98,7 @@ public record EtcdServerConfig(
                 leaderLookEvery);
     }
 
-    /** What a member is called and where its peers and clients reach it. */
+    /** A member's name, peer URLs and client URLs. */
     public record Names(String member, List<String> peerUrls, List<String> clientUrls) {
         public Names {
             peerUrls = List.copyOf(peerUrls);

@@ -16,8 +16,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * etcd's API on a store that is no etcd, for who looks at its keys or saves them by etcd's tools. It listens from the start and
- * costs next to nothing until the first client comes. Start it once; close it before the store.
+ * Serves the etcd API on a non-etcd datastore, so that etcd's tools can read keys and save snapshots. It listens from startup, but
+ * starts the server only for the first client. Start it once; close it before the store.
  */
 public final class EtcdShim implements AutoCloseable {
     /** All of etcd's clients speak first, and at once. */
@@ -31,20 +31,20 @@ public final class EtcdShim implements AutoCloseable {
     private boolean isClosed;
 
     /**
-     * The store.
+     * The datastore to serve.
      *
-     * @param self the id of the only member
-     * @param sizeBytes what it takes on disk
-     * @param content what it holds at the moment
+     * @param self the ID of the only member
+     * @param sizeBytes its size on disk
+     * @param content its current content
      */
     public record Source(
             Store store, MemberId self, LongSupplier sizeBytes, Supplier<FrozenContent> content, Quota quota) {}
 
     /**
-     * How much the store may hold.
+     * The storage quota.
      *
      * @param bytes 0 for no limit
-     * @param isAlarmOn whether it was reached, so that no key is written until {@code endAlarm}
+     * @param isAlarmOn whether the quota was reached, which blocks writes until {@code endAlarm}
      */
     public record Quota(long bytes, BooleanSupplier isAlarmOn, Runnable endAlarm) {
         public static final Quota NONE = new Quota(0, () -> false, () -> {});

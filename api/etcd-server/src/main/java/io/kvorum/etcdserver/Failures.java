@@ -8,7 +8,7 @@ import io.kvorum.store.StoreException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Tells the store's refusals in etcd's words. Stateless; any thread may call it. */
+/** Translates store exceptions to etcd errors. Stateless. */
 final class Failures {
     private static final Logger log = LoggerFactory.getLogger(Failures.class);
 

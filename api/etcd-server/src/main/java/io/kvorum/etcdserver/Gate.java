@@ -17,7 +17,7 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** Asks whether callers may do what they ask for; lets everybody pass while authentication is off. Any thread. */
+/** Authorizes etcd requests. Allows everything while authentication is disabled. Thread-safe. */
 final class Gate {
     private final Supplier<AuthState> state;
     private final Function<String, Optional<String>> userOf;
@@ -55,7 +55,7 @@ final class Gate {
         return caller.commonName();
     }
 
-    /** What one caller may do under the rules of one moment. */
+    /** The permissions of one client under the auth rules at one point in time. */
     final class Pass {
         private final AuthState state;
         private final String user;

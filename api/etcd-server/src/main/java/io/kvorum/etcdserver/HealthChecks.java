@@ -15,7 +15,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.LongAdder;
 
-/** Says whether this member serves, in the words of etcd's health pages. Any thread; calls block. */
+/** Runs the checks behind etcd's health endpoints. Thread-safe; calls block. */
 final class HealthChecks {
     private static final Operation.Range ONE_KEY =
             new Operation.Range(new KeyRange(Bytes.wrap(new byte[] {0}), null), Revision.ZERO, 1);
@@ -28,7 +28,7 @@ final class HealthChecks {
         this.store = store;
     }
 
-    /** One thing that must be right. */
+    /** One health check. */
     private enum Check {
         DATA_CORRUPTION("data_corruption"),
         SERIALIZABLE_READ("serializable_read"),

@@ -26,7 +26,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
-/** etcd's KV service: reads and writes of keys. Any thread; calls block, but for {@link #put}. */
+/** etcd's KV service. Thread-safe; calls other than {@link #put} block. */
 final class KvService extends KVGrpc.KVImplBase {
     private final EmbeddedStore store;
     private final Headers headers;

@@ -12,11 +12,11 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Looks after who leads: counts the changes, and cuts the streams of callers who want a leader once there has been none
- * for as long as an election and two repetitions of it take. Any thread may ask; it looks from a thread of its own.
+ * Polls the leader on its own thread. Counts leader changes, and cancels require-leader streams after three election timeouts without a
+ * leader. Thread-safe.
  */
 final class LeaderWatch implements AutoCloseable {
-    /** A stream that wants a leader. */
+    /** A stream that requires a leader. */
     interface Stream {
         void cut();
     }

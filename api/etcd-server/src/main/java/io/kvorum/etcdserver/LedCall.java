@@ -9,8 +9,8 @@ import io.grpc.Status;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * A stream whose caller wants a leader: it ends when there has been none for too long. The service learns of that as if
- * the caller had gone away. Any thread.
+ * A require-leader stream, which ends when there is no leader for too long. The service sees that as a cancellation by the client.
+ * Thread-safe.
  */
 final class LedCall<Q, A> extends SimpleForwardingServerCall<Q, A> implements LeaderWatch.Stream {
     private final LeaderWatch watch;
@@ -93,7 +93,7 @@ final class LedCall<Q, A> extends SimpleForwardingServerCall<Q, A> implements Le
         return isCut || super.isCancelled();
     }
 
-    /** Hears what comes from the caller, until the stream is cut. */
+    /** Forwards the client's messages until the stream is cancelled. */
     private final class Ears extends ForwardingServerCallListener.SimpleForwardingServerCallListener<Q> {
         private Ears(ServerCall.Listener<Q> delegate) {
             super(delegate);

@@ -15,7 +15,7 @@ import io.kvorum.mvcc.Operation;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
-/** etcd's Lock service. Any thread; a call blocks until the lock is had. */
+/** etcd's Lock service. Thread-safe; a call blocks until the lock is acquired. */
 final class LockService extends LockGrpc.LockImplBase {
     private final EmbeddedStore store;
     private final Headers headers;

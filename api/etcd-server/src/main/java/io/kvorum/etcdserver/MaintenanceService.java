@@ -27,7 +27,7 @@ import io.kvorum.mvcc.Alarm;
 import io.kvorum.raft.MemberId;
 import java.util.List;
 
-/** etcd's Maintenance service: what an operator does to one member. Any thread; calls block. */
+/** etcd's Maintenance service. Thread-safe; calls block. */
 final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
     private final EmbeddedStore store;
     private final Headers headers;

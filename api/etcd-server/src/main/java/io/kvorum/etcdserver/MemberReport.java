@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** How a member is, as etcd answers it. Stateless; any thread. */
+/** Builds etcd's status response for a member. Stateless. */
 final class MemberReport {
     private MemberReport() {}
 

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/** The page that Prometheus reads, with the names that etcd's dashboards and alerts ask for. Any thread. */
+/** Renders {@code /metrics} with the names that etcd's dashboards and alerts use. Thread-safe. */
 final class Metrics {
     private static final String API = "etcdserverpb.";
     /** Calls that become entries of the log. */
@@ -26,7 +26,7 @@ final class Metrics {
     private final Sources sources;
     private final String version;
 
-    /** What is counted outside of the store. */
+    /** The sources of the metrics that the store does not provide. */
     record Sources(HealthChecks health, CallMetrics calls, LeaderWatch leader, WatchMetrics watches) {}
 
     Metrics(ServedStore store, Sources sources, String version) {

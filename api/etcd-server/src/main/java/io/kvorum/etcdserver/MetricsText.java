@@ -3,7 +3,13 @@ package io.kvorum.etcdserver;
 import io.kvorum.raft.Durations;
 import java.math.BigDecimal;
 
-/** Builds a page in Prometheus' text format. Used by one thread. */
+/**
+ * Writes the Prometheus text format as etcd's users expect it. Not thread-safe.
+ *
+ * <p>The Prometheus Java client cannot produce this output: it prints {@code 1.0} and {@code 1.2345678E7} for integers, which breaks
+ * scripts that match lines, appends {@code _total} to counters such as {@code etcd_server_health_success}, and omits families without
+ * samples.
+ */
 final class MetricsText {
     private final StringBuilder text = new StringBuilder(1 << 14);
 

@@ -12,10 +12,7 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Listens for a server that is started when its first client comes, and passes on what both say. Two virtual threads for each
- * connection, one for those to come.
- */
+/** A TCP proxy that starts its backend server when the first client connects. Uses one virtual thread to accept, and two per connection. */
 final class OnDemandPort implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(OnDemandPort.class);
     private static final Duration PAUSE = Duration.ofSeconds(1);

@@ -15,7 +15,7 @@ import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.QueryStringDecoder;
 
-/** Answers one HTTP/1.1 connection's requests with pages; each page is made on a virtual thread, since it may wait. */
+/** Handles the requests of one HTTP/1.1 connection, each on a virtual thread because it may block. */
 final class PageHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
     private final Pages pages;
 

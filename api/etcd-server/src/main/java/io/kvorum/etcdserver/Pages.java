@@ -3,7 +3,7 @@ package io.kvorum.etcdserver;
 import io.kvorum.http.QueryParameters;
 import java.nio.charset.StandardCharsets;
 
-/** The pages beside the API: health, version, metrics. Any thread; calls block. */
+/** The HTTP endpoints next to the gRPC API: health, version and metrics. Thread-safe; calls block. */
 final class Pages {
     static final String TEXT = "text/plain; charset=utf-8";
     private static final String JSON = "application/json";
@@ -25,7 +25,7 @@ final class Pages {
         return new Pages(health, metrics, version);
     }
 
-    /** One page. */
+    /** An HTTP response. */
     record Page(int status, String type, String text) {
         byte[] bytes() {
             return text.getBytes(StandardCharsets.UTF_8);

@@ -3,7 +3,7 @@ package io.kvorum.etcdserver;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 
-/** What etcd answers when it cannot do as asked: codes and texts are those that its clients compare. */
+/** etcd's errors. Clients compare these codes and messages. */
 enum Problem {
     KEY_NOT_FOUND(Status.Code.INVALID_ARGUMENT, "etcdserver: key not found"),
     INVALID_SORT(Status.Code.INVALID_ARGUMENT, "etcdserver: invalid sort option"),

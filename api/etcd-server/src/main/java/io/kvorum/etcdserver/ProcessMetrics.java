@@ -6,7 +6,7 @@ import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** What Prometheus' clients tell about any process. Stateless; any thread may call it. */
+/** The standard Prometheus {@code process_*} metrics. Stateless. */
 final class ProcessMetrics {
     private static final Path MEMORY = Path.of("/proc/self/statm");
     private static final int PAGE_BYTES = 4096;

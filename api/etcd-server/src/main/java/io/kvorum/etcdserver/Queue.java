@@ -25,8 +25,8 @@ import java.util.Optional;
 import java.util.random.RandomGenerator;
 
 /**
- * Standing in line by etcd's recipe: each comer puts a key with its lease under a common prefix, and whose key was
- * created first is served; the next one's turn comes when all keys created before its own are gone. Any thread.
+ * The waiter queue behind etcd's locks and elections. Each waiter puts a key with its lease under a common prefix, and proceeds when all
+ * keys created before its own are deleted. Thread-safe.
  */
 final class Queue {
     private static final Duration LOOK_UP = Duration.ofMillis(500);
@@ -55,11 +55,10 @@ final class Queue {
     }
 
     /**
-     * A place in the line.
+     * A waiter's key.
      *
-     * @param created since when the place is held
-     * @param isNew whether it was taken just now
-     * @param value what lies at the place
+     * @param created its create revision
+     * @param isNew whether this call created it
      */
     record Place(Key key, Revision created, boolean isNew, Bytes value) {}
 

@@ -15,7 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Clients' requests as operations of the store; what is malformed is refused here. Stateless; any thread may call it. */
+/** Converts etcd requests to store operations, and rejects malformed ones. Stateless. */
 final class Requests {
     /** etcd's default of {@code --max-txn-ops}. */
     private static final int MOST_OPERATIONS = 128;

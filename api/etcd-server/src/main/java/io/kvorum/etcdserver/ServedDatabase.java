@@ -16,7 +16,7 @@ import io.kvorum.store.StoreStatus;
 import java.util.List;
 import java.util.Optional;
 
-/** A store that is no etcd, shown as the only member of one. */
+/** Presents a non-etcd datastore to etcd clients as a single-member cluster. */
 record ServedDatabase(EtcdShim.Source source, EtcdServerConfig.Names names) implements ServedStore {
     @Override
     public Answered<Answer.OfRange> range(Operation.Range range, Consistency consistency) {

@@ -22,7 +22,7 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The embedded store, one member of many. */
+/** Presents the embedded store as one member of an etcd cluster. */
 record ServedEngine(EmbeddedStore store) implements ServedStore {
     private static final Logger logger = LoggerFactory.getLogger(ServedEngine.class);
 

@@ -15,7 +15,7 @@ import io.kvorum.store.Consistency;
 import java.util.List;
 import java.util.Optional;
 
-/** The store behind etcd's API as it is read, with what etcd tells of the member that answers. Any thread. */
+/** The read side of the store behind the etcd API, with the local member's status. Thread-safe. */
 interface ServedStore {
     Answered<Answer.OfRange> range(Operation.Range range, Consistency consistency);
 

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
-/** One watch of a stream: what its client wants to hear and has heard. The sender delivers; any thread may close it. */
+/** One watch of a stream: its options and progress. The sender's thread delivers events; any thread may close it. */
 final class ServedWatch {
     private final long id;
     private final boolean wantsPuts;

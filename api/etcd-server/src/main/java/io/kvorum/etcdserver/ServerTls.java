@@ -13,8 +13,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * TLS for etcd's port: by BoringSSL, which needs no compiling after a start, or by the JDK where BoringSSL's library cannot
- * be loaded. Any thread.
+ * Creates the TLS context of the etcd port. Uses BoringSSL, which needs no JIT warm-up, or the JDK if its library cannot be loaded.
+ * Thread-safe.
  */
 final class ServerTls {
     private static final Logger log = LoggerFactory.getLogger(ServerTls.class);

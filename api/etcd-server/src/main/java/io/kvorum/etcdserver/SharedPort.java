@@ -20,10 +20,7 @@ import java.util.List;
 import java.util.Optional;
 import javax.net.ssl.SSLSession;
 
-/**
- * Lets gRPC and HTTP/1.1 come in on one port: whoever begins with HTTP/2's preface is gRPC's, everybody else gets the
- * pages. Network threads only.
- */
+/** Serves gRPC and HTTP/1.1 on one port: connections that start with the HTTP/2 preface go to gRPC. Runs on Netty's threads only. */
 final class SharedPort implements InternalProtocolNegotiator.ProtocolNegotiator {
     /** How HTTP/2's preface begins; no method of HTTP/1.1 does. */
     private static final byte[] PREFACE = {'P', 'R', 'I', ' '};
@@ -53,7 +50,7 @@ final class SharedPort implements InternalProtocolNegotiator.ProtocolNegotiator 
         tls.ifPresent(ReferenceCountUtil::release);
     }
 
-    /** Looks at the first bytes of one connection. */
+    /** Detects the protocol from the first bytes of a connection. */
     private final class Doorman extends ByteToMessageDecoder {
         private final GrpcHttp2ConnectionHandler grpc;
 

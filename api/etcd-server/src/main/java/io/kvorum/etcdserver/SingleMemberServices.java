@@ -27,8 +27,8 @@ import java.util.function.Function;
 import java.util.zip.CRC32C;
 
 /**
- * What a store that is no etcd can answer besides keys, as the only member and without users and leases. Methods that
- * would change such things are not here. Any thread; calls block.
+ * The read-only methods of etcd's other services for a non-etcd datastore, which has one member and no users or leases. Thread-safe;
+ * calls block.
  */
 final class SingleMemberServices {
     private final ServedDatabase store;

@@ -22,9 +22,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Streams the store as a snapshot of etcd's: first into a file on the store's own disk, since the state must not stay
- * frozen as long as a client likes and since each chunk tells how much is left, then as fast as the client takes it.
- * Any thread.
+ * Streams an etcd snapshot. It is first written to a file on the store's disk, because a slow client must not keep the state frozen and
+ * each chunk reports the remaining bytes. Thread-safe.
  */
 final class SnapshotStream {
     private static final Logger log = LoggerFactory.getLogger(SnapshotStream.class);

@@ -25,7 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.stream.Stream;
 
-/** etcd's KV service on any store, without users and leases. Any thread; calls block, but for {@link #put}. */
+/** etcd's KV service on any store, without users and leases. Thread-safe; calls other than {@link #put} block. */
 final class StoreKvService extends KVGrpc.KVImplBase {
     private final Store store;
     private final Headers headers;

@@ -16,7 +16,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-/** Watches of any store, each read by a virtual thread of its own. */
+/** Watches on any store, each read by its own virtual thread. */
 final class StoreWatches<T> implements Watches<T> {
     private static final Duration LOOK_EVERY = Duration.ofSeconds(5);
     /** There may be megabytes in each. Beyond it the threads wait, and the store keeps what they have not read. */

@@ -8,7 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
 
-/** Answers a call that has one answer: with it, or with the reason why there is none. Any thread. */
+/** Completes a unary gRPC call with its response or error. Thread-safe. */
 final class Unary {
     private Unary() {}
 

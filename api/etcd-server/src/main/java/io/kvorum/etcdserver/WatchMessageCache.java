@@ -5,10 +5,7 @@ import io.etcd.jetcd.api.ResponseHeader;
 import io.kvorum.model.Revision;
 import java.util.IdentityHashMap;
 
-/**
- * Events and headers as protobuf messages, made once for all watches of a stream that send them one after the other. The
- * sender's thread.
- */
+/** Caches the protobuf events and headers that consecutive watches of a stream share. Used by the sender's thread. */
 final class WatchMessageCache {
     private static final int MOST_KEPT = 64;
 

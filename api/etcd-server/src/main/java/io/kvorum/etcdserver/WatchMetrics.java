@@ -2,7 +2,7 @@ package io.kvorum.etcdserver;
 
 import java.util.concurrent.atomic.LongAdder;
 
-/** Counts watch streams, their watches and what they carried. Any thread. */
+/** Counts watch streams, watches and events. Thread-safe. */
 final class WatchMetrics {
     private final LongAdder streams = new LongAdder();
     private final LongAdder watches = new LongAdder();

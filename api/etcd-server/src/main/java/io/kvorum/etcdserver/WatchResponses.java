@@ -9,8 +9,8 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 
 /**
- * Sends the responses of a watch stream, which its watches share. Events wait until the client takes them, on the sender's thread;
- * answers to the client's own requests do not wait, since there is one a request. Any thread.
+ * Sends the responses of a watch stream. Events block the sender's thread until the client is ready; replies to the client's requests do
+ * not, because there is only one per request. Thread-safe.
  */
 final class WatchResponses {
     private static final long POLL_MILLIS = 5000;

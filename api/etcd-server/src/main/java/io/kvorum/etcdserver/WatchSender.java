@@ -11,8 +11,8 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
- * Sends the events of all watches of one stream to its client, on one virtual thread: with a thread for each, a change
- * that thousands watch would keep everybody else's calls waiting. It ends with the group of its watches.
+ * Sends the events of all watches of one stream on one virtual thread. With a thread per watch, a change that thousands watch would
+ * delay all other calls. It exits when its watch group closes.
  */
 final class WatchSender {
     /** Then calls that wait for a processor have their turn. */
@@ -27,11 +27,11 @@ final class WatchSender {
     private long nextLook;
 
     /**
-     * Who hears of it.
+     * Callbacks of the sender.
      *
-     * @param progressed called when a watch has come further
+     * @param progressed called when a watch has advanced
      * @param overtaken called when compaction ended a watch
-     * @param failed called when no watch can go on
+     * @param failed called when all watches fail
      */
     record Listener(
             Runnable progressed, BiConsumer<ServedWatch, Revision> overtaken, Consumer<RuntimeException> failed) {}

@@ -16,11 +16,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One watch stream with its watches. The client's requests come one after the other; a {@link WatchSender} sends what
- * happens to the watches.
+ * One watch stream and its watches. The client's requests arrive in sequence; a {@link WatchSender} sends the events.
  *
- * <p>A request for progress is answered for the stream as a whole, once every watch has handed over what had happened
- * when it came.
+ * <p>A progress request is answered for the whole stream, after every watch has delivered the events that preceded the request.
  */
 final class WatchSession implements StreamObserver<WatchRequest> {
     /** As etcd: no watch in particular. */
@@ -42,7 +40,7 @@ final class WatchSession implements StreamObserver<WatchRequest> {
     /** A watch that was behind when it was last looked at; it is looked at before all the others are. */
     private @Nullable ServedWatch straggler;
 
-    /** What responses are made of, sent through and counted by. */
+    /** The components that build, send and count responses. */
     record Output(WatchResponses responses, Headers headers, EtcdServerConfig config, WatchMetrics metrics) {}
 
     WatchSession(ServedStore store, Gate gate, Output output) {

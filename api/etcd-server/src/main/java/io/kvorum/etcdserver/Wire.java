@@ -8,7 +8,7 @@ import io.kvorum.model.Bytes;
 import io.kvorum.model.Key;
 import io.kvorum.model.KeyRange;
 
-/** Values of the store as messages, and back. Stateless; any thread may call it. */
+/** Converts store values to and from protobuf messages. Stateless. */
 final class Wire {
     private Wire() {}
 

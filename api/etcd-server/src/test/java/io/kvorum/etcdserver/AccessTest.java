@@ -58,7 +58,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Who may do what while authentication is on, besides reading and writing keys. */
+/** Tests the authorization of calls other than key reads and writes. */
 class AccessTest {
     private static final String NOBODY = "INVALID_ARGUMENT: etcdserver: user name is empty";
     private static final String DENIED = "PERMISSION_DENIED: etcdserver: permission denied";

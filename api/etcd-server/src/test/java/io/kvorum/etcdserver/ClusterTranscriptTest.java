@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** Three members of the real etcd and three of ours under the same session with the real etcdctl. */
+/** Runs the same etcdctl session against three etcd members and three Kvorum members. */
 @Execution(ExecutionMode.CONCURRENT)
 class ClusterTranscriptTest {
     private static final int MEMBERS = 3;

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/** Runs programs and gives back all they said. */
+/** Runs commands and returns their output. */
 final class Commands {
     static final Path ETCD = Path.of("/usr/bin/etcd");
     static final Path ETCDCTL = Path.of("/usr/bin/etcdctl");

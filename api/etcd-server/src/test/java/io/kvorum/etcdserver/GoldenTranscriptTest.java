@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** The same session with the real etcdctl against the real etcd and against ours: it must read the same. */
+/** Runs the same etcdctl session against etcd and Kvorum, and compares the output. */
 @Execution(ExecutionMode.CONCURRENT)
 class GoldenTranscriptTest {
     private static final Duration LIMIT = Duration.ofSeconds(20);

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** Members that come and go, over the real log, without etcd's wire. */
+/** Tests adding and removing members on the real Raft log, without the etcd API. */
 @Execution(ExecutionMode.CONCURRENT)
 class JoinTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.io.TempDir;
 
-/** One cluster's embedded etcd can be the outside etcd of another. */
+/** Tests one cluster's embedded etcd as the external etcd of another. */
 class OutsideStoreTest {
     /** Of operations in a transaction. */
     private static final int MOST_OPERATIONS = 128;

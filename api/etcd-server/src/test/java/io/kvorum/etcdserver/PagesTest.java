@@ -35,7 +35,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Health, version and metrics: for everybody, on the port where everything else wants a certificate. */
+/** Tests that health, version and metrics need no client certificate, unlike the rest of the port. */
 class PagesTest {
     private static final Path CURL = Path.of("/usr/bin/curl");
 

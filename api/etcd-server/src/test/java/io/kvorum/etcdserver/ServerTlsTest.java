@@ -45,7 +45,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** What holds for clients of etcd's port, whichever library does its TLS. Both ends are in memory. */
+/** Tests the TLS behaviour of the etcd port with each TLS library, in memory. */
 class ServerTlsTest {
     private static final int MOST_STEPS = 1000;
 
@@ -81,7 +81,7 @@ class ServerTlsTest {
         return ServerTls.context(tls, provider);
     }
 
-    /** What each end knows of the other once both are done, and the protocol they speak. */
+    /** The peer identities and protocols that a handshake negotiated. */
     private record Met(String server, Optional<String> client, String version, String application) {}
 
     private SSLContext client(@Nullable KeyManager keys) {

@@ -58,7 +58,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Calls that last: watches by the thousand, slow ones, snapshots, and what becomes of them without a leader. */
+/** Tests streaming calls: thousands of watches, slow clients, snapshots and leader loss. */
 class StreamsTest {
     private static final Metadata.Key<String> HAS_LEADER =
             Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER);
@@ -102,7 +102,7 @@ class StreamsTest {
         return ByteString.copyFromUtf8(text);
     }
 
-    /** What a stream said, and how it ended. */
+    /** Records a stream's messages and final status. */
     private static final class Heard<T> implements StreamObserver<T> {
         private final BlockingQueue<T> said = new LinkedBlockingQueue<>();
         private final BlockingQueue<String> end = new LinkedBlockingQueue<>();
@@ -217,7 +217,7 @@ class StreamsTest {
         }
     }
 
-    /** Takes the answer to its own request, and nothing more until it is told to. */
+    /** Reads the reply to its own request, then nothing until resumed. */
     private static final class Slow implements ClientResponseObserver<WatchRequest, WatchResponse> {
         private final CountDownLatch created;
         private ClientCallStreamObserver<WatchRequest> call;

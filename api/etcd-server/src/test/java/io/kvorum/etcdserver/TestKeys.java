@@ -16,7 +16,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 
-/** An authority with a server's and a client's certificate, as files and as TLS settings. */
+/** A CA with a server and a client certificate, as files and as TLS settings. */
 record TestKeys(Path ca, LeafFiles server, LeafFiles client, Tls tls) {
     static TestKeys in(Path folder) {
         try {

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Puts whose entries are long under way: no thread waits for them. */
+/** Tests that puts with slow commits block no thread. */
 class WaitingPutsTest {
     private static final int MANY = 1000;
 

@@ -91,7 +91,7 @@ final class WatchSenderTest {
         return new Event(Event.Type.PUT, new KeyValue(Key.of("a"), Bytes.utf8("v"), at, at, 1, LeaseId.NONE), null);
     }
 
-    /** A client that is always ready, and says nothing. */
+    /** A client that is always ready and sends nothing. */
     private static final class Silent extends ServerCallStreamObserver<WatchResponse> {
         private final List<WatchResponse> heard = new ArrayList<>();
 

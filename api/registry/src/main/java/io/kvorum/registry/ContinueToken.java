@@ -10,10 +10,10 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Where the next page of a list begins, in upstream's form.
+ * The continue token of a paginated list, in upstream's format.
  *
- * @param revision what the list is as of; -1 for a list that goes on with whatever is there now
- * @param start the first key of the page, behind the prefix of the list
+ * @param revision of the list; -1 to continue at the current revision
+ * @param start the first key of the next page, relative to the list's prefix
  */
 record ContinueToken(long revision, String start) {
     private static final JsonMapper JSON = new JsonMapper();

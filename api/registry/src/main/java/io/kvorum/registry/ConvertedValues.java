@@ -5,7 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** What a program has made of stored values, by those values; the least recently used go when there is no room. Any thread. */
+/** An LRU cache of conversion webhook results, keyed by stored value. Thread-safe. */
 final class ConvertedValues {
     private final long mostBytes;
     private final Map<Bytes, Bytes> values = new LinkedHashMap<>(16, 0.75f, true);

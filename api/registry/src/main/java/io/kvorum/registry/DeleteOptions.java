@@ -6,12 +6,12 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * How to delete, as the wire's {@code DeleteOptions} says.
+ * The {@code DeleteOptions} of a request.
  *
- * @param graceSeconds null for the kind's own
- * @param propagation Orphan, Background or Foreground; empty for the kind's own
- * @param uid the object must have it; empty for any
- * @param resourceVersion the object must stand at it; empty for any
+ * @param graceSeconds null for the kind's default
+ * @param propagation Orphan, Background or Foreground; empty for the kind's default
+ * @param uid precondition; empty for none
+ * @param resourceVersion precondition; empty for none
  */
 public record DeleteOptions(@Nullable Long graceSeconds, String propagation, String uid, String resourceVersion) {
     public static final DeleteOptions PLAIN = new DeleteOptions(null, "", "", "");

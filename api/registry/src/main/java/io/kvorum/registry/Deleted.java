@@ -3,9 +3,9 @@ package io.kvorum.registry;
 import io.kvorum.registry.cache.StoredObject;
 
 /**
- * What a delete did.
+ * Result of a delete.
  *
- * @param object its last state, or its state while it waits
- * @param isGone false while finalizers or a grace period hold it
+ * @param object its last state, or its current state while it is terminating
+ * @param isGone false while finalizers or a grace period delay the removal
  */
 public record Deleted(StoredObject object, boolean isGone) {}

@@ -7,18 +7,18 @@ import java.util.List;
 import java.util.OptionalLong;
 import tools.jackson.databind.node.ObjectNode;
 
-/** What a delete means for an object as it stands; pure. */
+/** Decides how a delete affects an object in its current state. Has no side effects. */
 sealed interface DeletionPlan {
-    /** Take it away now. */
+    /** Remove the object now. */
     record Remove() implements DeletionPlan {}
 
-    /** Keep it, marked, until somebody finishes. */
+    /** Set the deletion timestamp and keep the object until it is finalized. */
     record Mark(ObjectNode marked) implements DeletionPlan {}
 
     /** Ends the grace period and then removes the object, so that its last watch event has a grace period of 0. */
     record MarkAndRemove(ObjectNode marked) implements DeletionPlan {}
 
-    /** It is on its way already. */
+    /** The object is already terminating. */
     record Wait() implements DeletionPlan {}
 
     String ORPHAN = "orphan";

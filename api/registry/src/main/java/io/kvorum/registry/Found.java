@@ -4,5 +4,9 @@ import io.kvorum.registry.cache.StoredObject;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
-/** @param staleSince since when this replica may have missed changes; null when it has not */
+/**
+ * An object that was read.
+ *
+ * @param staleSince since when this replica may have missed changes; null when it is current
+ */
 public record Found(StoredObject object, @Nullable Instant staleSince) {}

@@ -3,7 +3,7 @@ package io.kvorum.registry;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.node.ObjectNode;
 
-/** What must be passed before a write: admission, as the API server wires it. Asked once for each try to write. */
+/** The admission hook that the API server passes to a write. Called once per write attempt. */
 public interface Gate {
     Gate OPEN = new Gate() {};
 

@@ -6,7 +6,7 @@ import java.util.Map;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** When an object's {@code metadata.generation} goes up; pure. */
+/** Decides when {@code metadata.generation} is incremented. Stateless. */
 final class Generations {
     private static final Map<String, String> COUNTED_METADATA =
             Map.of("deployments.apps", "annotations", "endpointslices.discovery.k8s.io", "labels");

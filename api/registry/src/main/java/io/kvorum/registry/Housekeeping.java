@@ -23,8 +23,8 @@ import org.slf4j.LoggerFactory;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * What the leader does for the store every few minutes: forgets old history and Events that have outlived their use.
- * A thread of its own; {@link #start} and {@link #close} once each.
+ * Periodic maintenance on the leader: compacts history and deletes expired Events. Runs on its own thread; call {@link #start} and
+ * {@link #close} once each.
  */
 final class Housekeeping implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Housekeeping.class);

@@ -3,7 +3,7 @@ package io.kvorum.registry;
 import java.util.UUID;
 import java.util.random.RandomGenerator;
 
-/** Makes uids and the random ends of generated names; any thread if its source of chance is for any thread. */
+/** Generates UIDs and the random suffixes of generated names. Thread-safe if its random generator is. */
 final class Ids {
     /** Upstream's alphabet: no vowels and nothing that looks like them, so that no words come about. */
     private static final String ALPHABET = "bcdfghjklmnpqrstvwxz2456789";

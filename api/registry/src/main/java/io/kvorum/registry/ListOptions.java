@@ -3,12 +3,12 @@ package io.kvorum.registry;
 import io.kvorum.apimachinery.selector.Selection;
 
 /**
- * Which objects to list, and as of when.
+ * Options of a list.
  *
  * @param namespace empty for all
- * @param limit most objects in the answer; 0 for all
- * @param continuation the token of the page before; empty for the first page
- * @param resourceVersion empty for "as of now", 0 for "whatever is at hand", else a revision
+ * @param limit maximum number of objects; 0 for no limit
+ * @param continuation the token of the previous page; empty for the first page
+ * @param resourceVersion empty for the most recent, 0 for any, otherwise a revision
  * @param resourceVersionMatch empty, {@code NotOlderThan} or {@code Exact}
  */
 public record ListOptions(

@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 
-/** Deletes all that a list holds, one by one; what somebody else has deleted meanwhile is passed over. Any thread. */
+/** Deletes the objects of a collection one by one, skipping those that are deleted concurrently. Thread-safe. */
 final class ListRemover {
     /** Of further objects only the names are returned. */
     private static final long MAX_RETURNED_BYTES = 4 << 20;

@@ -6,10 +6,10 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a look for an object found.
+ * Result of looking up an object.
  *
  * @param object empty when there is none
- * @param staleSince since when this replica may have missed changes; null when it has not
+ * @param staleSince since when this replica may have missed changes; null when it is current
  */
 public record LookupResult(
         Optional<StoredObject> object, @Nullable Instant staleSince) {}

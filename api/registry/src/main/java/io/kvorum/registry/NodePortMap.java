@@ -21,8 +21,8 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * Which node ports are taken: a bit per port in one value of the store, as upstream keeps it. Read, changed and given
- * back as a guarded write, so that two services never get the same port. One thread.
+ * The bitmap of allocated node ports, stored in one value as upstream does. It is written back with a compare-and-swap, so that two
+ * Services never get the same port. Not thread-safe.
  */
 final class NodePortMap {
     private static final Key KEY = Key.of("/registry/ranges/servicenodeports");

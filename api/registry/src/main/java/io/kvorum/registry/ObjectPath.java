@@ -9,9 +9,9 @@ import io.kvorum.model.Key;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * Which object.
+ * The resource, namespace and name of an object.
  *
- * @param namespace empty for a cluster-wide kind
+ * @param namespace empty for a cluster-scoped kind
  */
 public record ObjectPath(ResourceType type, String namespace, String name) {
     Key key() {

@@ -28,7 +28,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Reads objects: from the watch cache as of now or later, from the store as of an exact revision. Any thread. */
+/** Reads objects from the watch cache, or from the store for an exact revision. Thread-safe. */
 final class ObjectReader {
     /**
      * How long a reader waits for a revision that this replica has not seen yet, upstream's number; and for the present
@@ -95,7 +95,7 @@ final class ObjectReader {
         return new LookupResult(objects.find(path.key()), store.status().lastContact());
     }
 
-    /** How far a reader that wants the present may go; {@code staleSince} when there is no quorum to ask. */
+    /** The revision for a most-recent read. {@code staleSince} is set when there is no quorum. */
     private record Present(Revision revision, @Nullable Instant staleSince) {}
 
     private Present catchUp() {

@@ -12,7 +12,7 @@ import java.time.InstantSource;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Deletes objects, or marks those that something holds. Any thread. */
+/** Deletes objects, or marks them for deletion if finalizers or a grace period apply. Thread-safe. */
 final class ObjectRemover {
     private static final int TRIES = 16;
 

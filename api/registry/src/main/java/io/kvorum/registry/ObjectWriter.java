@@ -21,7 +21,10 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Creates and updates objects: each try is a guarded transaction; a race is tried again a bounded number of times. Any thread. */
+/**
+ * Creates and updates objects. Each attempt is a compare-and-swap transaction, retried a bounded number of times on conflict.
+ * Thread-safe.
+ */
 final class ObjectWriter {
     private static final int TRIES = 16;
     private static final int NAME_TRIES = 8;

@@ -5,7 +5,7 @@ import java.util.List;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Which part of an object a write may change: what is behind each subresource's URL. */
+/** The part of an object that a write may change, depending on the subresource. */
 public enum Part {
     /** Everything but the status, where the kind has one with a URL of its own. */
     OBJECT,

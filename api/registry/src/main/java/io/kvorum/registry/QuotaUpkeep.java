@@ -12,8 +12,8 @@ import org.slf4j.LoggerFactory;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * Keeps the status of ResourceQuotas right: recounts a namespace soon after this server has written what uses less, and all of them
- * from time to time. One virtual thread; started and closed once, told by any thread.
+ * Keeps the status of ResourceQuotas current. Recalculates a namespace soon after a local write reduces usage, and all namespaces
+ * periodically. Runs on one virtual thread. Thread-safe; start and close it once.
  */
 final class QuotaUpkeep implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(QuotaUpkeep.class);

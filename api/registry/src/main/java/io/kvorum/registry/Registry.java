@@ -33,9 +33,8 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * The objects of the cluster: what Kubernetes means by create, get, list, watch, update and delete, on the store. Any
- * thread; {@link #start} once before anything else. Failures are
- * {@link io.kvorum.apimachinery.status.ApiException}s with upstream's reasons and texts.
+ * Implements create, get, list, watch, update and delete of Kubernetes objects on the store. Thread-safe; call {@link #start} first.
+ * Failures are {@link io.kvorum.apimachinery.status.ApiException}s with upstream's reasons and messages.
  */
 public final class Registry implements AutoCloseable {
     private final ServedKinds kinds;

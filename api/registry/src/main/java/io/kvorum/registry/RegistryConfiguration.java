@@ -5,13 +5,13 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * What the registry needs to know of the cluster.
+ * Settings of the registry.
  *
- * @param serviceRanges the cluster's service networks in CIDR form, the main one first, such as {@code 10.43.0.0/16}
- * @param nodePorts ports that services may open on nodes
+ * @param serviceRanges the service CIDRs, primary first, such as {@code 10.43.0.0/16}
+ * @param nodePorts the range of node ports
  * @param eventLifetime how long an Event is kept after its last change
- * @param seal how values are kept from whoever reads the store's files
- * @param history how much of the past stays readable before it is compacted
+ * @param seal encrypts values at rest
+ * @param history how long old revisions stay readable before compaction
  */
 public record RegistryConfiguration(
         List<String> serviceRanges,
@@ -36,7 +36,7 @@ public record RegistryConfiguration(
         }
     }
 
-    /** Both ends included. */
+    /** An inclusive range of ports. */
     public record PortRange(int first, int last) {
         public PortRange {
             if (first < 1 || last > 65535 || first > last) {

@@ -5,7 +5,7 @@ import io.kvorum.mvcc.Operation;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What else must hold and be written in the transaction that writes an object. */
+/** Additional conditions and writes for the transaction that writes an object. */
 record Reservation(List<Compare> compares, List<Operation> writes) {
     static final Reservation NONE = new Reservation(List.of(), List.of());
 

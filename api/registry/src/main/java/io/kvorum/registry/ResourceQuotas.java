@@ -34,9 +34,11 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * Counts what objects use of their namespace's ResourceQuotas, in the very transactions that write the objects: no number of writers
- * passes a limit. A transaction only ever adds. What is used no more goes by a recount, which holds only if nobody has added
- * meanwhile; it is made before anything is refused, and by {@link QuotaUpkeep}. Any thread.
+ * Charges objects to their namespace's ResourceQuotas in the transaction that writes them, so that concurrent writers cannot exceed a
+ * limit. Thread-safe.
+ *
+ * <p>Such a transaction only adds usage. A recalculation releases usage, and commits only if nothing was added meanwhile. It runs before
+ * a request is rejected, and from {@link QuotaUpkeep}.
  */
 final class ResourceQuotas {
     static final GroupVersionResource QUOTAS = new GroupVersion("", "v1").resource("resourcequotas");

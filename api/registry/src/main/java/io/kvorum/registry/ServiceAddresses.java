@@ -26,8 +26,8 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * Services get addresses and node ports that no other has: an address is an IPAddress object that the same transaction
- * creates, a node port a bit in a value that it guards. Any thread.
+ * Allocates unique cluster IPs and node ports in the Service's own transaction: an IPAddress object per address, and a bit per node
+ * port. Thread-safe.
  */
 final class ServiceAddresses {
     private static final JsonMapper JSON = new JsonMapper();

@@ -3,7 +3,7 @@ package io.kvorum.registry;
 import io.kvorum.model.IpNetwork;
 import java.util.random.RandomGenerator;
 
-/** A network that service addresses are taken from: neither its own address nor an IPv4 broadcast address. Any thread. */
+/** A service CIDR. Its network address and IPv4 broadcast address are never allocated. Thread-safe. */
 record ServiceRange(IpNetwork network) {
     /** More than this is never searched; upstream bounds an IPv6 range so too. */
     private static final int MOST_BITS = 20;

@@ -8,7 +8,7 @@ import io.kvorum.store.StoreException;
 import java.util.List;
 import java.util.function.Supplier;
 
-/** The one place where a failure of the store becomes an answer to a client of the API; pure. */
+/** Translates store exceptions to API errors. Stateless. */
 final class StoreFailures {
     /** Told to come again, kubectl would do so ten times before it says anything; a person wants to know at once. */
     private static final int NO_RETRY = 0;

@@ -13,8 +13,8 @@ import java.util.List;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * All Services as they stand in the store: what says which addresses and node ports are taken where the bookkeeping beside them
- * is missing, as in a store of Kubernetes before 1.33. And the ServiceCIDRs, from which they may have addresses. Any thread.
+ * Reads ServiceCIDRs and all stored Services. The Services show which addresses and node ports are in use when the allocation records
+ * are missing, as in data from Kubernetes before 1.33. Thread-safe.
  */
 final class StoredServices {
     private static final KeyRange SERVICES = KeyRange.prefix(Key.of("/registry/services/specs/"));

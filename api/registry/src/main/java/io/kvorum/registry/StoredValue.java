@@ -18,10 +18,7 @@ import tools.jackson.core.ObjectReadContext;
 import tools.jackson.core.json.JsonFactory;
 import tools.jackson.databind.node.ObjectNode;
 
-/**
- * The door for what stands in the store, also for what another program wrote there: behind it there is only JSON of an object
- * with a name. Pure.
- */
+/** Decodes stored values, including those that other programs wrote, to the JSON of a named object. Stateless. */
 final class StoredValue {
     private static final Bytes PROTOBUF_MAGIC = Bytes.wrap(new byte[] {'k', '8', 's', 0});
     private static final Bytes SEALED = Bytes.utf8("k8s:enc:");
@@ -112,7 +109,7 @@ final class StoredValue {
         return isOldAutoscaler ? new AutoscalerConversion().stored(object) : object;
     }
 
-    /** What can be told of an object without making a tree of it. */
+    /** The properties of an object that can be read without building a tree. */
     private record Outline(String apiVersion, String kind, boolean hasName, Set<String> fields) {}
 
     private static Outline outline(Bytes value) {

@@ -2,14 +2,14 @@ package io.kvorum.registry;
 
 import io.kvorum.apimachinery.apply.FieldManager;
 
-/** What a write does to {@code managedFields}. */
+/** The effect of a write on {@code managedFields}. */
 public sealed interface Tracking {
-    /** They stay as they are: the server itself writes. */
+    /** Leaves them unchanged, for the server's own writes. */
     record Kept() implements Tracking {}
 
-    /** The new object brings them: an apply worked them out. */
+    /** Takes them from the new object, where server-side apply computed them. */
     record Given() implements Tracking {}
 
-    /** Whatever changes becomes this manager's. */
+    /** Assigns the changed fields to this manager. */
     record By(FieldManager manager) implements Tracking {}
 }

@@ -18,7 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Single objects in the store: read, and written only if nobody wrote in between. Any thread. */
+/** Reads single objects, and writes them with compare-and-swap. Thread-safe. */
 final class Transactions {
     private static final Sealed NOTHING = new Sealed(Bytes.EMPTY, List.of());
     /** The cluster's keys change a few times in a row at most. */
@@ -34,7 +34,7 @@ final class Transactions {
         this.seal = seal;
     }
 
-    /** What a guarded write brought. */
+    /** Result of a conditional write. */
     sealed interface Outcome {
         record Written(Revision revision) implements Outcome {}
 
@@ -43,9 +43,9 @@ final class Transactions {
     }
 
     /**
-     * A write that holds only if the object still stands where it was read.
+     * A write that succeeds only if the object is unchanged since it was read.
      *
-     * @param expected {@link Revision#ZERO} for "there is none"
+     * @param expected {@link Revision#ZERO} if the object must not exist
      * @param value null to delete
      */
     record Write(Key key, Revision expected, @Nullable Bytes value, Reservation reservation) {

@@ -2,7 +2,7 @@ package io.kvorum.registry;
 
 import tools.jackson.databind.node.ObjectNode;
 
-/** Makes the new object out of the current one; called again with a newer one when a write races. */
+/** Computes the new object from the current one. Called again after a write conflict. */
 @FunctionalInterface
 public interface Update {
     /** @param current a copy of its own, with resourceVersion */

@@ -5,7 +5,7 @@ import io.kvorum.model.Key;
 import io.kvorum.mvcc.Compare;
 import java.util.List;
 
-/** How values are kept from whoever reads the store's files. Any thread. */
+/** Encrypts and decrypts values at rest. Thread-safe. */
 public interface ValueSeal {
     /** What is to stand in the store under the key. */
     Sealed seal(Key key, Bytes value);
@@ -20,9 +20,9 @@ public interface ValueSeal {
     boolean isOutdated(Sealed written);
 
     /**
-     * A value on its way into the store.
+     * A value that is ready to be stored.
      *
-     * @param compares must hold in the transaction that writes it: so nobody writes by a key that the others have left
+     * @param compares conditions for the write, so that no server writes with a retired encryption key
      */
     record Sealed(Bytes value, List<Compare> compares) {
         public Sealed {

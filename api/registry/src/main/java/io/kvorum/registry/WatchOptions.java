@@ -3,13 +3,13 @@ package io.kvorum.registry;
 import io.kvorum.apimachinery.selector.Selection;
 
 /**
- * Which changes to watch, and from when.
+ * Options of a watch.
  *
  * @param namespace empty for all
- * @param resourceVersion empty or 0 to begin with the objects that are there, else the changes behind it
+ * @param resourceVersion empty or 0 to start with the existing objects; otherwise the revision after which to start
  */
 public record WatchOptions(String namespace, Selection selection, String resourceVersion, InitialEvents initialEvents) {
-    /** Whether the objects that are there come first. */
+    /** The value of {@code sendInitialEvents}. */
     public enum InitialEvents {
         /** When the resourceVersion is empty or 0. */
         AS_THE_VERSION_SAYS,

@@ -4,11 +4,11 @@ import io.kvorum.store.Fence;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How to write.
+ * Options of a write.
  *
- * @param isDryRun whether to do everything but the write
- * @param term that the writer leads in, after whose end its writes fail; null for a writer that leads nothing
- * @param tracking who comes to own the fields that change
+ * @param isDryRun whether to do everything except the write
+ * @param term the writer's leadership term, after which its writes fail; null for a writer that is not a leader
+ * @param tracking determines the owner of the changed fields
  */
 public record WriteOptions(boolean isDryRun, @Nullable Long term, Gate gate, Tracking tracking) {
     public static final WriteOptions PLAIN = new WriteOptions(false, null, Gate.OPEN);

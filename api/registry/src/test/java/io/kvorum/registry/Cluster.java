@@ -24,7 +24,7 @@ import java.util.Random;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
-/** A registry on a store in memory, with short words for what tests do; closed at the end of each test. */
+/** A registry on an in-memory store, with shortcuts for tests. Close it after each test. */
 final class Cluster implements AutoCloseable {
     static final Instant NOW = Instant.parse("2026-05-04T03:02:01Z");
     private static final Kinds KINDS = BuiltInKinds.load();

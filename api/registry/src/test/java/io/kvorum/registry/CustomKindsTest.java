@@ -18,7 +18,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.node.ObjectNode;
 
-/** A kind that no Kubernetes has enters a running registry, and leaves it. */
+/** Tests adding a custom kind to a running registry, and removing it. */
 class CustomKindsTest {
     private static final String SCHEMA = "com.example.v1.Widget";
     private static final ResourceType WIDGETS = new ResourceType(

@@ -26,7 +26,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** A store in memory with the whole history, that can lose its quorum on command; any thread. */
+/** An in-memory store with full history that can simulate the loss of quorum. Thread-safe. */
 public final class MemoryStore implements Store {
     private final TreeMap<Key, List<KeyValue>> history = new TreeMap<>();
     private final List<WatchBatch> batches = new ArrayList<>();

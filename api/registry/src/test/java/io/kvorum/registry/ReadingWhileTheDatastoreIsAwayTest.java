@@ -33,7 +33,7 @@ class ReadingWhileTheDatastoreIsAwayTest {
     private OutsideStore store;
     private Cluster cluster;
 
-    /** Answers nothing at all while it is away. */
+    /** A store that does not respond during a simulated outage. */
     private static final class OutsideStore extends ForwardingStore {
         private volatile boolean isAway;
 

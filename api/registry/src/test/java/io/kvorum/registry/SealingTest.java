@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Values are sealed by what the store holds when they are written, not by what was known before. */
+/** Tests that values are encrypted according to the store's state at write time, not to cached state. */
 class SealingTest {
     private static final ResourceType SECRETS = Cluster.type("v1", "secrets");
     private static final Key AGREEMENT = Key.of("/agreement");
@@ -46,7 +46,7 @@ class SealingTest {
         store.close();
     }
 
-    /** Puts the agreement as this server knows it before every value. */
+    /** Prefixes each value with the encryption state that this server knows. */
     private final class Stamp implements ValueSeal {
         private volatile String known = "1";
 

@@ -7,8 +7,8 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * Lets servers compare their agent tokens before one joins the other, without showing them: only who knows the server
- * token can make a mark, or test a guess by one. Pure.
+ * Computes an HMAC with which servers compare their agent tokens before joining, without revealing them. Computing it, or testing a
+ * guess against it, needs the server token. Stateless.
  */
 public final class AgentTokenMark {
     /** Where {@code /v1-k3s/config} tells it, among our own members. */

@@ -9,7 +9,7 @@ import java.util.Base64;
 import java.util.Locale;
 import java.util.Optional;
 
-/** Finds out who comes with a join token, or with the certificate of a node or an administrator; any thread. */
+/** Authenticates join tokens, and the client certificates of nodes and administrators. Thread-safe. */
 final class Authentication {
     private static final String BASIC = "basic ";
     private static final String BEARER = "bearer ";

@@ -14,8 +14,8 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * The files that make servers one cluster (its authorities, the key of its service accounts), as one JSON document in K3s's
- * format: {@code {"ServerCA": {"Timestamp": ..., "Content": <base64>}, ...}}. Used by one thread at a time.
+ * The bootstrap data that all servers share (CAs and the service account key), as one JSON document in K3s's format: {@code {"ServerCA":
+ * {"Timestamp": ..., "Content": <base64>}, ...}}. Not thread-safe.
  */
 public final class BootstrapFiles {
     /** K3s's names and where the files stand below {@code <data-dir>/server}. */

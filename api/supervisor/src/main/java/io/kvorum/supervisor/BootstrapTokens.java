@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import tools.jackson.databind.JsonNode;
 
-/** Tokens with an end, kept as Secrets {@code bootstrap-token-<id>} in kube-system, as kubeadm and K3s do; any thread. */
+/** Expiring join tokens, stored as Secrets {@code bootstrap-token-<id>} in kube-system, as kubeadm and K3s do. Thread-safe. */
 final class BootstrapTokens {
     private static final Pattern FORMAT = Pattern.compile("([a-z0-9]{6})\\.([a-z0-9]{16})");
     private static final String TYPE = "bootstrap.kubernetes.io/token";

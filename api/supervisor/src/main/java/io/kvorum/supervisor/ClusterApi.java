@@ -14,7 +14,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
-/** The Kubernetes API of this process, as the supervisor's own user sees it; any thread. */
+/** The supervisor's in-process client of the Kubernetes API. Thread-safe. */
 public final class ClusterApi {
     private static final Duration LIMIT = Duration.ofSeconds(15);
 

@@ -9,11 +9,11 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * What all nodes of a cluster must see in the same way, as {@code /v1-k3s/config} tells it.
+ * The cluster-wide settings that {@code /v1-k3s/config} returns.
  *
  * @param clusterCidr such as {@code 10.42.0.0/16}
- * @param leadsServices whether nodes lead Services' addresses to pods
- * @param critical by flag, without dashes: the settings that must be the same on all servers
+ * @param leadsServices whether nodes run the service proxy
+ * @param critical the settings that must be equal on all servers, by flag name without dashes
  */
 public record ClusterSettings(
         String clusterCidr,

@@ -4,7 +4,7 @@ import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.util.function.Supplier;
 
-/** The passwords that let nodes in, asked for anew each time since they can be rotated; any thread. */
+/** Supplies the join passwords. Read at each use, because they can be rotated. Thread-safe. */
 public record JoinTokens(Supplier<String> serverPassword, Supplier<String> agentPassword) {
     boolean isServers(String password) {
         return isSame(serverPassword.get(), password);

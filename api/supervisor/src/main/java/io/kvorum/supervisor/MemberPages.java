@@ -12,7 +12,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
-/** {@code /db/info} shows the members of the store as K3s does, {@code /db/join} takes one in; any thread. */
+/** Serves {@code /db/info}, which lists the etcd members as K3s does, and {@code /db/join}, which adds one. Thread-safe. */
 public final class MemberPages {
     private final StoreMembers members;
 

@@ -15,9 +15,8 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * Signs the certificates of nodes. A node that sends a request keeps its key, and nothing but the key is taken from it: what
- * the certificate says is decided by who asks. One that sends none gets a key made for it, behind the certificate, as old
- * agents of K3s expect. Any thread.
+ * Signs node certificates. From a CSR only the public key is used; the caller's identity determines the subject. Without a CSR, a key is
+ * generated and appended to the certificate, as old K3s agents expect. Thread-safe.
  */
 final class NodeCertificates {
     private static final Pattern NODE_NAME = Pattern.compile("[a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?");

@@ -10,8 +10,8 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * Binds a node's name to the first node that registered it: the hash of its password is a Secret of kube-system, as K3s has it. Any
- * thread.
+ * Binds a node name to the first node that registered it, by storing its password hash as a Secret in kube-system, as K3s does.
+ * Thread-safe.
  */
 public final class NodePasswords {
     private static final String SECRETS = "/api/v1/namespaces/kube-system/secrets";

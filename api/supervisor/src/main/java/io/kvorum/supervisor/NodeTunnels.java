@@ -21,8 +21,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The tunnels that nodes hold open to this server, {@code /v1-k3s/connect}, and for each such node a door on loopback behind
- * which is its kubelet. Who comes by that door has still to show the kubelet who he is. Any thread.
+ * Accepts the tunnels that nodes open at {@code /v1-k3s/connect}, and gives each a loopback listener that forwards to its kubelet.
+ * Clients of that listener must still authenticate to the kubelet. Thread-safe.
  */
 public final class NodeTunnels implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NodeTunnels.class);

@@ -1,6 +1,6 @@
 package io.kvorum.supervisor;
 
-/** A request is not granted; the text is for whoever runs the asking node. */
+/** Thrown to reject a request. The message is for the administrator of the requesting node. */
 final class Refusal extends RuntimeException {
     private final int status;
 

@@ -7,7 +7,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
-/** The forms in which the supervisor answers; any thread. */
+/** Writes the supervisor's responses. Thread-safe. */
 final class Replies {
     private Replies() {}
 

@@ -10,12 +10,12 @@ import java.util.Set;
 import java.util.function.Supplier;
 
 /**
- * A row of the supervisor's table.
+ * One route of the supervisor.
  *
- * @param methods that it takes; none for any
+ * @param methods the accepted HTTP methods; empty for all
  */
 public record Route(String path, List<String> methods, Access access, Handler handler) {
-    /** Who may ask. */
+    /** The credentials that a route requires. */
     public enum Access {
         /** Without showing anything. */
         ANYBODY(EnumSet.noneOf(Role.class), ""),
@@ -42,7 +42,7 @@ public record Route(String path, List<String> methods, Access access, Handler ha
         }
     }
 
-    /** Answers a request of somebody who may ask. */
+    /** Handles an authorized request. */
     public interface Handler {
         void handle(SupervisorCaller caller, Exchange exchange) throws IOException;
     }

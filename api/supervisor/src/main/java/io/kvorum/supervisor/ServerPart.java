@@ -3,8 +3,8 @@ package io.kvorum.supervisor;
 import java.util.List;
 
 /**
- * What a room adds to a server. It is made before the supervisor, which serves its routes, and started when the server
- * answers. One thread starts and closes it.
+ * A component that a module adds to a server. It is created before the supervisor, which serves its routes, and started once the server
+ * is serving. One thread starts and closes it.
  */
 public interface ServerPart extends AutoCloseable {
     /** For the log. */

@@ -8,7 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 
-/** Serves the files of {@code server/static} to anybody, such as charts to the Jobs that install them; any thread. */
+/** Serves the files in {@code server/static} without authentication, such as charts for the Helm Jobs. Thread-safe. */
 record StaticFiles(Path folder) implements Endpoint {
     static final String PREFIX = "/static/";
 

@@ -2,12 +2,12 @@ package io.kvorum.supervisor;
 
 import java.util.List;
 
-/** The members of the store as the supervisor shows and changes them; any thread, calls block. */
+/** The etcd membership operations that the supervisor needs. Thread-safe; calls block. */
 public interface StoreMembers {
     /**
-     * A member or one to be.
+     * A current or joining member.
      *
-     * @param id 16 hex digits or fewer
+     * @param id at most 16 hex digits
      * @param name {@code <node>-<8 hex digits>}; empty for one that has not started yet
      */
     record StoreMember(String id, String name, List<String> peerUrls, List<String> clientUrls, boolean isLearner) {
@@ -30,7 +30,7 @@ public interface StoreMembers {
      */
     List<StoreMember> join(String nodeName, StoreMember newcomer);
 
-    /** A server was not taken in. */
+    /** Thrown when a server's join is rejected. */
     final class JoinRefused extends RuntimeException {
         private final boolean isPermanent;
 

@@ -21,9 +21,8 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ArrayNode;
 
 /**
- * Serves what nodes and servers need to join, and servers ask of each other: K3s's {@code /ping}, {@code /cacerts},
- * {@code /static/}, {@code /v1-k3s/} and {@code /db/}, by one table of routes. It stands before the API on the same port and passes everything
- * else on; any thread.
+ * Serves K3s's endpoints for joining and for requests between servers: {@code /ping}, {@code /cacerts}, {@code /static/}, {@code
+ * /v1-k3s/} and {@code /db/}. Shares the port with the Kubernetes API, to which it passes all other requests. Thread-safe.
  */
 public final class Supervisor implements Endpoint {
     private static final Logger LOG = LoggerFactory.getLogger(Supervisor.class);

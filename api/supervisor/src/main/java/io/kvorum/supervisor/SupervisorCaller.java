@@ -3,13 +3,12 @@ package io.kvorum.supervisor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who asks the supervisor, as the credentials say.
+ * An authenticated caller of the supervisor.
  *
- * @param nodeName the only node it may speak for; null for one with a token, which may become any node it has the
- *     password of
+ * @param nodeName the only node it may act as; null for a caller with a token, which may act as any node whose password it has
  */
 public record SupervisorCaller(Role role, @Nullable String nodeName) {
-    /** By what it was let in. */
+    /** The type of credential that it presented. */
     public enum Role {
         /** Nothing. */
         ANONYMOUS,

@@ -7,12 +7,12 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the supervisor works with.
+ * Dependencies of the supervisor.
  *
  * @param serverFolder {@code <data-dir>/server}
- * @param isReady whether this server can answer from the API
- * @param joinedBy hears under which host name or address somebody with a valid token reached this server
- * @param tunnels takes in what nodes hold open; null where there are none
+ * @param isReady whether this server's API is ready
+ * @param joinedBy receives the host name or address at which a caller with a valid token reached this server
+ * @param tunnels accepts node tunnels; null if they are disabled
  */
 public record SupervisorParts(
         Path serverFolder,

@@ -36,7 +36,7 @@ class ClusterApiTest {
         assertThatThrownBy(() -> api(exchange -> exchange.respond(503, "text/plain", words))
                         .find("/api/v1"))
                 .isInstanceOf(IOException.class)
-                .hasMessage("GET /api/v1 was answered 503: page not found");
+                .hasMessage("GET /api/v1 returned status 503: page not found");
     }
 
     @Test

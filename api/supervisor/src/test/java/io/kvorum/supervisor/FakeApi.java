@@ -9,7 +9,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Objects by path, with nothing of an API server but get, create and delete. */
+/** A fake API that supports only get, create and delete by path. */
 final class FakeApi implements Endpoint {
     final Map<String, JsonNode> objects = new ConcurrentSkipListMap<>();
 

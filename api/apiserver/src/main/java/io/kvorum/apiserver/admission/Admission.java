@@ -1,6 +1,6 @@
 package io.kvorum.apiserver.admission;
 
-/** The whole admission chain as the handlers see it; any thread. Each try to write asks once, first for changes, then for checks. */
+/** The admission chain as the handlers use it. Each write attempt runs mutating admission once, then validating admission. Thread-safe. */
 public interface Admission {
     /**
      * Lets every plugin change the object.

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
-/** All plugins in upstream's order; any thread. Policies and webhooks follow at the end. */
+/** Runs the built-in plugins in upstream's order, followed by policies and webhooks. Thread-safe. */
 public final class AdmissionChain implements Admission {
     private final List<Plugin> plugins;
 

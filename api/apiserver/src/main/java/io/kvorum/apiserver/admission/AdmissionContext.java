@@ -8,14 +8,14 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import tools.jackson.databind.node.ObjectNode;
 
-/** What the plugins share about one try to write: how it was asked for, and what they say beside yes or no. One thread. */
+/** State that the plugins share during one write attempt: request options, warnings and audit annotations. Not thread-safe. */
 public final class AdmissionContext {
     /**
-     * How the caller wants it done.
+     * The options of the request.
      *
      * @param fieldManager empty when the caller names none
      * @param fieldValidation empty, {@code Ignore}, {@code Warn} or {@code Strict}
-     * @param deletion the DeleteOptions of a delete request, not to be changed; else empty
+     * @param deletion the DeleteOptions of a delete request, read-only; otherwise empty
      */
     public record Options(boolean isDryRun, String fieldManager, String fieldValidation, ObjectNode deletion) {
         public Options(boolean isDryRun, String fieldManager, String fieldValidation) {

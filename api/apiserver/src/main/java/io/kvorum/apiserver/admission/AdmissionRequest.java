@@ -9,12 +9,12 @@ import tools.jackson.databind.node.ObjectNode;
 /**
  * An operation on an object that is about to be stored.
  *
- * @param type with the version that was asked for
+ * @param type in the requested version
  * @param subresource empty for the object itself
- * @param name empty for a create with generateName before the name is made, and for the deletion of a collection
- * @param object the new object, which plugins may change in place; null for a delete
- * @param old the object before, which must not be changed; null for a create. For a delete it may be in another version than the
- *     type's, for few look at more than its metadata
+ * @param name empty for a create whose name is not generated yet, and for the deletion of a collection
+ * @param object the new object, which plugins may mutate in place; null for a delete
+ * @param old the previous object, read-only; null for a create. For a delete it may be in another version than the type's, because few
+ *     plugins read more than its metadata
  */
 public record AdmissionRequest(
         Operation operation,
@@ -49,7 +49,7 @@ public record AdmissionRequest(
         return context.options().isDryRun();
     }
 
-    /** What is being done. CONNECT is exec, attach, port-forward and proxy. */
+    /** The admission operation. CONNECT covers exec, attach, port-forward and proxy. */
     public enum Operation {
         CREATE,
         UPDATE,

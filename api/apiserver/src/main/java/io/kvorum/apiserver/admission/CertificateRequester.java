@@ -6,7 +6,7 @@ import java.util.TreeMap;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Writes who asks for a certificate into the request for it, whatever the caller says. Any thread. */
+/** Sets the user fields of a CertificateSigningRequest to the authenticated caller. Thread-safe. */
 final class CertificateRequester implements Plugin {
     @Override
     public void change(AdmissionRequest request) {

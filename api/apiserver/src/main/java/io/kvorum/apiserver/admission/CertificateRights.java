@@ -6,7 +6,7 @@ import io.kvorum.apiserver.authz.Access.ToResource;
 import io.kvorum.apiserver.authz.Authorizer;
 import java.util.List;
 
-/** Whoever approves a certificate request, or hands out its certificate, must have that right for its signer. Any thread. */
+/** Requires the {@code approve} or {@code sign} permission for the signer of a CertificateSigningRequest. Thread-safe. */
 final class CertificateRights implements Plugin {
     static final GroupVersionResource REQUESTS =
             new GroupVersionResource("certificates.k8s.io", "v1", "certificatesigningrequests");

@@ -12,7 +12,7 @@ import java.util.Base64;
 import java.util.List;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Nobody becomes an administrator by a requested certificate, and no node another node. Any thread. */
+/** Rejects certificate requests for an administrator's identity, and a node's requests for another node's identity. Thread-safe. */
 final class CertificateSubjects implements Plugin {
     private static final String ADMINISTRATORS = "system:masters";
 

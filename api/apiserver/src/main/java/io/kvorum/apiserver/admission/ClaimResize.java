@@ -9,7 +9,7 @@ import io.kvorum.model.Quantity;
 import java.util.Optional;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Lets a bound claim ask for more only where its class says that volumes can grow. Any thread. */
+/** Allows a bound PersistentVolumeClaim to grow only if its StorageClass allows volume expansion. Thread-safe. */
 final class ClaimResize implements Plugin {
     private static final String OLD_CLASS = "volume.beta.kubernetes.io/storage-class";
 

@@ -8,7 +8,7 @@ import java.util.Comparator;
 import java.util.List;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Writes the default class into objects that name none: storage classes of claims, classes of ingresses. Any thread. */
+/** Sets the default StorageClass on claims, and the default IngressClass on Ingresses, that name none. Thread-safe. */
 final class DefaultClass implements Plugin {
     private static final GroupVersionResource INGRESSES =
             new GroupVersionResource("networking.k8s.io", "v1", "ingresses");

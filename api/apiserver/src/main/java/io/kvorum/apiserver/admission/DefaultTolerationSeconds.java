@@ -8,7 +8,7 @@ import java.util.TreeMap;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Pods stay on a lost node for so long, five minutes as a rule, unless they say otherwise; any thread. */
+/** Adds the default not-ready and unreachable tolerations, normally five minutes, to pods that have none. Thread-safe. */
 final class DefaultTolerationSeconds implements Plugin {
     private final SortedMap<String, Integer> secondsByTaint;
 

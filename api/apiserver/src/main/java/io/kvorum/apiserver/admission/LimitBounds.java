@@ -12,10 +12,7 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
-/**
- * One element of a LimitRange: what a Container, a Pod or a PersistentVolumeClaim must stay within. Complaints are in upstream's
- * words. Immutable.
- */
+/** One item of a LimitRange: the bounds for a Container, Pod or PersistentVolumeClaim. Violations use upstream's wording. Immutable. */
 record LimitBounds(String type, JsonNode limit) {
     private static final String NOT_SAID = "%s %s usage per %s is %s.  No %s is specified";
     private static final String BROKEN = "%s %s usage per %s is %s, but %s is %s";

@@ -16,8 +16,8 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * Applies a namespace's LimitRanges to pods, when they are made or resized, and to what claims ask for: fills in defaults, then checks
- * least, most and ratios. Any thread.
+ * Applies a namespace's LimitRanges to created or resized pods and to claims: sets defaults, then checks minimum, maximum and ratio.
+ * Thread-safe.
  */
 final class LimitRanger implements Plugin {
     private static final String ANNOTATION = "kubernetes.io/limit-ranger";

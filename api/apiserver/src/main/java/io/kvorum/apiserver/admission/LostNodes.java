@@ -1,6 +1,6 @@
 package io.kvorum.apiserver.admission;
 
-/** How long pods stay on a node that is lost to the cluster, unless they say so themselves. */
+/** The default time for which pods tolerate a node that is not ready or unreachable. */
 public record LostNodes(int notReadySeconds, int unreachableSeconds) {
     /** Upstream's five minutes. */
     public static final LostNodes STANDARD = new LostNodes(300, 300);

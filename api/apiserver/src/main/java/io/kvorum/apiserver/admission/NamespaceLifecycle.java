@@ -11,7 +11,7 @@ import io.kvorum.apiserver.cluster.KnownResources;
 import java.util.List;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Nothing is made in a namespace that is missing or going away, and some namespaces stay for ever; any thread. */
+/** Rejects new objects in a missing or terminating namespace, and the deletion of system namespaces. Thread-safe. */
 final class NamespaceLifecycle implements Plugin {
     private static final List<String> IMMORTAL = List.of("default", "kube-system", "kube-public");
 

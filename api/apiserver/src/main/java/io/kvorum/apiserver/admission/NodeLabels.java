@@ -2,7 +2,7 @@ package io.kvorum.apiserver.admission;
 
 import java.util.List;
 
-/** Which labels a node may give itself: in Kubernetes' own name space only those that a kubelet sets. Stateless. */
+/** The labels that a node may set on itself: under Kubernetes' own prefixes, only those that a kubelet sets. Stateless. */
 public final class NodeLabels {
     private static final List<String> OWN = List.of(
             "kubernetes.io/hostname",

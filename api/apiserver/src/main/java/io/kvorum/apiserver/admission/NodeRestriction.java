@@ -17,7 +17,7 @@ import java.util.TreeSet;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** A node changes itself and its own pods only, and cannot label or taint its way to other pods. Any thread. */
+/** Limits a node to modifying its own Node and pods, and prevents it from attracting other pods with labels or taints. Thread-safe. */
 final class NodeRestriction implements Plugin {
     private static final String USER_PREFIX = "system:node:";
     private static final String MIRROR = "kubernetes.io/config.mirror";

@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * An object of a request in other versions of its resource. It is converted once to each while it stays as it is, for that may take a
- * call to a program elsewhere. Part of one try to write; one thread.
+ * Caches a request's object in other API versions until it changes, because a conversion may call a webhook. One instance per write
+ * attempt. Not thread-safe.
  */
 public final class ObjectVersions {
     private @Nullable ObjectNode source;

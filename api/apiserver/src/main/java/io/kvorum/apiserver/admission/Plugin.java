@@ -3,8 +3,8 @@ package io.kvorum.apiserver.admission;
 import java.util.List;
 
 /**
- * One link of the chain; any thread. A plugin changes objects, checks them, or both; beside that it may warn the caller and leave
- * notes by {@link AdmissionRequest#context()}.
+ * An admission plugin: mutating, validating or both. It can add warnings and audit annotations through {@link
+ * AdmissionRequest#context()}. Thread-safe.
  */
 public interface Plugin {
     /** May change the request's object in place; refuses here what must be refused before the object's own mistakes are told. */

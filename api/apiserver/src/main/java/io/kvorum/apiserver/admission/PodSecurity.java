@@ -17,8 +17,8 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * Holds pods to the Pod Security Standard that their namespace's labels enforce, and tells callers and the audit log of those, and
- * of templates, that break the ones they name for them; without labels, to those of the settings. Any thread.
+ * Pod Security admission: enforces the level in a namespace's labels, and adds warnings and audit annotations for pods and pod templates
+ * that violate the warn and audit levels. Without labels, the configured defaults apply. Thread-safe.
  */
 final class PodSecurity implements Plugin {
     private static final String NOTES = PodSecurityLevel.LABELS;

@@ -10,13 +10,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What pods are held to where the labels of their namespace do not say it.
+ * Defaults and exemptions of Pod Security admission.
  *
- * @param levels of the Pod Security Standards, by what is done about them: enforce, audit, warn; and their versions, by
- *     enforce-version and the like
- * @param users who are exempt
- * @param runtimeClasses of pods that are exempt
- * @param namespaces whose pods are exempt, whatever their labels say
+ * @param levels default levels by mode (enforce, audit, warn), and their versions (enforce-version and so on)
+ * @param users exempt users
+ * @param runtimeClasses exempt runtime classes
+ * @param namespaces exempt namespaces, regardless of their labels
  */
 public record PodSecuritySettings(
         Map<String, String> levels, List<String> users, List<String> runtimeClasses, List<String> namespaces) {

@@ -10,7 +10,7 @@ import java.util.Optional;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Turns the name of a pod's priority class into the number the scheduler goes by; any thread. */
+/** Resolves a pod's PriorityClass name to its priority value. Thread-safe. */
 final class Priority implements Plugin {
 
     private static final String PREEMPT = "PreemptLowerPriority";

@@ -13,8 +13,8 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * Nobody gives away rights that he lacks, unless he may {@code escalate} roles or {@code bind} them. Upstream does this
- * where roles are stored; here it stands with the other checks. Any thread.
+ * Prevents users from granting permissions that they lack, unless they have the {@code escalate} or {@code bind} verb. Upstream checks
+ * this in the storage layer, not in admission. Thread-safe.
  */
 final class RbacEscalation implements Plugin {
     private final Authorizer authorizer;

@@ -6,10 +6,10 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * Which webhooks and policies must see an object again that was changed after they had seen it. Part of one try to write; one thread.
+ * Tracks the mutating webhooks and policies that must be reinvoked. One instance per write attempt. Not thread-safe.
  *
- * <p>The first round asks all. A change by one of them leads to a second and last round, in which only those are asked that wish to
- * see changes and had been asked before a change.
+ * <p>The first pass calls all of them. A mutation triggers a second and final pass, which calls only those that request reinvocation and
+ * ran before a mutation.
  */
 public final class Reinvocation {
     private final Set<String> seen = new HashSet<>();

@@ -9,7 +9,7 @@ import java.util.List;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Adds to a pod what its runtime class costs and where it can run; any thread. */
+/** Adds a RuntimeClass's overhead and scheduling constraints to a pod. Thread-safe. */
 final class RuntimeClassPlugin implements Plugin {
     /** Merging compares all pairs, so a longer list only loses its exact duplicates. */
     private static final int MAX_MERGED_TOLERATIONS = 200;

@@ -7,7 +7,7 @@ import io.kvorum.apiserver.admission.AdmissionRequest.Operation;
 import java.util.Objects;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Questions that most plugins ask about a request; any thread. */
+/** Predicates and accessors for an {@link AdmissionRequest} that most plugins need. Stateless. */
 final class Subject {
     private Subject() {}
 

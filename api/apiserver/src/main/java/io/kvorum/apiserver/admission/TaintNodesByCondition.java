@@ -4,7 +4,7 @@ import io.kvorum.apiserver.cluster.KnownResources;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** A new node takes no pods before somebody has seen it ready; any thread. */
+/** Adds the not-ready taint to a new node. Thread-safe. */
 final class TaintNodesByCondition implements Plugin {
     private static final String NOT_READY = "node.kubernetes.io/not-ready";
     private static final String EFFECT = "NoSchedule";

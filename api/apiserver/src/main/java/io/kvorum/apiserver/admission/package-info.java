@@ -1,4 +1,4 @@
-/** Fourth stage: what the cluster adds to, or refuses in, an object before it is stored. */
+/** Admission control, the fourth request stage: mutates and validates objects before they are stored. */
 @NullMarked
 package io.kvorum.apiserver.admission;
 

@@ -7,7 +7,7 @@ import io.kvorum.http.Exchange;
 import java.io.IOException;
 import java.time.Duration;
 
-/** One API of another server, and the way there. Any thread. */
+/** One aggregated API and the connection to its server. Thread-safe. */
 public final class AggregatedApi implements AutoCloseable {
     /** For documents of discovery, of which clients ask for one after the other. */
     static final Duration PATIENCE = Duration.ofSeconds(5);

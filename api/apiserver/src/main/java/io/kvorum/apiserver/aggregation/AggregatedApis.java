@@ -31,8 +31,8 @@ import org.slf4j.LoggerFactory;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * The APIs that APIServices leave to other servers. What is served here goes first, whatever an APIService says. Started and closed
- * once, asked by any thread.
+ * The APIs that APIServices delegate to other servers. Locally served APIs take precedence over any APIService. Thread-safe; start and
+ * close it once.
  */
 public final class AggregatedApis implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(AggregatedApis.class);
@@ -145,7 +145,7 @@ public final class AggregatedApis implements AutoCloseable {
         own.values().forEach(AggregatedApi::close);
     }
 
-    /** Hears of the APIServices; one thread at a time. */
+    /** Receives APIService changes, from one thread at a time. */
     private final class Keeper implements ClusterObjects.Listener {
         private final Map<String, RemoteApi> known = new TreeMap<>();
 

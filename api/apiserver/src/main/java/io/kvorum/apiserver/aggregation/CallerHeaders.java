@@ -12,7 +12,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/** Tells another API server, which believes our front proxy's certificate, who asks. Any thread. */
+/**
+ * Builds the request headers that identify the caller to an aggregated API server, which trusts the front proxy certificate.
+ * Thread-safe.
+ */
 final class CallerHeaders {
     /** What we ask on our own account; upstream's name for it. */
     static final Caller AGGREGATOR = new Caller("system:kube-aggregator", "", List.of("system:masters"), Map.of());

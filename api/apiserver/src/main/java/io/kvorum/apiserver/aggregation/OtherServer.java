@@ -13,9 +13,9 @@ import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Who serves an API that is not the API server's own. Any thread. */
+/** The server behind an aggregated API. Thread-safe. */
 interface OtherServer {
-    /** An answer that was read to its end. */
+    /** A completely read response. */
     record Document(int status, String text) {}
 
     /** @param patience within which the answer must begin; null to leave that to the caller */

@@ -10,10 +10,10 @@ import java.util.Optional;
 import tools.jackson.databind.JsonNode;
 
 /**
- * What an APIService says of an API that another server serves.
+ * The settings of an APIService that delegates to another server.
  *
- * @param name the APIService's, such as {@code v1beta1.metrics.k8s.io}
- * @param groupPriority the higher, the further in front discovery shows the group
+ * @param name such as {@code v1beta1.metrics.k8s.io}
+ * @param groupPriority groups with higher values come first in discovery
  * @param versionPriority the same among the versions of the group
  */
 record RemoteApi(

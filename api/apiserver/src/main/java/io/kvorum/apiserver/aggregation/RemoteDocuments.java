@@ -17,8 +17,8 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * What another server says of one of its APIs. A thread of its own asks again and again, so that clients who ask for all APIs never
- * wait for that server. Started and closed once, read by any thread.
+ * Caches the discovery and OpenAPI documents of an aggregated API. Polls on its own thread, so that discovery never waits for that
+ * server. Thread-safe; start and close it once.
  */
 final class RemoteDocuments implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(RemoteDocuments.class);

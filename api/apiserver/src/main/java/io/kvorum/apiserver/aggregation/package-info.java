@@ -1,4 +1,4 @@
-/** APIs that other servers serve: whoever asks this server for them is passed on, and finds them in its discovery. */
+/** The aggregation layer: proxies requests to extension API servers and adds their APIs to discovery. */
 @NullMarked
 package io.kvorum.apiserver.aggregation;
 

@@ -7,7 +7,7 @@ import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.time.InstantSource;
 import org.jspecify.annotations.Nullable;
 
-/** Records requests as its policy says; any thread. */
+/** Records requests according to the audit policy. Thread-safe. */
 public final class Audit implements AutoCloseable {
     /** Of requests and answers that are being copied for it. */
     private static final int MOST_COPIED_BYTES = 32 << 20;

@@ -13,7 +13,7 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What is recorded and where, as {@code --kube-apiserver-arg} says it. Immutable. */
+/** The audit settings from {@code --kube-apiserver-arg}. Immutable. */
 public final class AuditArguments {
     private static final Logger log = LoggerFactory.getLogger(AuditArguments.class);
     private static final String STANDARD_OUTPUT = "-";

@@ -16,8 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes events by a thread of its own, so that a disk that hangs holds up no request for more than a moment. Events that wait have a
- * bound in bytes; past it new ones are lost, which the log of the server says. Closed once, used by any thread.
+ * Writes audit events on its own thread, so that a stalled disk delays requests only briefly. The queue is bounded in bytes; when it is
+ * full, new events are dropped and a warning is logged. Thread-safe; close it once.
  */
 final class AuditLog implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(AuditLog.class);
@@ -27,7 +27,7 @@ final class AuditLog implements AutoCloseable {
     private static final Duration LAST_WRITES = Duration.ofSeconds(3);
     private static final Duration COMPLAINT_PAUSE = Duration.ofMinutes(1);
 
-    /** What a request waits for. */
+    /** The value of {@code audit-log-mode}: whether a request waits for its event to be written. */
     enum Mode {
         /** Until its events are written, or it has waited long enough. */
         BLOCKING,
@@ -37,7 +37,7 @@ final class AuditLog implements AutoCloseable {
         BATCH
     }
 
-    /** An event on its way to the file; none for the end of all. */
+    /** A queued event; an entry without an event stops the writer. */
     private static final class Entry {
         private final Optional<Event> event;
         private final int bytes;

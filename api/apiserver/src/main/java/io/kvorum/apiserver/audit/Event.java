@@ -17,9 +17,9 @@ import tools.jackson.databind.node.MissingNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * An event that is complete but for the objects that were sent, which the log reads when it writes them: no request waits for that.
+ * An audit event whose bodies are not decoded yet. The log's thread decodes them, so that no request waits for it.
  *
- * @param tree belongs to whoever writes the event
+ * @param tree owned by the thread that writes the event
  */
 record Event(
         ObjectNode tree, @Nullable Body request, @Nullable Body response, Recording recording) {
@@ -28,7 +28,7 @@ record Event(
 
     private static final String TRUNCATED = "audit.k8s.io/truncated";
 
-    /** @param isCut whether it was too long, so that there is nothing of it */
+    /** @param isCut whether the body was too long and is omitted */
     record Body(Bytes bytes, String contentType, boolean isCut) {
         static @Nullable Body of(BodyCopies.@Nullable Copy copy, Headers headers) {
             return copy == null || (copy.size() == 0 && !copy.isCut())

@@ -8,7 +8,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
-/** How events are written, one a line. */
+/** The format of the audit log, which has one event per line. */
 enum Format {
     JSON {
         @Override

@@ -1,6 +1,6 @@
 package io.kvorum.apiserver.audit;
 
-/** How much of a request is recorded; each level has all of the one before. */
+/** The audit level. Each level includes the previous one. */
 enum Level {
     NONE("None"),
     METADATA("Metadata"),

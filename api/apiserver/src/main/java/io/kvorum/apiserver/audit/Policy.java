@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Says of each request how it is recorded: by the first rule that matches, else not at all. Immutable, any thread. */
+/** The audit policy. The first matching rule applies; a request that matches none is not recorded. Immutable. */
 record Policy(List<Rule> rules) {
     static final Policy NOTHING = new Policy(List.of());
 

@@ -28,8 +28,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A log file that is set aside when it is full. The names of those set aside are upstream's, such as
- * {@code audit-2026-05-01T10-00-00.000.log}, so that files from before are cleared away with them. Only root reads them. One thread.
+ * A log file that is rotated when full, and readable only by root. Backups have upstream's names, such as {@code
+ * audit-2026-05-01T10-00-00.000.log}, so that retention also covers files from before a migration. Not thread-safe.
  */
 final class RotatedFile extends OutputStream {
     private static final Logger log = LoggerFactory.getLogger(RotatedFile.class);
@@ -40,12 +40,12 @@ final class RotatedFile extends OutputStream {
     private static final String COMPRESSED = ".gz";
 
     /**
-     * What may be kept.
+     * Rotation and retention limits.
      *
-     * @param mostBytes of one file
-     * @param mostKept files that were set aside; 0 for any number
-     * @param longest time that they are kept; zero for ever
-     * @param isCompressed whether they are compressed
+     * @param mostBytes maximum size of one file
+     * @param mostKept maximum number of backups; 0 for no limit
+     * @param longest maximum age of a backup; zero for no limit
+     * @param isCompressed whether backups are compressed
      */
     record Bounds(long mostBytes, int mostKept, Duration longest, boolean isCompressed) {}
 

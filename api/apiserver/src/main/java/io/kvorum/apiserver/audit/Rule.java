@@ -8,10 +8,10 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which requests are recorded in one way. An empty list stands for all.
+ * One rule of the audit policy. An empty list matches everything.
  *
- * @param namespaces with an empty text for resources that are in none
- * @param urls paths that are no resources, each perhaps with {@code *} at its end
+ * @param namespaces the empty string matches cluster-scoped resources
+ * @param urls non-resource paths, which may end in {@code *}
  */
 record Rule(
         Recording recording,
@@ -22,9 +22,9 @@ record Rule(
         List<String> namespaces,
         List<String> urls) {
     /**
-     * How a request is recorded.
+     * The audit settings for a matching request.
      *
-     * @param omitted the stages that are left out
+     * @param omitted the stages that produce no event
      * @param omitsManagedFields whether objects are recorded without {@code metadata.managedFields}
      */
     record Recording(Level level, Set<Stage> omitted, boolean omitsManagedFields) {

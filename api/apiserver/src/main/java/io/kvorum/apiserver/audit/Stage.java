@@ -1,6 +1,6 @@
 package io.kvorum.apiserver.audit;
 
-/** How far a request has come when an event is recorded. */
+/** The request stage at which an audit event is recorded. */
 enum Stage {
     /** Before anything is done about it. */
     REQUEST_RECEIVED("RequestReceived"),

@@ -1,4 +1,4 @@
-/** Who asked for what, and what came of it: events in upstream's form, by a policy, in a file. */
+/** Audit logging: writes events in upstream's format to a file, according to a policy. */
 @NullMarked
 package io.kvorum.apiserver.audit;
 

@@ -2,17 +2,17 @@ package io.kvorum.apiserver.authn;
 
 import java.util.Set;
 
-/** Who gets in without credentials, as {@code system:anonymous}. */
+/** The paths that accept requests without credentials, as {@code system:anonymous}. */
 public sealed interface AnonymousAccess {
     /** Nobody, as K3s has it. */
     static AnonymousAccess none() {
         return new ToPaths(Set.of());
     }
 
-    /** Anybody, everywhere that the policy lets such callers go. */
+    /** Anonymous requests are accepted on all paths, subject to authorization. */
     record Everywhere() implements AnonymousAccess {}
 
-    /** @param paths whole ones, such as {@code /livez} */
+    /** @param paths exact paths, such as {@code /livez} */
     record ToPaths(Set<String> paths) implements AnonymousAccess {
         public ToPaths {
             paths = Set.copyOf(paths);

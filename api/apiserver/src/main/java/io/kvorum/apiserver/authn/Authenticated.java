@@ -3,7 +3,7 @@ package io.kvorum.apiserver.authn;
 import io.kvorum.apiserver.http.RequestInfo;
 import io.kvorum.apiserver.http.RequestNotes;
 
-/** A request whose caller is known; only this package can mint it. */
+/** An authenticated request. Only this package can create one. */
 public sealed interface Authenticated permits AuthenticatedRequest {
     RequestInfo request();
 

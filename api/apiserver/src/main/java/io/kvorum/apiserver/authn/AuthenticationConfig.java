@@ -4,12 +4,12 @@ import java.util.List;
 import javax.net.ssl.X509TrustManager;
 
 /**
- * Whom the API server believes.
+ * Authentication settings.
  *
- * @param clientTrust trusts the authorities of client certificates and no others
- * @param anonymous who gets in without credentials
- * @param hasBootstrapTokens whether Secrets of type {@code bootstrap.kubernetes.io/token} hold tokens for nodes that join
- * @param others tokens that somebody outside the cluster answers for, in the order in which they are asked; closed with the API server
+ * @param clientTrust trusts only the client CAs
+ * @param anonymous where requests without credentials are accepted
+ * @param hasBootstrapTokens whether Secrets of type {@code bootstrap.kubernetes.io/token} authenticate joining nodes
+ * @param others external token authenticators, in the order in which they are tried; closed with the API server
  */
 public record AuthenticationConfig(
         X509TrustManager clientTrust,
@@ -22,10 +22,10 @@ public record AuthenticationConfig(
     }
 
     /**
-     * What tokens of service accounts are good for.
+     * Settings for service account tokens.
      *
-     * @param apiAudiences one of which a token must name; the first is also the default of new tokens
-     * @param extendsTokens whether pods' tokens are good for a year, since programs may not reload them
+     * @param apiAudiences a token must name one of them; the first is the default for new tokens
+     * @param extendsTokens whether pods' tokens are valid for a year, because applications may not reload them
      */
     public record ServiceAccounts(List<String> apiAudiences, boolean extendsTokens) {
         public ServiceAccounts {

@@ -13,7 +13,7 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Finds out who asks: by client certificate, then by bearer token, else anonymous where that is allowed. Any thread. */
+/** Authenticates a request by client certificate, then by bearer token, and otherwise as anonymous if allowed. Thread-safe. */
 public final class Authenticator implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(Authenticator.class);
     private static final String BEARER = "bearer ";

@@ -25,7 +25,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Knows callers by their service account's token, as long as all that the token is bound to still exists. Any thread. */
+/** Authenticates service account tokens whose bound objects still exist. Thread-safe. */
 public final class BearerTokens implements TokenAuthenticator {
     private static final String EXTRA = "authentication.kubernetes.io/";
     private static final String INVALID_SINCE = "kubernetes.io/legacy-token-invalid-since";

@@ -19,7 +19,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Knows nodes that join by tokens {@code ID.SECRET}, each kept in a Secret of kube-system; any thread. */
+/** Authenticates bootstrap tokens ({@code ID.SECRET}), which are stored as Secrets in kube-system. Thread-safe. */
 final class BootstrapTokens implements TokenAuthenticator {
     private static final Pattern TOKEN = Pattern.compile("([a-z0-9]{6})\\.([a-z0-9]{16})");
     private static final Pattern GROUP = Pattern.compile("system:bootstrappers:[a-z0-9:-]{0,255}[a-z0-9]");

@@ -4,10 +4,10 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Who asks.
+ * The identity of an authenticated user.
  *
  * @param user such as {@code system:node:h1}
- * @param extra further facts a token carries, such as the pod it is bound to
+ * @param extra additional attributes from the token, such as the pod it is bound to
  */
 public record Caller(String user, String uid, List<String> groups, Map<String, List<String>> extra) {
     public static final Caller ANONYMOUS =

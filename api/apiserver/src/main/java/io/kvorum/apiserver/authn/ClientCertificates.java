@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import javax.net.ssl.X509TrustManager;
 
-/** Reads the caller off a client certificate: the common name is the user, each organization a group. Any thread. */
+/** Authenticates client certificates: the common name is the user, and each organization is a group. Thread-safe. */
 final class ClientCertificates {
     /** A chain once found good stays so for a while: checking costs more than all else a small request does. */
     private static final Duration REMEMBERED = Duration.ofMinutes(5);

@@ -6,8 +6,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Acting as somebody else for some requests only. It takes a right to the other, {@code impersonate:MODE}, and one to the
- * request, {@code impersonate-on:MODE:VERB}; the mode says what the other is. Any thread.
+ * Authorizes constrained impersonation. It needs {@code impersonate:MODE} for the identity and {@code impersonate-on:MODE:VERB} for the
+ * request; the mode is the type of the identity. Thread-safe.
  */
 final class ConstrainedImpersonation {
     private static final String GROUP = "authentication.k8s.io";

@@ -6,7 +6,7 @@ import java.util.TreeMap;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Answers TokenReviews and SelfSubjectReviews: who somebody is. Any thread. */
+/** Handles TokenReviews and SelfSubjectReviews. Thread-safe. */
 public final class IdentityReviews {
     private final Authenticator authenticator;
 

@@ -13,7 +13,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Turns a caller into the one whom its {@code Impersonate-*} headers name, if the rules let it; any thread. */
+/** Replaces the caller with the identity in the {@code Impersonate-*} headers, if authorized. Thread-safe. */
 final class Impersonation {
     private static final String AUTHENTICATION = "authentication.k8s.io";
     private static final String EXTRA_PREFIX = "impersonate-extra-";

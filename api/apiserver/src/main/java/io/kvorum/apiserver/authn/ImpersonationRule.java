@@ -2,13 +2,13 @@ package io.kvorum.apiserver.authn;
 
 import io.kvorum.apiserver.http.RequestInfo;
 
-/** Asks the next stage whether a caller may act as somebody else. */
+/** Checks with the authorizer whether a caller may impersonate an identity. */
 public interface ImpersonationRule {
     /**
-     * Something that the other is or has.
+     * One attribute of the impersonated identity.
      *
-     * @param resource users, groups, serviceaccounts, nodes, uids, userextras
-     * @param subresource the key of an extra; else empty
+     * @param resource users, groups, serviceaccounts, nodes, uids or userextras
+     * @param subresource the key of an extra; otherwise empty
      * @param name empty for any
      */
     record Part(String group, String resource, String subresource, String namespace, String name) {}

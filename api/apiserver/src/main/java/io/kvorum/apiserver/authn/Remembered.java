@@ -6,7 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/** What has been found out, for a while; past a thousand the one asked for longest ago is forgotten. Any thread. */
+/** An LRU cache of at most 1,000 entries that expire. Thread-safe. */
 public final class Remembered<K, V> {
     private static final int MOST = 1000;
 

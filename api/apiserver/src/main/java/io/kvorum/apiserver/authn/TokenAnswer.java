@@ -2,9 +2,9 @@ package io.kvorum.apiserver.authn;
 
 import java.util.List;
 
-/** What a bearer token turned out to be. */
+/** Result of authenticating a bearer token. */
 public sealed interface TokenAnswer {
-    /** @param audiences those asked for that the token is for; none for a token of this API server's that names no audience */
+    /** @param audiences the requested audiences that the token is valid for; empty for a token of this API server without an audience */
     record Known(Caller caller, List<String> audiences) implements TokenAnswer {
         public Known {
             audiences = List.copyOf(audiences);

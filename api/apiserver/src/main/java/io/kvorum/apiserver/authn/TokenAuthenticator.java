@@ -3,7 +3,7 @@ package io.kvorum.apiserver.authn;
 import java.util.List;
 import java.util.Optional;
 
-/** Knows callers by tokens of one sort; any thread. */
+/** Authenticates one type of bearer token. Thread-safe. */
 public interface TokenAuthenticator extends AutoCloseable {
     /**
      * @param audiences for one of which the token must be, if its sort is for any in particular

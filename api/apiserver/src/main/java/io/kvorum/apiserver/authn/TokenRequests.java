@@ -20,7 +20,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Answers TokenRequests: makes tokens for service accounts, bound to what the request names. Any thread. */
+/** Handles TokenRequests: issues service account tokens, bound to the object that the request names. Thread-safe. */
 public final class TokenRequests {
     /** How long a token lasts whose request does not say it. */
     public static final long DEFAULT_SECONDS = 3600;

@@ -1,4 +1,4 @@
-/** Second stage: who asks. Client certificates and bearer tokens. */
+/** Authentication, the second request stage: client certificates and bearer tokens. */
 @NullMarked
 package io.kvorum.apiserver.authn;
 

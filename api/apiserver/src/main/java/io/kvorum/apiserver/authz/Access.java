@@ -1,16 +1,16 @@
 package io.kvorum.apiserver.authz;
 
-/** What somebody wants to do; what is asked of the rules. */
+/** The attributes of a request that authorization evaluates. */
 public sealed interface Access {
     String verb();
 
     /**
-     * Something to a resource.
+     * A resource request.
      *
      * @param subresource empty for none
      * @param namespace empty for cluster-wide
      * @param name empty for any
-     * @param node whose pods alone are asked for, by a field selector; empty when those of all are
+     * @param node the node that a field selector restricts a pod request to; empty for none
      */
     record ToResource(
             String verb, String group, String resource, String subresource, String namespace, String name, String node)
@@ -26,6 +26,6 @@ public sealed interface Access {
         }
     }
 
-    /** Something to a URL that names no resource. */
+    /** A non-resource request. */
     record ToPath(String verb, String path) implements Access {}
 }

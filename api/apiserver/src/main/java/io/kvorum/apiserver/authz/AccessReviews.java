@@ -15,7 +15,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Answers questions about what somebody may do; each body becomes its answer. Any thread. */
+/** Handles access reviews and rules reviews by filling in their status. Thread-safe. */
 public final class AccessReviews {
     private final Authorizer authorizer;
 

@@ -4,7 +4,7 @@ import io.kvorum.apiserver.authn.Caller;
 import io.kvorum.apiserver.http.RequestInfo;
 import io.kvorum.apiserver.http.RequestNotes;
 
-/** A request that its caller may make; only this package can mint it. */
+/** An authorized request. Only this package can create one. */
 public sealed interface Authorized permits AuthorizedRequest {
     RequestInfo request();
 

@@ -23,8 +23,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides who may do what: administrators everything, nodes what their pods need, everybody what RBAC allows. Works on
- * this server's replica, so also without a quorum. Any thread.
+ * Authorizes requests: everything for administrators, then by the Node authorizer and RBAC. Reads the local replica, so it works without
+ * a quorum. Thread-safe.
  */
 public final class Authorizer implements AutoCloseable {
     private static final List<PolicyRule> EVERYTHING = List.of(

@@ -1,11 +1,11 @@
 package io.kvorum.apiserver.authz;
 
-/** Whether an access is allowed. Nothing is ever forbidden outright: what no rule allows is refused. */
+/** An authorization decision. There are no deny rules: a request that no rule allows is rejected. */
 public sealed interface Decision {
-    /** @param reason which rule did it */
+    /** @param reason names the rule that allowed it */
     record Allowed(String reason) implements Decision {}
 
-    /** @param reason empty when there is no more to say than that no rule allows it */
+    /** @param reason empty when the only reason is that no rule matches */
     record Refused(String reason) implements Decision {}
 
     default boolean isAllowed() {

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** Finds what a caller would give away without having it; any thread. */
+/** Finds the permissions that a caller would grant without holding them. Thread-safe. */
 public final class Escalation {
     /** The largest default role, admin, has about 500. */
     public static final int MAX_PERMISSIONS = 100_000;

@@ -7,7 +7,7 @@ import io.kvorum.apiserver.authz.Access.ToPath;
 import io.kvorum.apiserver.authz.Access.ToResource;
 import io.kvorum.apiserver.http.RequestInfo;
 
-/** Whom somebody may act as is a question of rights like any other; any thread. */
+/** Authorizes impersonation through the regular authorizer. Thread-safe. */
 public final class ImpersonationRights implements ImpersonationRule {
     private final Authorizer authorizer;
 

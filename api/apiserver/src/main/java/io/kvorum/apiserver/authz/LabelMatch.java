@@ -5,7 +5,7 @@ import static io.kvorum.apiserver.cluster.Fields.strings;
 import java.util.List;
 import tools.jackson.databind.JsonNode;
 
-/** Whether an object has the labels that a selector in an object asks for; any thread. */
+/** Matches an object's labels against a LabelSelector. Thread-safe. */
 final class LabelMatch {
     private LabelMatch() {}
 

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import tools.jackson.databind.JsonNode;
 
-/** Lets a node do what a kubelet needs, and read only what its own pods refer to; any thread. */
+/** Authorizes kubelets, which may read only the objects that their own pods reference. Thread-safe. */
 final class NodeAuthorizer {
     private static final String PREFIX = "system:node:";
     private static final List<String> READS = List.of("get", "list", "watch");

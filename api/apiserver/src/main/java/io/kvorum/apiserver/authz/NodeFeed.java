@@ -12,7 +12,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Knows which node needs which objects for its pods by following the pods; may be asked by any thread. */
+/** Watches pods and tracks the objects that each node needs for them. Thread-safe. */
 final class NodeFeed implements ClusterObjects.Listener, AutoCloseable {
     private final Map<String, Map<String, PodReferences>> podsByNode = new ConcurrentHashMap<>();
     private final Map<String, String> nodeByPod = new ConcurrentHashMap<>();

@@ -7,7 +7,7 @@ import java.util.TreeSet;
 import tools.jackson.databind.JsonNode;
 
 /**
- * What a pod's node has to read to run it.
+ * The objects that a node must read to run a pod.
  *
  * @param node empty while the pod is not bound
  */

@@ -12,7 +12,7 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
-/** One rule of a role: these verbs on these things. */
+/** One rule of a Role or ClusterRole. */
 public record PolicyRule(
         List<String> verbs,
         List<String> apiGroups,

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Who has a role.
+ * A RoleBinding or ClusterRoleBinding.
  *
  * @param namespace empty for a ClusterRoleBinding
  * @param isClusterRole whether the role it refers to is a ClusterRole

@@ -1,4 +1,4 @@
-/** Third stage: whether the caller may. RBAC and the Node authorizer. */
+/** Authorization, the third request stage: RBAC and the Node authorizer. */
 @NullMarked
 package io.kvorum.apiserver.authz;
 

@@ -24,10 +24,11 @@ import org.slf4j.LoggerFactory;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * Makes the objects every cluster starts with. Keeps the namespaces, the Service of the API, and the Endpoints of the API
- * servers and of etcd: somebody's {@code kubectl delete all --all} must not cut every pod off from the API for good.
- * Works on a virtual thread of its own and tries again while the store has no quorum; a replica that has the objects
- * already needs none. Any number of servers may do it at the same time.
+ * Creates the objects that every cluster starts with. Keeps reconciling the system namespaces, the {@code kubernetes} Service and the
+ * Endpoints of the API servers and of etcd, so that {@code kubectl delete all --all} cannot permanently cut pods off from the API.
+ *
+ * <p>Runs on its own virtual thread and retries while the store has no quorum; a replica that already has the objects needs none.
+ * Several servers may run it concurrently.
  */
 public final class Bootstrap implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(Bootstrap.class);

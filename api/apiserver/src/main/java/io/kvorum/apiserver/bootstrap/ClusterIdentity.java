@@ -4,14 +4,14 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * Where the API is to be found from inside the cluster.
+ * The in-cluster addresses and client CAs of the API.
  *
- * @param serviceAddress of the Service {@code kubernetes}: the first one of the service network, such as 10.43.0.1
- * @param port that the API servers listen on for others, such as 6443
- * @param authorities whom to believe, for API servers that ask this one who calls them
- * @param serverAddresses IP addresses of the API servers that run now; asked every few seconds
- * @param storeAddresses IP addresses of the members of the store, kept in the Endpoints {@code kube-system/etcd}; asked every
- *     few seconds, and none when they cannot be told
+ * @param serviceAddress of the Service {@code kubernetes}: the first address of the service CIDR, such as 10.43.0.1
+ * @param port the API servers' port, such as 6443
+ * @param authorities the CAs that extension API servers use to authenticate callers
+ * @param serverAddresses IP addresses of the running API servers; polled every few seconds
+ * @param storeAddresses IP addresses of the etcd members, for the Endpoints {@code kube-system/etcd}; polled every few seconds; empty
+ *     when unknown
  */
 public record ClusterIdentity(
         String serviceAddress,
@@ -20,10 +20,10 @@ public record ClusterIdentity(
         Supplier<List<String>> serverAddresses,
         Supplier<List<String>> storeAddresses) {
     /**
-     * In PEM.
+     * CA certificates in PEM.
      *
-     * @param clients who vouches for client certificates
-     * @param frontProxy who vouches for proxies that say for whom they call
+     * @param clients signs client certificates
+     * @param frontProxy signs the certificates of authenticating proxies
      */
     public record ClientAuthorities(String clients, String frontProxy) {}
 }

@@ -11,7 +11,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** The roles and bindings every cluster starts with, and how a cluster that changed them gets back what it lacks. */
+/** The default roles and bindings, and their reconciliation: missing rules and subjects are restored. */
 public final class DefaultPolicy {
     /** Set to false by an administrator who wants an object left alone. */
     static final String AUTO_UPDATE = "rbac.authorization.kubernetes.io/autoupdate";

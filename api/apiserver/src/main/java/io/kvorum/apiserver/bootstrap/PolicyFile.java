@@ -15,9 +15,9 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Reads {@code default-policy.txt}, whose head explains its form, into roles and bindings; one use, one thread. */
+/** Parses {@code default-policy.txt}, whose header describes the format, into roles and bindings. Single use, not thread-safe. */
 final class PolicyFile {
-    /** One object of the policy and where it belongs. */
+    /** One object of the policy and its resource. */
     record Entry(GroupVersionResource resource, ObjectNode object) {}
 
     private static final String API_VERSION = "rbac.authorization.k8s.io/v1";

@@ -8,7 +8,7 @@ import java.util.List;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** The Endpoints that no controller finds by a selector: of the API servers, in both forms, and of etcd; any thread. */
+/** Builds the endpoints of Services without a selector: of the API servers (Endpoints and EndpointSlice) and of etcd. Thread-safe. */
 final class ServiceEndpoints {
     private static final String NAMESPACE = "default";
     private static final String NAME = "kubernetes";

@@ -11,7 +11,7 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
-/** What every cluster has from the start besides its policy: namespaces, priority classes, and what tells of its API. */
+/** The bootstrap objects other than RBAC: namespaces, priority classes and the objects that describe the API. */
 final class StartObjects {
     private StartObjects() {}
 

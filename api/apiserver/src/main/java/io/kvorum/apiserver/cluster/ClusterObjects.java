@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Reads what is stored, from this server's replica if need be; any thread. Trees may be shared: never change one. */
+/** Reads stored objects, from the local replica if necessary. The returned trees may be shared and must not be modified. Thread-safe. */
 public interface ClusterObjects {
     /** @param namespace empty for a cluster-wide kind */
     Optional<ObjectNode> find(GroupVersionResource resource, String namespace, String name);
@@ -21,7 +21,7 @@ public interface ClusterObjects {
     /** Keeps the listener up to date until closed, starting with everything there is. */
     Following follow(GroupVersionResource resource, Listener listener);
 
-    /** Hears of one kind's objects; called by one thread at a time. */
+    /** Receives the objects of one kind, from one thread at a time. */
     interface Listener {
         /** Whether it needs the changes of an object with this stored JSON. Skipping one saves parsing it. */
         default boolean needs(Bytes json) {
@@ -41,7 +41,7 @@ public interface ClusterObjects {
         }
     }
 
-    /** A kind being followed. */
+    /** A running watch on one kind. */
     interface Following extends AutoCloseable {
         /** Whether the listener has heard of everything there was at the start. */
         boolean isSynced();

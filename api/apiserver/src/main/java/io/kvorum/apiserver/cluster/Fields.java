@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import tools.jackson.databind.JsonNode;
 
-/** Reads what every object has. */
+/** Reads the metadata fields common to all objects. */
 public final class Fields {
     private Fields() {}
 

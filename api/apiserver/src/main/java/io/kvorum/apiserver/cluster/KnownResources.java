@@ -3,7 +3,7 @@ package io.kvorum.apiserver.cluster;
 import io.kvorum.apimachinery.type.GroupVersion;
 import io.kvorum.apimachinery.type.GroupVersionResource;
 
-/** The built-in resources that the API server itself looks at. */
+/** The built-in resources that the API server itself reads. */
 public final class KnownResources {
     private static final GroupVersion CORE = new GroupVersion("", "v1");
     private static final GroupVersion RBAC = new GroupVersion("rbac.authorization.k8s.io", "v1");

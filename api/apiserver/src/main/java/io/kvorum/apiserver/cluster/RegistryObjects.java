@@ -21,7 +21,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import tools.jackson.databind.node.ObjectNode;
 
-/** The cluster's objects as the registry has them; any thread. Each followed kind has a virtual thread. */
+/** Implements {@link ClusterObjects} on the registry, with one virtual thread per watched kind. Thread-safe. */
 public final class RegistryObjects implements ClusterObjects {
     private static final Logger log = LoggerFactory.getLogger(RegistryObjects.class);
     private static final Duration PATIENCE = Duration.ofSeconds(30);

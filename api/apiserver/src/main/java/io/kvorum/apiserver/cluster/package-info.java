@@ -1,4 +1,4 @@
-/** The cluster's objects as the stages of a request look at them: current reads and followed kinds. */
+/** Reads and watches of cluster objects for the request stages. */
 @NullMarked
 package io.kvorum.apiserver.cluster;
 

@@ -4,7 +4,7 @@ import io.kvorum.apimachinery.codec.MediaType;
 import io.kvorum.http.Exchange;
 import java.util.Optional;
 
-/** Reads off an Accept header whether a client wants discovery in one document; any thread. */
+/** Detects a request for aggregated discovery from its Accept header. Thread-safe. */
 final class AggregatedRequest {
     private AggregatedRequest() {}
 

@@ -4,14 +4,14 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * One thing that must be well.
+ * One health check.
  *
  * @param name as in {@code /readyz/NAME}
- * @param need what cannot be done while it is not
- * @param failure what is wrong now; empty when nothing is; must answer at once
+ * @param need the capability that depends on it
+ * @param failure the current failure, or empty when healthy; must not block
  */
 public record HealthCheck(String name, Need need, Supplier<Optional<String>> failure) {
-    /** What a check stands in the way of. */
+    /** The capability that a failed check makes unavailable. */
     public enum Need {
         /** Nothing can be answered. */
         EVERYTHING,

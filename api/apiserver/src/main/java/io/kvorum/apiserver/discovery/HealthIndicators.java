@@ -6,7 +6,7 @@ import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import java.util.List;
 
-/** How the health checks go, under upstream's names: what service levels are computed from. Any thread. */
+/** Exports health check results as SLI metrics under upstream's names. Thread-safe. */
 final class HealthIndicators {
     private final List<HealthPage> pages;
     private final PrometheusRegistry registry = new PrometheusRegistry();

@@ -6,7 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 
-/** Shows checks in upstream's text form, which people and load balancers read; any thread. */
+/** Renders health checks in upstream's text format. Thread-safe. */
 final class HealthPage {
     private final String name;
     private final List<HealthCheck> checks;

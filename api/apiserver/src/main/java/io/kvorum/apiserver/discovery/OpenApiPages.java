@@ -16,7 +16,10 @@ import java.util.zip.GZIPInputStream;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
-/** {@code /openapi/v2} and {@code /openapi/v3}, kept packed and sent packed to those who accept it; any thread. */
+/**
+ * Serves {@code /openapi/v2} and {@code /openapi/v3}. Documents are cached compressed, and sent compressed to clients that accept it.
+ * Thread-safe.
+ */
 final class OpenApiPages {
     private static final JsonMapper JSON = JsonMapper.shared();
     private static final String JSON_TYPE = "application/json";

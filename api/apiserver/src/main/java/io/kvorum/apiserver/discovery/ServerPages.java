@@ -23,7 +23,7 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
-/** All pages whose URLs name no resource; any thread. */
+/** Serves all non-resource URLs. Thread-safe. */
 public final class ServerPages {
     private static final JsonMapper JSON = JsonMapper.shared();
     private static final String JSON_TYPE = "application/json";
@@ -79,10 +79,10 @@ public final class ServerPages {
     }
 
     /**
-     * What to look at before one calls oneself well.
+     * The server's health checks.
      *
-     * @param alive what only a restart mends
-     * @param ready all of these, and what must be there before clients come
+     * @param alive liveness checks, whose failure requires a restart
+     * @param ready readiness checks, including the liveness checks
      */
     public record Health(List<HealthCheck> alive, List<HealthCheck> ready) {
         public Health {

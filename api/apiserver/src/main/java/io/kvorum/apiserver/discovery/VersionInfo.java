@@ -5,7 +5,7 @@ import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * Which version this server is.
+ * The server's version.
  *
  * @param gitVersion such as {@code v1.36.0+kvorum1}
  * @param gitCommit of Kvorum's source; may be empty

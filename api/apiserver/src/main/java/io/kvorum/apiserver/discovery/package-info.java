@@ -1,4 +1,4 @@
-/** What is served: discovery, OpenAPI, version, health. */
+/** Discovery, OpenAPI, version and health endpoints. */
 @NullMarked
 package io.kvorum.apiserver.discovery;
 

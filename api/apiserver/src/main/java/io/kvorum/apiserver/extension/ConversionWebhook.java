@@ -13,7 +13,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Has objects converted by the webhook that their definition names, by a ConversionReview; any thread. */
+/** Converts custom resources by sending a ConversionReview to their definition's webhook. Thread-safe. */
 final class ConversionWebhook implements ObjectConverter {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 

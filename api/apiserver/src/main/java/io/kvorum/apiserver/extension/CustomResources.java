@@ -36,8 +36,8 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * Serves what CustomResourceDefinitions define: accepts their names, adds their resources to the served kinds, and removes their
- * objects before they go. Every API server does so by itself; their writes to a definition say the same. Started and closed once.
+ * Reconciles CustomResourceDefinitions: accepts their names, serves their resources, and deletes their objects before a definition is
+ * removed. Runs on every API server; all write the same status. Start and close it once.
  */
 public final class CustomResources implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(CustomResources.class);
@@ -87,7 +87,7 @@ public final class CustomResources implements AutoCloseable {
         converters.close();
     }
 
-    /** Hears of the definitions, and leaves the work to the worker. */
+    /** Receives definition changes and queues them for the worker. */
     private final class Keeper implements ClusterObjects.Listener {
         @Override
         public void replaced(List<ObjectNode> all) {
@@ -208,7 +208,7 @@ public final class CustomResources implements AutoCloseable {
         }
     }
 
-    /** Reads it from the registry, whose bytes take less memory than a tree; those who ask shortly after get the same. */
+    /** Reads the definition from the registry on demand, because bytes take less memory than a tree. The result is cached briefly. */
     private final class WholeDefinition implements Supplier<JsonNode> {
         private final String name;
         private volatile WeakReference<JsonNode> last = new WeakReference<>(null);

@@ -18,9 +18,9 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * Whether a definition gets the names that it wants, and what its status says of that. Immutable.
+ * Decides whether a definition's names are accepted, and builds its status. Immutable.
  *
- * @param conflict the field and the name that another definition of the group has already
+ * @param conflict the field and the name that another definition of the group already uses
  */
 record NameAcceptance(Definition definition, Optional<Conflict> conflict) {
     private static final String ACCEPTED = "NamesAccepted";

@@ -1,4 +1,4 @@
-/** What extends the API while it runs. */
+/** CustomResourceDefinitions and conversion webhooks. */
 @NullMarked
 package io.kvorum.apiserver.extension;
 

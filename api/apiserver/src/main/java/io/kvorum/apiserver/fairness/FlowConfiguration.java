@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * The FlowSchemas that act, in the order in which they are asked, and their priority levels. Immutable.
+ * The active FlowSchemas in matching order, and their priority levels. Immutable.
  *
  * @param levels by name
  */
@@ -23,7 +23,7 @@ record FlowConfiguration(List<FlowSchema> schemas, Map<String, LevelSettings> le
     /** What holds until the cluster's own objects are known. */
     static final FlowConfiguration STANDARD = of(List.of(), List.of());
 
-    /** Where a request belongs. */
+    /** The FlowSchema and priority level of a request. */
     record Match(FlowSchema schema, LevelSettings level) {}
 
     /** Schemas whose level does not exist are left out; standard objects that lack act nevertheless, for they come back. */

@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Keeps the current {@link FlowConfiguration} by following the two kinds it is made of; any thread may read it. */
+/** Watches FlowSchemas and PriorityLevelConfigurations and keeps the current {@link FlowConfiguration}. Thread-safe. */
 final class FlowFeed implements AutoCloseable {
     private final ClusterObjects objects;
     private final Seats seats;

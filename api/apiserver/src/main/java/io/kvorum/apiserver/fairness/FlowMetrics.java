@@ -9,7 +9,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.function.Supplier;
 
-/** Tells under upstream's names who begins, waits and is sent away; any thread. */
+/** Counts dispatched, queued and rejected requests under upstream's metric names. Thread-safe. */
 final class FlowMetrics {
     private static final List<String> READING = List.of("get", "list", "watch", "head", "options");
 

@@ -10,10 +10,10 @@ import java.util.Objects;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * Which requests belong to one priority level, and how they are told apart there. Immutable.
+ * Assigns matching requests to a priority level and divides them into flows. Immutable.
  *
  * @param uid empty while the object has not been stored yet
- * @param precedence the lowest is asked first
+ * @param precedence lower values match first
  */
 record FlowSchema(
         String name, String uid, String level, long precedence, Distinguisher distinguisher, List<Rule> rules) {
@@ -23,7 +23,7 @@ record FlowSchema(
     private static final String ANY = "*";
     private static final String ACCOUNT_PREFIX = "system:serviceaccount:";
 
-    /** What makes one flow of the requests of a schema. */
+    /** The request attribute that distinguishes flows. */
     enum Distinguisher {
         NOTHING,
         USER,
@@ -59,7 +59,7 @@ record FlowSchema(
                 };
     }
 
-    /** Matches when a subject does and an action. */
+    /** Matches when both a subject and an action match. */
     record Rule(List<Subject> subjects, List<Resources> resources, List<Urls> urls) {
         private static Rule of(ObjectNode rule) {
             return new Rule(
@@ -134,7 +134,7 @@ record FlowSchema(
         }
     }
 
-    /** Actions on other URLs; one that ends in an asterisk stands for all below it. */
+    /** Actions on non-resource URLs; a trailing asterisk matches any suffix. */
     record Urls(List<String> verbs, List<String> urls) {
         private static Urls of(ObjectNode rule) {
             return new Urls(Tree.texts(rule, "verbs"), Tree.texts(rule, "nonResourceURLs"));

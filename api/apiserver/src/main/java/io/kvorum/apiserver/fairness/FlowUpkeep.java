@@ -28,9 +28,8 @@ import org.slf4j.LoggerFactory;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * Makes the FlowSchemas and PriorityLevelConfigurations that every cluster has, gives them back their specs unless administrators
- * have taken them over, and says in the status of each FlowSchema whether its level exists. Every API server does so by itself;
- * what they write is the same. Works on a virtual thread of its own.
+ * Creates the default FlowSchemas and PriorityLevelConfigurations, restores their specs unless an administrator manages them, and
+ * reports in each FlowSchema's status whether its level exists. Runs on its own virtual thread on every API server; all write the same.
  */
 final class FlowUpkeep implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(FlowUpkeep.class);

@@ -6,15 +6,15 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * What a PriorityLevelConfiguration says. Immutable.
+ * A parsed PriorityLevelConfiguration. Immutable.
  *
  * @param uid empty while the object has not been stored yet
- * @param isExempt whether its requests never wait
- * @param shares of the server's seats, in proportion to the other levels'
- * @param lendablePercent of its seats that others may use while it does not
- * @param borrowingPercent of its seats that it may use of others on top; negative for no limit
- * @param mostWaiting requests; 0 where none waits
- * @param mostWaitingPerFlow of them
+ * @param isExempt whether its requests are never queued
+ * @param shares of the server's seats, relative to the other levels
+ * @param lendablePercent of its seats that other levels may borrow
+ * @param borrowingPercent of its seats that it may borrow in addition; negative for no limit
+ * @param mostWaiting maximum queued requests; 0 for no queue
+ * @param mostWaitingPerFlow maximum queued requests of one flow
  */
 record LevelSettings(
         String name,

@@ -14,8 +14,8 @@ import java.time.InstantSource;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Lets each request begin, wait or go away as the cluster's FlowSchemas and PriorityLevelConfigurations say, so that nodes' leases
- * and leaders never wait behind lists. Any thread; started and closed once.
+ * Dispatches, queues or rejects each request according to the FlowSchemas and PriorityLevelConfigurations, so that node leases and
+ * leader election never wait behind lists. Thread-safe; start and close it once.
  */
 public final class PriorityAndFairness implements AutoCloseable {
     private final Seats seats;
@@ -54,7 +54,7 @@ public final class PriorityAndFairness implements AutoCloseable {
         feed.close();
     }
 
-    /** Held while a request is answered; may be closed again. */
+    /** The seats that a request holds while it runs. Closing is idempotent. */
     public interface Place extends AutoCloseable {
         @Override
         void close();

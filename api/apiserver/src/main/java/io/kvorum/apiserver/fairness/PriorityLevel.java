@@ -2,7 +2,7 @@ package io.kvorum.apiserver.fairness;
 
 import io.kvorum.apiserver.fairness.WaitingRequests.Ticket;
 
-/** The seats that one priority level has and uses, and who waits for them. Not thread-safe. */
+/** The seats and the queue of one priority level. Not thread-safe. */
 final class PriorityLevel {
     private final WaitingRequests waiting = new WaitingRequests();
     private final RetryAdvice advice = new RetryAdvice();

@@ -3,8 +3,8 @@ package io.kvorum.apiserver.fairness;
 import java.util.concurrent.TimeUnit;
 
 /**
- * How long those whom a level sends away shall stay away: longer and longer while more come than it could answer, so that they
- * do not all return at once. Not thread-safe.
+ * Computes Retry-After for a priority level. It grows while the overload lasts, so that rejected clients do not all retry at once. Not
+ * thread-safe.
  */
 final class RetryAdvice {
     static final int MOST_SECONDS = 32;

@@ -11,11 +11,11 @@ import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How many requests the server answers at once, shared out among the priority levels: each has seats of its own, lends those that
- * it can spare, and lets requests wait when it has none. Any thread; the lock is held for memory work only.
+ * Divides the server's concurrency limit among the priority levels. Each level has nominal seats, lends spare ones, and queues requests
+ * when it has none. Thread-safe; the lock is never held during I/O.
  */
 final class Seats {
-    /** What became of a request that asked for seats. */
+    /** Result of requesting seats. */
     enum Outcome {
         SEATED,
         FULL,

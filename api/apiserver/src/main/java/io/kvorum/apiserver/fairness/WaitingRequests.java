@@ -8,8 +8,8 @@ import java.util.concurrent.CountDownLatch;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The requests that wait for one priority level, first come first served within each flow. The flow that uses the fewest seats is
- * next, and of several that which was served longest ago. Not thread-safe.
+ * The queue of one priority level, FIFO within each flow. The flow that uses the fewest seats is next; a tie goes to the least recently
+ * served. Not thread-safe.
  */
 final class WaitingRequests {
     /** One request; its thread waits for {@link #admitted}. */

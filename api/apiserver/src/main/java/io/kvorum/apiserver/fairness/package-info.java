@@ -1,4 +1,4 @@
-/** API Priority and Fairness: which requests are answered at once, which wait, and which are sent away. */
+/** API Priority and Fairness: dispatches, queues and rejects requests. */
 @NullMarked
 package io.kvorum.apiserver.fairness;
 

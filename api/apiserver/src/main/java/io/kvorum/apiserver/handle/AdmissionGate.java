@@ -10,7 +10,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Asks admission about one call's writes, and passes on what it says beside yes; used by the request's thread. */
+/** Runs admission for the writes of one request, and forwards warnings and audit annotations. Used by the request's thread. */
 final class AdmissionGate implements Gate {
     private final Call call;
     private final Operation operation;

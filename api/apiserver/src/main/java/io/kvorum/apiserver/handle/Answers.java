@@ -26,7 +26,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Sends objects and lists in the form that the caller accepts; stored bytes go out as they are where they can. Any thread. */
+/** Writes objects and lists in the format that the client accepts, reusing the stored bytes where possible. Thread-safe. */
 final class Answers {
     private static final String METADATA_SCHEMA = "io.k8s.apimachinery.pkg.apis.meta.v1.PartialObjectMetadata";
     private static final int MOST_NAMED = 5;

@@ -17,7 +17,7 @@ import java.time.InstantSource;
 import java.util.List;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Gives pods to nodes, each once: the {@code binding} subresource and the bindings resource; any thread. */
+/** Handles the {@code binding} subresource and the bindings resource, which assign a pod to a node once. Thread-safe. */
 final class Bindings {
     private static final GroupVersionResource PODS = new GroupVersionResource("", "v1", "pods");
     private static final GroupVersionResource BINDING = new GroupVersionResource("", "v1", "pods/binding");

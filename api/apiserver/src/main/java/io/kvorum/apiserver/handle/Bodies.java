@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Reads what requests carry: objects and options; any thread. */
+/** Decodes objects and options from request bodies. Thread-safe. */
 final class Bodies {
     private final ObjectCodec codec;
 

@@ -25,7 +25,7 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.node.ObjectNode;
 
-/** One request to one resource, and what can be read off it; used by the request's thread. */
+/** One resource request, with accessors for its parameters. Used by the request's thread. */
 record Call(
         Authorized request, Exchange exchange, ResourceType type, Kind kind, Admission admission, Reservations memory) {
 

@@ -11,8 +11,8 @@ import java.util.List;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * The deprecated list of control plane components, which old scripts still read; any thread. All of them live in this
- * process, so those that are not the store are as healthy as whoever answers.
+ * Serves the deprecated ComponentStatus resource, which old scripts still read. All components run in this process, so all except the
+ * datastore are always reported healthy. Thread-safe.
  */
 final class ComponentStatuses {
     private static final GroupVersionResource NAMESPACES = new GroupVersionResource("", "v1", "namespaces");

@@ -8,7 +8,7 @@ import java.util.List;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** What a request to connect asks for in its query, as the object that admission judges: PodExecOptions and the like. */
+/** Converts the query of a connect request to the object that admission sees, such as PodExecOptions. */
 final class ConnectOptions {
     private ConnectOptions() {}
 

@@ -4,9 +4,9 @@ import io.kvorum.apiserver.memory.ServerMemory;
 import java.util.Map;
 
 /**
- * What the handlers leave to others.
+ * The components that the handlers delegate to.
  *
- * @param virtual answers by the resource's qualified name, such as {@code subjectaccessreviews.authorization.k8s.io}
+ * @param virtual handlers by qualified resource name, such as {@code subjectaccessreviews.authorization.k8s.io}
  */
 public record Delegates(
         TokenIssuer tokens,

@@ -28,7 +28,7 @@ import java.util.Set;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Deletes pods where their disruption budget allows it: the {@code eviction} subresource; any thread. */
+/** Handles the {@code eviction} subresource: deletes a pod if its PodDisruptionBudget allows it. Thread-safe. */
 final class Evictions {
     private static final GroupVersionResource BUDGETS =
             new GroupVersionResource("policy", "v1", "poddisruptionbudgets");

@@ -23,7 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** The verbs get, list and watch; any thread. */
+/** Handles get, list and watch. Thread-safe. */
 final class Reading {
     private final Registry registry;
     private final Answers answers;
@@ -155,6 +155,6 @@ final class Reading {
         };
     }
 
-    /** Names a form that events are kept in for all watchers that want it. */
+    /** Identifies an event encoding that watchers share. */
     private record FormKey(GroupVersionResource resource, String form, String version) {}
 }

@@ -18,7 +18,7 @@ import java.util.random.RandomGenerator;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** The verbs on every resource of the catalogue and its subresources; any thread, a virtual one per request. */
+/** Dispatches the verbs of all resources and subresources. Thread-safe; each request has a virtual thread. */
 public final class ResourceHandler {
     private final Registry registry;
     private final Admission admission;

@@ -18,7 +18,7 @@ import java.util.List;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** The {@code scale} subresource: how many replicas, whatever the kind; any thread. */
+/** Handles the {@code scale} subresource of any kind. Thread-safe. */
 final class Scales {
     private static final Target SCALE =
             Target.of(new GroupVersionKind("autoscaling", "v1", "Scale"), "io.k8s.api.autoscaling.v1.Scale");

@@ -14,7 +14,7 @@ import java.io.IOException;
 import java.time.InstantSource;
 import tools.jackson.databind.node.ObjectNode;
 
-/** The parts of objects that have URLs of their own; any thread. */
+/** Dispatches subresource requests. Thread-safe. */
 final class Subresources {
     private static final Target TOKEN_REQUEST = Target.of(
             new GroupVersionKind("authentication.k8s.io", "v1", "TokenRequest"),

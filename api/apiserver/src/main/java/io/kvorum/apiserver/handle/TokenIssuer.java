@@ -3,7 +3,7 @@ package io.kvorum.apiserver.handle;
 import io.kvorum.apiserver.authz.Authorized;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Makes tokens for service accounts: the {@code token} subresource; any thread. */
+/** Issues service account tokens for the {@code token} subresource. Thread-safe. */
 @FunctionalInterface
 public interface TokenIssuer {
     /**

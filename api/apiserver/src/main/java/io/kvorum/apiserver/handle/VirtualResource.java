@@ -3,7 +3,7 @@ package io.kvorum.apiserver.handle;
 import io.kvorum.apiserver.authz.Authorized;
 import tools.jackson.databind.node.ObjectNode;
 
-/** A resource that is asked rather than stored, such as a SubjectAccessReview; any thread. */
+/** A resource that is computed and not stored, such as SubjectAccessReview. Thread-safe. */
 @FunctionalInterface
 public interface VirtualResource {
     /**

@@ -17,7 +17,7 @@ import java.io.IOException;
 import java.util.List;
 import tools.jackson.databind.node.ObjectNode;
 
-/** The verbs that change objects; any thread. */
+/** Handles create, update, patch and delete. Thread-safe. */
 final class Writing {
     private static final int APPLY_TRIES = 4;
 

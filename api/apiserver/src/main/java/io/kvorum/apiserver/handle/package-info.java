@@ -1,4 +1,4 @@
-/** Fifth stage: the verbs on resources and subresources. */
+/** Resource handlers, the fifth request stage. */
 @NullMarked
 package io.kvorum.apiserver.handle;
 

@@ -8,7 +8,10 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Makes copies of bodies while they pass. All copies together have a bound: what does not fit is left out. Any thread. */
+/**
+ * Copies request and response bodies for auditing as they stream. The total size is bounded; a body that does not fit is omitted.
+ * Thread-safe.
+ */
 public final class BodyCopies {
     private final AtomicLong left;
 
@@ -29,7 +32,7 @@ public final class BodyCopies {
         return false;
     }
 
-    /** The copy of one body. One thread, and another one after it. */
+    /** The copy of one body. Used by one thread at a time. */
     public final class Copy implements AutoCloseable {
         private final int most;
         private ByteArrayOutputStream bytes = new ByteArrayOutputStream(0);

@@ -2,7 +2,7 @@ package io.kvorum.apiserver.http;
 
 import java.util.List;
 
-/** Tells requests that may last for hours, which no limit on time or number holds, from all others; any thread. */
+/** Identifies long-running requests, which are exempt from timeouts and concurrency limits. Thread-safe. */
 public final class LongRunning {
     private static final List<String> VERBS = List.of("watch", "proxy");
     private static final List<String> SUBRESOURCES = List.of("attach", "exec", "proxy", "log", "portforward");

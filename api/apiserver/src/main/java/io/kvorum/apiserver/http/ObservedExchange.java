@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
-/** An exchange that remembers how it was answered; for the thread that answers. */
+/** An exchange that records its response. Used by the responding thread. */
 public final class ObservedExchange implements Exchange {
     private final Exchange inner;
     private final List<Runnable> uponUpgrade = new ArrayList<>(2);
@@ -132,7 +132,7 @@ public final class ObservedExchange implements Exchange {
         return inner.isCommitted();
     }
 
-    /** The answer, which tells when its first part has gone out. */
+    /** The response stream; reports when its first bytes are sent. */
     private final class ObservedStream extends FilterOutputStream {
         ObservedStream(OutputStream inner) {
             super(inner);

@@ -5,13 +5,13 @@ import io.kvorum.apimachinery.type.GroupVersionResource;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a request asks for, read off its method, path and query alone.
+ * The attributes of a request, derived only from its method, path and query.
  *
- * @param verb create, update, patch, get, list, watch, delete, deletecollection; for other URLs the method in lower case
- * @param resource null for a URL that names no resource, such as {@code /version}
- * @param subresource empty for none, such as {@code status}; of {@code .../proxy/a/b} it is {@code proxy}
- * @param rest the path behind the subresource without a leading slash, for proxies; else empty
- * @param namespace empty for a cluster-wide request; of the namespaces resource itself its own name, as upstream has it
+ * @param verb create, update, patch, get, list, watch, delete or deletecollection; for non-resource URLs the method in lower case
+ * @param resource null for a non-resource URL, such as {@code /version}
+ * @param subresource such as {@code status}, or {@code proxy} for {@code .../proxy/a/b}; empty for none
+ * @param rest for proxies, the path after the subresource without a leading slash; otherwise empty
+ * @param namespace empty for a cluster-wide request; for a Namespace its own name, as upstream
  * @param name empty for a collection
  * @param hasNamespacePrefix whether {@code namespaces/NAME/} precedes the resource in the path
  */

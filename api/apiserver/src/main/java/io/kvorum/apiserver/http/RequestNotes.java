@@ -4,7 +4,7 @@ import java.util.Collections;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** What the stages find out about a request, for whoever looks into requests later; the request's thread. */
+/** Facts that the stages collect about a request for auditing and logging. Used by the request's thread. */
 public final class RequestNotes {
     private final SortedMap<String, String> annotations = new TreeMap<>();
     private String objectName = "";

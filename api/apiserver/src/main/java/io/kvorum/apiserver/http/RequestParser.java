@@ -8,7 +8,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 
-/** Reads {@link RequestInfo} off a request by upstream's rules, which look at the URL's shape alone; any thread. */
+/** Parses a request into {@link RequestInfo} by upstream's rules, which consider only the URL's shape. Thread-safe. */
 public final class RequestParser {
     private static final List<String> SPECIAL_VERBS = List.of("watch", "proxy");
     private static final List<String> NAMESPACE_SUBRESOURCES = List.of("status", "finalize");

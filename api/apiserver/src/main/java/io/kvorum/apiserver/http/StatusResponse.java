@@ -10,7 +10,7 @@ import io.kvorum.apimachinery.status.ApiStatus.Details;
 import io.kvorum.http.Exchange;
 import java.io.IOException;
 
-/** The one place where a failure becomes a {@code Status} on the wire; any thread. */
+/** Writes a failure as a {@code Status} response. Thread-safe. */
 public final class StatusResponse {
     private StatusResponse() {}
 

@@ -49,7 +49,7 @@ public final class TimeLimit {
                 .orElse(limit);
     }
 
-    /** One request's clock. */
+    /** The timer of one request. */
     public static final class Running implements AutoCloseable {
         private static final Running UNLIMITED = new Running();
 

@@ -1,4 +1,4 @@
-/** First stage: what the request asks for, limits on requests in flight, failures as Status. */
+/** The first request stage: request parsing, timeouts, metrics and Status responses. */
 @NullMarked
 package io.kvorum.apiserver.http;
 

@@ -3,10 +3,10 @@ package io.kvorum.apiserver.proxy;
 import java.net.URI;
 
 /**
- * Where a request goes on to.
+ * The target of a proxied request.
  *
- * @param kind whom we believe there
- * @param pathAndQuery raw, from the slash on
+ * @param kind determines how its certificate is verified
+ * @param pathAndQuery raw, with the leading slash
  */
 record Backend(Kind kind, String host, int port, String pathAndQuery) {
     enum Kind {

@@ -9,7 +9,7 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
 import org.jspecify.annotations.Nullable;
 
-/** How backends of one sort are called: an HTTP client that is made anew when its certificates change. Any thread. */
+/** The HTTP client for one type of backend, recreated when its certificates change. Thread-safe. */
 final class BackendClient {
     private static final Duration CONNECT_DEADLINE = Duration.ofSeconds(10);
 

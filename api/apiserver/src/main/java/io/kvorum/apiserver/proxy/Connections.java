@@ -22,7 +22,7 @@ import javax.net.ssl.SSLContext;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Passes requests on: logs, exec, attach and port-forward to kubelets; proxies to nodes, pods and services. Any thread. */
+/** Proxies logs, exec, attach and port-forward to kubelets, and proxy requests to nodes, pods and services. Thread-safe. */
 public final class Connections {
     private static final List<String> LOG_PARAMETERS = List.of(
             "follow", "previous", "sinceSeconds", "sinceTime", "timestamps", "tailLines", "limitBytes", "stream");

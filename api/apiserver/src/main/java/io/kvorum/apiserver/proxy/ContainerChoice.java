@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import tools.jackson.databind.JsonNode;
 
-/** Which container of a pod a request means; any thread. */
+/** Selects the container of a pod that a request refers to. Thread-safe. */
 final class ContainerChoice {
     private ContainerChoice() {}
 

@@ -14,8 +14,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Where a node's kubelet listens, as its Node says, or the tunnel when nobody answers there. Whether somebody does is asked
- * only where there is a tunnel, and the answer no is believed for a while. Any thread.
+ * Resolves a kubelet's address from its Node, and falls back to the tunnel if that address is unreachable. Reachability is probed only
+ * if a tunnel exists, and a failure is cached briefly. Thread-safe.
  */
 final class KubeletAddress {
     /** K3s's preference. */

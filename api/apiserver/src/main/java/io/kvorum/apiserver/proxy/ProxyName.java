@@ -3,10 +3,9 @@ package io.kvorum.apiserver.proxy;
 import io.kvorum.apimachinery.status.ApiException;
 
 /**
- * The name in a proxy's URL, which may also tell how to speak and to which port: {@code name}, {@code name:port} or
- * {@code scheme:name:port}.
+ * The target in a proxy URL: {@code name}, {@code name:port} or {@code scheme:name:port}.
  *
- * @param port a number, a port's name, or empty
+ * @param port a number, a port name, or empty
  */
 record ProxyName(boolean isHttps, String name, String port) {
     static ProxyName parse(String text) {

@@ -22,7 +22,7 @@ import java.util.function.Supplier;
 import java.util.zip.GZIPInputStream;
 import javax.net.ssl.SSLContext;
 
-/** Moves a request to a backend and its answer back, flushing as it comes; any thread. */
+/** Forwards a request to a backend and streams the response back. Thread-safe. */
 final class Relay {
     private static final int BUFFER_BYTES = 16 * 1024;
     private static final int ERROR_BYTES = 2048;
@@ -191,7 +191,7 @@ final class Relay {
         }
     }
 
-    /** What is done with a websocket and the kubelet's streams, once both have agreed. */
+    /** Bridges a WebSocket and the kubelet's streams after both upgrades succeed. */
     @FunctionalInterface
     private interface Translation {
         void between(WebSocket caller, UpgradedConnection kubelet) throws IOException;

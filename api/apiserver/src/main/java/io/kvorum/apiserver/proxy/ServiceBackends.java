@@ -21,19 +21,16 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/**
- * Finds the pods behind a Service, for whoever in the API server speaks to one: it follows the EndpointSlices and keeps what matters
- * of them. Started and closed once, asked by any thread.
- */
+/** Resolves a Service to its pod addresses by watching EndpointSlices. Thread-safe; start and close it once. */
 public final class ServiceBackends implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofSeconds(5);
 
     /**
-     * What matters of an EndpointSlice.
+     * The relevant fields of an EndpointSlice.
      *
-     * @param service whose it is
-     * @param ports of the pods, by the names of the Service's ports
-     * @param ready addresses
+     * @param service the owning Service
+     * @param ports pod ports by Service port name
+     * @param ready ready addresses
      */
     private record Slice(String service, Map<String, Integer> ports, List<String> ready) {
         static Slice of(JsonNode slice) {

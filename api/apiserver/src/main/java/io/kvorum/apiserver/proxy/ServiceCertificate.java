@@ -9,10 +9,7 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedTrustManager;
 import javax.net.ssl.X509TrustManager;
 
-/**
- * Trust in a server that proves to be a certain Service. It is called at a pod's address, so that the name to look for in its
- * certificate is not the one in the URL. Any thread.
- */
+/** Verifies a server certificate against a Service's DNS name instead of the URL's host, which is a pod IP. Thread-safe. */
 final class ServiceCertificate extends X509ExtendedTrustManager {
     private static final int DNS_NAME = 2;
 

@@ -8,9 +8,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/**
- * The pods of one Service that the API server itself calls. One that did not answer comes after the others for a moment. Any thread.
- */
+/** The pods of one Service that the API server calls. A pod that failed recently is tried last. Thread-safe. */
 public final class ServicePods {
     /** More than a lost first packet costs, so that a pod on a node that went down is passed over in time for another. */
     public static final Duration CONNECT_DEADLINE = Duration.ofSeconds(3);

@@ -16,15 +16,15 @@ import javax.net.ssl.X509TrustManager;
  * @param port the Service's, not its pods'
  */
 public record ServiceReference(String namespace, String name, int port, Proof proof) {
-    /** By what its server proves to be the Service. */
+    /** The way to verify the server's certificate. */
     public sealed interface Proof {
-        /** A certificate for its name from one of these authorities, in PEM form. */
+        /** Verify against these CAs, in PEM. */
         record By(String authorities) implements Proof {}
 
-        /** A certificate for its name from an authority that this machine trusts. */
+        /** Verify against the host's trusted CAs. */
         record ByMachine() implements Proof {}
 
-        /** Nothing: whoever answers is believed. */
+        /** Skip verification. */
         record None() implements Proof {}
     }
 

@@ -28,8 +28,8 @@ import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Passes requests on to the pods of one Service, which prove to be that Service. One that does not answer is left alone for a
- * moment, in which nobody waits for it. Any thread.
+ * Proxies requests over TLS to the pods of one Service. A pod that does not respond is skipped briefly, so that requests do not wait for
+ * it. Thread-safe.
  */
 public final class ServiceRelay {
     private static final int TRIES = 3;

@@ -19,9 +19,8 @@ import java.util.concurrent.TimeUnit;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * An exec or attach whose caller speaks the newer form of websockets, in which a channel can end by itself, while the
- * kubelet is spoken to in SPDY's streams: container runtimes know the older websockets alone, in which a command never learns
- * that its input is over.
+ * Translates exec and attach from the v5 WebSocket protocol, which can close a single channel, to SPDY streams for the kubelet.
+ * Container runtimes support only the older WebSocket protocol, in which a command never sees the end of its input.
  */
 final class SocketSession {
     static final String PROTOCOL = "v5.channel.k8s.io";
@@ -123,7 +122,7 @@ final class SocketSession {
         }
     }
 
-    /** What arrives goes on as a message that begins with the channel's number. */
+    /** Forwards stream data as messages prefixed with the channel number. */
     private record Channel(WebSocket caller, int number) implements StreamSink {
         @Override
         public void accept(byte[] bytes) throws IOException {

@@ -8,7 +8,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.Arrays;
 
-/** The bytes of another protocol in the messages of a websocket. One thread reads, one writes, any closes. */
+/** Tunnels another protocol through WebSocket messages. Supports one reader and one writer; any thread may close it. */
 final class SocketTunnel implements Exchange.Duplex {
     /** A port-forward in SPDY, as clients put it into a websocket. */
     static final String PROTOCOL = "SPDY/3.1+portforward.k8s.io";

@@ -2,7 +2,7 @@ package io.kvorum.apiserver.proxy;
 
 import java.io.IOException;
 
-/** Nobody answers for a Service. */
+/** Thrown when no pod of a Service responds. */
 public final class UnreachableService extends IOException {
     private final String reason;
 

@@ -16,7 +16,7 @@ import java.util.Locale;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 
-/** A connection to a backend that will speak something else after its first answer; one request, then two pumps. */
+/** A backend connection for a protocol upgrade: sends one request, then copies bytes in both directions. */
 final class UpgradedConnection implements AutoCloseable {
     private static final Duration ANSWER_DEADLINE = Duration.ofSeconds(30);
     /** What the caller may still say after the backend has said everything. */

@@ -1,4 +1,4 @@
-/** Requests that go on to a kubelet, a pod or a service. */
+/** Proxying to kubelets, pods and services. */
 @NullMarked
 package io.kvorum.apiserver.proxy;
 

@@ -11,10 +11,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The API server's own settings, in upstream's spelling, as {@code --kube-apiserver-arg} hands them on. What cannot be read is refused
- * with the argument's name.
+ * The values of {@code --kube-apiserver-arg}. An invalid value is rejected with the argument's name.
  *
- * @param values by the names of upstream's flags, without dashes; of a flag that is repeated one on each line
+ * @param values by upstream flag name, without dashes; a repeated flag has one value per line
  */
 public record Arguments(Map<String, String> values) {
     public Arguments {

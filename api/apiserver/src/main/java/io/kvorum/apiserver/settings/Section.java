@@ -11,9 +11,9 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.JsonNodeType;
 
 /**
- * An object in a file of settings. A field of the wrong type becomes a problem and reads as if it were not there. One thread.
+ * An object in a configuration file. A field of the wrong type is reported as a problem and read as absent. Not thread-safe.
  *
- * @param place in the file, for messages
+ * @param place the field path, for messages
  */
 public record Section(JsonNode node, Place place, Problems problems) {
     /** Complains of all other fields, which are misspelt or from another release. */

@@ -14,7 +14,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import tools.jackson.databind.JsonNode;
 
-/** Reads a file of settings with a kind and a version. Stateless. */
+/** Reads a configuration file that has a kind and an apiVersion. Stateless. */
 public final class SettingsFile {
     private SettingsFile() {}
 

@@ -1,4 +1,4 @@
-/** Files of settings for the API server that look like objects of the API, such as an audit policy. */
+/** Arguments and configuration files of the API server, such as the audit policy. */
 @NullMarked
 package io.kvorum.apiserver.settings;
 

@@ -5,7 +5,7 @@ import io.kvorum.apimachinery.type.ResourceType;
 import io.kvorum.model.Revision;
 import tools.jackson.databind.node.ObjectNode;
 
-/** An object that tells a watcher how far it has seen, in the form that the watcher wants all objects in. */
+/** Builds the object of a BOOKMARK event in the watcher's format. */
 final class Bookmark {
     private Bookmark() {}
 

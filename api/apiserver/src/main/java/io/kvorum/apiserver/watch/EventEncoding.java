@@ -3,7 +3,7 @@ package io.kvorum.apiserver.watch;
 import io.kvorum.apimachinery.codec.Encoding;
 import tools.jackson.databind.node.ObjectNode;
 
-/** What a watcher wants to see of each object; immutable, any thread. */
+/** The representation in which a watcher receives objects. Immutable. */
 public sealed interface EventEncoding {
     /** How it is written. */
     Encoding wire();
@@ -20,10 +20,10 @@ public sealed interface EventEncoding {
     }
 
     /**
-     * Something made of the object, such as a table.
+     * A representation derived from the object, such as a Table.
      *
      * @param metadataVersion the version of meta.k8s.io if it is a PartialObjectMetadata, otherwise empty
-     * @param key equal for watchers that get the same bytes, which are made once for all of them
+     * @param key equal for watchers that share the same encoded bytes
      */
     record Transformed(Encoding wire, String metadataVersion, Object key, Form form) implements EventEncoding {
         @Override
@@ -32,7 +32,7 @@ public sealed interface EventEncoding {
         }
     }
 
-    /** Makes what is shown of an object. */
+    /** Derives the representation of an object. */
     @FunctionalInterface
     interface Form {
         /** @param isFirst whether it is the first event of a stream, which may tell more than later ones */

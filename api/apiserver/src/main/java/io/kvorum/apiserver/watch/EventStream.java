@@ -6,7 +6,7 @@ import io.kvorum.registry.cache.WatchEvent;
 import java.io.Closeable;
 import java.io.IOException;
 
-/** The way of one watch's events to the watcher; one thread. What was written has gone out after {@link #flush}. */
+/** The transport of one watch's events. Events are sent at the latest by {@link #flush}. Not thread-safe. */
 interface EventStream extends Closeable {
     void event(WatchEvent event) throws IOException;
 

@@ -6,7 +6,7 @@ import io.kvorum.registry.cache.WatchEvent;
 import java.io.IOException;
 import java.io.OutputStream;
 
-/** How the events of one watch stand on the wire; one thread. */
+/** The wire format of one watch's events. Not thread-safe. */
 interface EventWriter {
     String contentType();
 

@@ -10,7 +10,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Events as frames of protobuf, each with its length before it; one thread. */
+/** Writes events as length-prefixed protobuf frames. Not thread-safe. */
 final class ProtobufEvents implements EventWriter {
     private static final String PLAIN = "protobuf";
 

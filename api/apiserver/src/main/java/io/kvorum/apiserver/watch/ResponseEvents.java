@@ -8,7 +8,7 @@ import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 
-/** Events one behind the other in a response without end. */
+/** Sends events in a streaming HTTP response. */
 final class ResponseEvents implements EventStream {
     private final EventWriter writer;
     private final OutputStream out;

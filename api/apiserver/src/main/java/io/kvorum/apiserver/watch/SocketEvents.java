@@ -12,7 +12,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.util.Arrays;
 
-/** Each event as a message of a websocket. The watcher has nothing to say there but goodbye, which ends the watch. */
+/** Sends each event as a WebSocket message. A close from the client ends the watch. */
 final class SocketEvents implements EventStream {
     private final EventWriter writer;
     private final WebSocket socket;

@@ -22,7 +22,7 @@ import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** Streams changes, one flush per batch; any thread, which it keeps until the watch ends. */
+/** Streams watch events, with one flush per batch. Blocks the calling thread until the watch ends. Thread-safe. */
 public final class WatchResponder {
     private static final Duration BOOKMARK_INTERVAL = Duration.ofMinutes(1);
     private static final Duration SHORTEST = Duration.ofMinutes(30);
@@ -36,9 +36,9 @@ public final class WatchResponder {
     }
 
     /**
-     * How a watch goes on.
+     * Options of a watch.
      *
-     * @param length empty for 30 to 60 minutes by chance, so that watchers do not all come back at once
+     * @param length empty for a random 30 to 60 minutes, so that watchers do not all reconnect at once
      * @param wantsEndOfInitial whether a bookmark marks the end of the initial events
      * @param memory is held only while a large event is written
      */

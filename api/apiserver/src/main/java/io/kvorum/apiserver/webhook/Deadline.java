@@ -8,7 +8,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Ends one call in time, whatever it waits for, by closing the socket that it uses. Belongs to the call's thread. */
+/** Enforces a call's deadline by closing its socket. Used by the calling thread. */
 final class Deadline implements AutoCloseable {
     private final Future<?> alarm;
     private @Nullable Socket socket;

@@ -9,7 +9,7 @@ import java.net.InetSocketAddress;
 import java.net.URI;
 import java.util.List;
 
-/** Where a webhook can be reached; any thread. */
+/** Resolves the network addresses of a webhook. Thread-safe. */
 sealed interface Destination {
     /**
      * In the order in which to try them, at least one.
@@ -32,7 +32,7 @@ sealed interface Destination {
         };
     }
 
-    /** One of any name. */
+    /** A host given by URL. */
     record Host(String url) implements Destination {
         private static final int HTTPS = 443;
 
@@ -53,7 +53,7 @@ sealed interface Destination {
         }
     }
 
-    /** Those of a Service. */
+    /** The pods of a Service. */
     record Pods(String serverName, ServicePods pods) implements Destination {
         @Override
         public List<Target> targets() {

@@ -13,11 +13,11 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Looks up hosts for one webhook. The machine's resolver cannot be interrupted: when it hangs it keeps one thread, and whoever waits
- * for it does so only as long as he likes. Any thread.
+ * Resolves host names for one webhook, with a timeout. The system resolver cannot be interrupted, so a hanging lookup keeps one thread
+ * while its callers time out. Thread-safe.
  */
 final class HostLookup {
-    /** The machine's, or one for tests. */
+    /** The system resolver, or a fake in tests. */
     @FunctionalInterface
     interface Resolver {
         InetAddress[] addresses(String host) throws UnknownHostException;

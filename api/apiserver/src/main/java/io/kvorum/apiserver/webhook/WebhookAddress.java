@@ -5,24 +5,24 @@ import java.time.Duration;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Where a webhook listens, as its configuration says it.
+ * The clientConfig of a webhook.
  *
- * @param authorities whom to believe there: certificates in PEM and Base64; empty for those that this JVM trusts
+ * @param authorities the CA bundle as Base64-encoded PEM; empty for the JVM's CAs
  */
 public record WebhookAddress(Place place, String authorities) {
     /** The port of a Service that is not named. */
     private static final int HTTPS = 443;
 
-    /** By a URL or by a Service. */
+    /** A URL or a Service. */
     public sealed interface Place {
         /** Without a query. */
         String url();
     }
 
-    /** A program anywhere. */
+    /** A webhook at a URL. */
     public record AtUrl(String url) implements Place {}
 
-    /** A program in the cluster; its certificate is for {@code NAME.NAMESPACE.svc}. */
+    /** A webhook behind a Service; its certificate is for {@code NAME.NAMESPACE.svc}. */
     public record OfService(String namespace, String name, int port, String path) implements Place {
         String serverName() {
             return name + "." + namespace + ".svc";

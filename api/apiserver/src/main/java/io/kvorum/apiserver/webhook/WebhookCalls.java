@@ -13,7 +13,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Asks webhooks by JSON over HTTPS, and keeps the connections; any thread, one call each. */
+/** Calls webhooks with JSON over HTTPS, and pools the connections. Thread-safe. */
 public final class WebhookCalls implements AutoCloseable {
     private final JsonMapper json = new JsonMapper();
     private final ServiceBackends services;

@@ -35,8 +35,8 @@ import javax.net.ssl.SSLSocketFactory;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One webhook's connections; any thread. When {@value #MOST_CALLS} calls are under way, which only a webhook that hangs comes to,
- * further ones wait for a place as long as they would have waited for an answer.
+ * The connection pool of one webhook. With {@value #MOST_CALLS} calls in flight, which happens only if the webhook hangs, further calls
+ * wait until their timeout. Thread-safe.
  */
 final class WebhookClient implements AutoCloseable {
     private static final int MOST_CALLS = 32;

@@ -18,17 +18,17 @@ import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
 
 /**
- * A connection to a webhook that is kept between calls; one thread at a time. It blocks its caller's thread and has no other: a client
- * that hands each call from thread to thread costs a small busy machine milliseconds.
+ * A persistent connection to a webhook, used by one thread at a time. It does blocking I/O on the caller's thread, because handing a
+ * call between threads costs milliseconds on a small, busy host.
  */
 final class WebhookConnection implements Closeable {
-    /** Where a connection goes. */
+    /** The address and TLS server name of a connection. */
     record Target(InetSocketAddress address, String serverName) {}
 
-    /** @param isLast whether the webhook closes the connection behind it */
+    /** @param isLast whether the webhook closes the connection after this response */
     record Reply(int status, Bytes body, boolean isLast) {}
 
-    /** The webhook had closed the connection before it saw the question. */
+    /** Thrown when the webhook closed the connection before it received the request. */
     static final class Stale extends IOException {
         Stale(IOException cause) {
             super(cause);

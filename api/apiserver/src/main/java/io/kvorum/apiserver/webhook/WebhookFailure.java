@@ -1,6 +1,6 @@
 package io.kvorum.apiserver.webhook;
 
-/** A webhook that could not be asked, or whose answer is none; the message says which address and why. */
+/** Thrown when a webhook call fails or its response is invalid. The message has the address and the cause. */
 public final class WebhookFailure extends RuntimeException {
     public WebhookFailure(String message) {
         super(message);

@@ -1,4 +1,4 @@
-/** Calls of webhooks: programs that the cluster's users run, and that this server asks over HTTPS. */
+/** The HTTPS client for admission and conversion webhooks. */
 @NullMarked
 package io.kvorum.apiserver.webhook;
 

@@ -40,7 +40,7 @@ class AuditLogTest {
         return new Event(Tree.object().put("auditID", id), null, null, METADATA);
     }
 
-    /** A disk that takes nothing until it is freed. */
+    /** An output stream that blocks until released. */
     private static final class Hanging extends OutputStream {
         private final CountDownLatch freed = new CountDownLatch(1);
         private final ByteArrayOutputStream written = new ByteArrayOutputStream();

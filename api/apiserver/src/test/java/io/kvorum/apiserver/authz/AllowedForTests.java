@@ -4,7 +4,7 @@ import io.kvorum.apiserver.authn.Caller;
 import io.kvorum.apiserver.http.RequestInfo;
 import io.kvorum.apiserver.http.RequestNotes;
 
-/** Lets tests of later stages begin behind authorization. */
+/** Lets tests of later stages skip authorization. */
 public final class AllowedForTests {
     private AllowedForTests() {}
 

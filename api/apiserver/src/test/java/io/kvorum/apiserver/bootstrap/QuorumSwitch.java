@@ -13,7 +13,7 @@ import java.time.Duration;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
-/** A real store that behaves as without quorum while told so; any thread. */
+/** A real store that can simulate the loss of quorum. Thread-safe. */
 final class QuorumSwitch extends ForwardingStore {
     private volatile boolean hasQuorum = true;
 

@@ -9,7 +9,7 @@ import java.util.Optional;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
-/** A cluster's objects held in memory for tests; followers hear of a change before the call that makes it returns. */
+/** In-memory {@link ClusterObjects} for tests. Listeners are notified synchronously. */
 public final class HeldObjects implements ClusterObjects {
     private record Path(GroupVersionResource resource, String namespace, String name) {}
 

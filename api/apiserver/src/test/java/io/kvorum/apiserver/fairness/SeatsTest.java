@@ -17,7 +17,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Ten seats: four of nodes, which lend none, and six of lists, which lend half. */
+/** Uses ten seats: four for nodes, which lend none, and six for lists, which lend half. */
 @Timeout(30)
 class SeatsTest {
     private static final LevelSettings NODES = new LevelSettings("nodes", "", false, 40, 0, -1, 0, 0);

@@ -39,7 +39,7 @@ import java.util.Random;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** The handlers on a real store, called as over the wire; authentication and authorization let everybody pass. */
+/** Calls the handlers on a real store, with authentication and authorization that allow everything. */
 final class Api implements AutoCloseable {
     static final Instant NOW = Instant.parse("2026-05-04T03:02:01Z");
     private static final Kinds KINDS = BuiltInKinds.load();
@@ -84,7 +84,7 @@ final class Api implements AutoCloseable {
         public void check(AdmissionRequest request) {}
     }
 
-    /** An answer and its body. */
+    /** A response and its body. */
     record Answer(int code, Headers headers, String text) {
         JsonNode json() {
             return JSON.readTree(text);

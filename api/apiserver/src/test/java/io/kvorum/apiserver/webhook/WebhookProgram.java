@@ -26,7 +26,7 @@ import java.util.function.UnaryOperator;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** A webhook with an authority of its own, as operators bring one along. */
+/** A test webhook server with its own CA. */
 public final class WebhookProgram implements AutoCloseable {
     /** What it was asked, one after the other. */
     public final List<JsonNode> asked = new CopyOnWriteArrayList<>();

@@ -12,8 +12,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One change of one object, shared by all its watchers; immutable but for the messages that it keeps while most watchers
- * have not sent them yet; any thread.
+ * One change of one object, shared by all watchers. Immutable, apart from the encoded messages that it caches until most watchers have
+ * sent them. Thread-safe.
  */
 final class Change {
     /** Larger values and messages are not kept for the sake of a change, so that a few large objects do not displace the history. */

@@ -6,9 +6,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The recent changes of one resource, bounded in bytes: the oldest ones fall out. Guarded by its owner's lock.
+ * A ring buffer of one resource's recent changes, bounded in bytes. Guarded by its owner's lock.
  *
- * <p>Positions count up for ever; {@code first} is the oldest position still held.
+ * <p>Positions only increase; {@code first} is the oldest position still held.
  */
 final class ChangeRing {
     private static final int FIRST_CAPACITY = 64;

@@ -79,7 +79,7 @@ final class ResourceCache {
         this.ring = new ChangeRing(ringBytes, Revision.ZERO);
     }
 
-    /** What a cursor read, where it stands now, and the revision up to which it has seen everything. */
+    /** The changes that a cursor read, its new position, and the revision up to which it is complete. */
     record Reading(List<Change> changes, long position, Revision upTo) {}
 
     KeyRange range() {
@@ -296,7 +296,7 @@ final class ResourceCache {
                 () -> phase == Phase.READY ? new Cursor(epoch, ring.end(), stateAt(upTo), later(newest, upTo)) : null);
     }
 
-    /** Where a watch begins. */
+    /** The start position of a watch. */
     record Cursor(long epoch, long position, @Nullable ObjectSnapshot initial, Revision revision) {}
 
     /**

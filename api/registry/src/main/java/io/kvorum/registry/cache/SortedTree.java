@@ -9,8 +9,8 @@ import java.util.NoSuchElementException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An immutable sorted map of keys: a change gives a new map that shares all but one path with the old one, so that a
- * reader keeps what it saw for nothing. A weight-balanced tree; any thread.
+ * An immutable sorted map, implemented as a weight-balanced tree. An update shares all but one path with the old map, so snapshots are
+ * free.
  */
 public final class SortedTree<V> {
     /** One side may weigh this many times the other before it is rotated (Adams's delta and gamma). */

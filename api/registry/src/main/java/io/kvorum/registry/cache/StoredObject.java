@@ -4,7 +4,7 @@ import io.kvorum.model.Bytes;
 import io.kvorum.model.Key;
 import io.kvorum.model.Revision;
 
-/** An object as its bytes stand in the store at one revision; immutable, any thread. */
+/** The stored bytes of an object at one revision. Immutable. */
 public final class StoredObject {
     private final Key key;
     private final Bytes value;

@@ -1,6 +1,6 @@
 package io.kvorum.registry.cache;
 
-/** What stands in the store under an object's key is no object that this release can read; the message says why. */
+/** Thrown when a stored value is not an object that this release can decode. */
 public final class UnreadableValue extends RuntimeException {
     public UnreadableValue(String why) {
         super(why);

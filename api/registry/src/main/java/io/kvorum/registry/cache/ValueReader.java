@@ -11,7 +11,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes objects of stored values; names one that cannot be read in the log, so that it does not spoil all others. Any thread.
+ * Decodes stored values. Logs and skips an unreadable one, so that it does not break whole lists. Thread-safe.
  *
  * @param toJson throws {@link UnreadableValue}
  * @param failures translates failures of the store for API clients

@@ -38,8 +38,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One watch on the whole store, handed out to a cache per resource; a resource is loaded when it is first read. Any
- * thread; {@link #start} and {@link #close} once each.
+ * Distributes one watch on the whole store to a cache per resource. A resource is loaded at its first read. Thread-safe; call {@link
+ * #start} and {@link #close} once each.
  */
 public final class WatchCache implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(WatchCache.class);

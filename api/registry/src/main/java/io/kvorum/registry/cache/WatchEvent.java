@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A change as one watcher sees it; immutable, any thread. */
 public final class WatchEvent {
-    /** What happened, from the watcher's point of view. */
+    /** The event type, relative to the watcher's selectors. */
     public enum Type {
         ADDED,
         MODIFIED,

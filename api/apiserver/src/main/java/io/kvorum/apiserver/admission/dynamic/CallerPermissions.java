@@ -8,7 +8,7 @@ import io.kvorum.cel.Permissions;
 import java.util.List;
 import java.util.Map;
 
-/** What a caller may do, as the authorizer decides it; any thread. */
+/** Exposes the caller's permissions to CEL expressions. Thread-safe. */
 record CallerPermissions(Authorizer authorizer, Caller caller) implements Permissions {
     @Override
     public Verdict judge(Act act) {

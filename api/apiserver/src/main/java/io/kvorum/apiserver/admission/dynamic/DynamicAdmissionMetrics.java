@@ -58,7 +58,7 @@ public final class DynamicAdmissionMetrics {
                 .register(registry);
     }
 
-    /** A kind of webhook, as labels name it. */
+    /** The webhook type, as a metric label. */
     public enum Sort {
         MUTATING("admit"),
         VALIDATING("validating");

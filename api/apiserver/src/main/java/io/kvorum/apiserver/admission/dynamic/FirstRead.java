@@ -6,7 +6,7 @@ import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
-/** Whether the webhooks or policies that there were at the start have been read: until then no request passes them. Any thread. */
+/** Blocks requests until the initial list of webhooks or policies is loaded. Thread-safe. */
 public final class FirstRead {
     private static final Duration PATIENCE = Duration.ofSeconds(10);
 

@@ -11,7 +11,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.node.ObjectNode;
 
-/** The {@code matchConditions} of a webhook or policy, compiled for the first request that it is about. Any thread. */
+/** The {@code matchConditions} of a webhook or policy, compiled at the first matching request. Thread-safe. */
 public final class MatchConditions {
     private final List<ObjectNode> written;
     private volatile @Nullable List<Condition> compiled;

@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import tools.jackson.databind.JsonNode;
 
-/** Which requests a webhook, a policy or a policy's binding is about. Immutable, any thread. */
+/** Selects the requests that a webhook, policy or policy binding applies to. Immutable. */
 public final class MatchCriteria {
     private final List<Rule> rules;
     private final List<Rule> exceptions;

@@ -14,10 +14,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.node.ObjectNode;
 
-/**
- * Finds out whom one request concerns. What is looked up is remembered, and only looked up for a request that a rule is about. One
- * thread.
- */
+/** Matches one request against webhooks and policies. Lookups happen only after a rule matches, and are cached. Not thread-safe. */
 public final class RequestMatcher {
     /** Nobody could put right a webhook or policy that refuses everything, if it were asked about itself. */
     private static final String EXEMPT_GROUP = "admissionregistration.k8s.io";

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.node.NullNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** What the variables of expressions are for one request; any thread. */
+/** The values of the CEL variables for one request. Thread-safe. */
 public final class RequestValues {
     private RequestValues() {}
 

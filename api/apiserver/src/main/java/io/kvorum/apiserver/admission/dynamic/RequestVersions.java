@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * One request in the versions that webhooks and policies understand, and their changes back. Who scales is seen to write a Scale,
- * though the object itself is written. One thread.
+ * Converts a request to the API versions that webhooks and policies expect, and their mutations back. A write to the scale subresource
+ * is presented as a Scale, although the parent object is written. Not thread-safe.
  */
 public final class RequestVersions {
     private final AdmissionRequest asked;

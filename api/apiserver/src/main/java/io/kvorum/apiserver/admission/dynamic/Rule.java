@@ -7,7 +7,7 @@ import java.util.List;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Which requests are meant; {@code *} stands for all.
+ * A rule that matches requests; {@code *} matches everything.
  *
  * @param resources such as {@code pods}, {@code pods/status}, {@code pods/*} or {@code *}{@code /*}
  * @param names of objects; empty for all

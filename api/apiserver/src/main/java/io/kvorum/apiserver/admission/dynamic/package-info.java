@@ -1,4 +1,4 @@
-/** What webhooks and admission policies have in common: whom a request concerns, and how a request looks to them. */
+/** Request matching and conversion, shared by admission webhooks and admission policies. */
 @NullMarked
 package io.kvorum.apiserver.admission.dynamic;
 

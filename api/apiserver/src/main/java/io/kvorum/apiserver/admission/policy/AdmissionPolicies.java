@@ -8,7 +8,7 @@ import io.kvorum.apiserver.cluster.KnownResources;
 import io.kvorum.kinds.ServedKinds;
 import java.util.List;
 
-/** The policies that the cluster has, as a part of admission. Started and closed once. */
+/** Adds the cluster's admission policies to the admission chain. Start and close it once. */
 public final class AdmissionPolicies implements AutoCloseable {
     private final ClusterObjects objects;
     private final PolicyFeed mutating =

@@ -28,7 +28,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Finds the policies of one sort that a request concerns, and what their expressions see of it; any thread. */
+/** Finds the policies of one type that match a request, and prepares their CEL variables. Thread-safe. */
 final class ConcernedPolicies {
     private final String sort;
     private final PolicyFeed feed;
@@ -45,7 +45,7 @@ final class ConcernedPolicies {
         this.authorizer = authorizer;
     }
 
-    /** A policy that is to be asked about a request, once for each binding and parameter. One thread. */
+    /** A matching policy, evaluated once per binding and parameter. Not thread-safe. */
     final class Concerned {
         private final Request request;
         private final Policy policy;

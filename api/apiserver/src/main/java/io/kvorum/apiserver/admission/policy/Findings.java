@@ -14,18 +14,18 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * What ValidatingAdmissionPolicies find wrong with one request. All are asked, so that the caller and the audit hear of everything; the
- * first refusal counts. One thread.
+ * Collects the ValidatingAdmissionPolicy failures of one request. All policies run, so that warnings and audit annotations are complete;
+ * the first denial is returned. Not thread-safe.
  */
 final class Findings {
     private static final String FAILURES = "validation.policy.admission.k8s.io/validation_failure";
 
     /**
-     * One of them.
+     * One failed validation.
      *
      * @param index of the expression
-     * @param reason of the refusal; empty for {@code Invalid}
-     * @param error as metrics name it
+     * @param reason of the denial; empty for {@code Invalid}
+     * @param error the metric label
      */
     record Finding(int index, String message, String reason, String error, Duration took) {}
 

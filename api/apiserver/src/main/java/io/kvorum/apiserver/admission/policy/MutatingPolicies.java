@@ -21,7 +21,7 @@ import java.util.Map;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Lets MutatingAdmissionPolicies change an object, one after the other; any thread. */
+/** Applies MutatingAdmissionPolicies to an object in sequence. Thread-safe. */
 final class MutatingPolicies implements Plugin {
     private static final FieldManager NOBODY = new FieldManager("", "");
 

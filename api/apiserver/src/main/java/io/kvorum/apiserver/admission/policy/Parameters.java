@@ -16,7 +16,7 @@ import java.util.Optional;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** The objects that a binding gives to its policy as {@code params}; any thread. */
+/** Resolves the objects that a binding passes to its policy as {@code params}. Thread-safe. */
 final class Parameters {
     private Parameters() {}
 

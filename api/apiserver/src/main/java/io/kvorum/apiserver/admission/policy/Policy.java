@@ -9,14 +9,14 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** An admission policy and its bindings. Its expressions are compiled for the first request that it is about. Any thread. */
+/** An admission policy and its bindings. Its expressions are compiled at the first matching request. Thread-safe. */
 final class Policy {
     private final ObjectNode tree;
     private final MatchCriteria constraints;
     private final List<Binding> bindings;
     private volatile @Nullable PolicyExpressions compiled;
 
-    /** Puts a policy in force, for some requests and with some parameters. */
+    /** Binds a policy to resources and parameters. */
     record Binding(String name, JsonNode spec, MatchCriteria resources) {
         static Binding of(ObjectNode tree) {
             JsonNode spec = Tree.at(tree, "spec");
@@ -30,7 +30,7 @@ final class Policy {
         }
     }
 
-    /** A policy that cannot be asked, or not with these parameters. */
+    /** Thrown when a policy or its parameters are misconfigured. */
     static final class Misconfigured extends Exception {
         private static final long serialVersionUID = 1;
 

@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Keeps the policies of one sort that are bound, by following them and their bindings; any thread may read them. Started and closed once. */
+/** Watches the policies of one type and their bindings, and keeps the bound policies. Thread-safe; start and close it once. */
 final class PolicyFeed implements AutoCloseable {
     private final GroupVersionResource policyKind;
     private final GroupVersionResource bindingKind;
@@ -68,7 +68,7 @@ final class PolicyFeed implements AutoCloseable {
         inForce = List.copyOf(bound);
     }
 
-    /** One for each of the two kinds, called by a thread each. */
+    /** Listener for one of the two kinds; each has its own thread. */
     private final class Keeper implements ClusterObjects.Listener {
         private final Map<String, ObjectNode> objects;
         private boolean hasAll;

@@ -23,8 +23,8 @@ import org.slf4j.LoggerFactory;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * Says in the status of each ValidatingAdmissionPolicy what is wrong with its expressions for the kinds that it names. Every API server
- * does so by itself; whoever is first writes it. Started and closed once.
+ * Type-checks the expressions of each ValidatingAdmissionPolicy and writes the warnings to its status. Runs on every API server; the
+ * first write wins. Start and close it once.
  */
 public final class PolicyTypeChecks implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(PolicyTypeChecks.class);

@@ -16,7 +16,7 @@ import io.kvorum.kinds.extension.PolicyExpressions.Validation;
 import java.time.Duration;
 import java.util.Map;
 
-/** Lets ValidatingAdmissionPolicies refuse an object; any thread. */
+/** Evaluates ValidatingAdmissionPolicies. Thread-safe. */
 final class ValidatingPolicies implements Plugin {
     private static final int LONGEST_MESSAGE = 5 * 1024;
     private static final int LONGEST_NOTE = 10 * 1024;

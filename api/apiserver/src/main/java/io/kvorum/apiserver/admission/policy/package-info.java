@@ -1,4 +1,4 @@
-/** Admission policies: what users' expressions ask of requests. */
+/** ValidatingAdmissionPolicy and MutatingAdmissionPolicy. */
 @NullMarked
 package io.kvorum.apiserver.admission.policy;
 

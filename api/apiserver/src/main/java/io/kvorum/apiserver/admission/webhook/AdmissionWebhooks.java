@@ -13,7 +13,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The webhooks that the cluster's configurations name, as a part of admission. Started and closed once. */
+/** Adds the configured admission webhooks to the admission chain. Start and close it once. */
 public final class AdmissionWebhooks implements AutoCloseable {
     private final ClusterObjects objects;
     private final WebhookCalls calls;

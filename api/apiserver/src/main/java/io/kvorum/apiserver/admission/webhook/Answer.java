@@ -17,10 +17,10 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * The response of an AdmissionReview, checked.
+ * The validated response of an AdmissionReview.
  *
- * @param result what a refusal says, a Status that may lack anything
- * @param patch null when nothing shall change
+ * @param result the Status of a denial; any field may be missing
+ * @param patch null when the object is unchanged
  */
 record Answer(
         boolean isAllowed,

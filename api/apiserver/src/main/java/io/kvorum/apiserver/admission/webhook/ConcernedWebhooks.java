@@ -7,7 +7,7 @@ import io.kvorum.kinds.Kinds;
 import io.kvorum.kinds.ServedKinds;
 import java.util.List;
 
-/** The webhooks of one sort that a request may concern; any thread. */
+/** Selects the webhooks of one type that may match a request. Thread-safe. */
 final class ConcernedWebhooks {
     private final WebhookFeed feed;
     private final ServedKinds kinds;

@@ -14,7 +14,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Asks one webhook about one request, and applies its {@code failurePolicy} when it cannot be asked; any thread. */
+/** Calls one webhook for one request, and applies its {@code failurePolicy} if the call fails. Thread-safe. */
 final class Consultation {
     private static final Logger log = LoggerFactory.getLogger(Consultation.class);
 

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Lets webhooks change an object, one after the other; any thread. */
+/** Calls mutating webhooks in sequence. Thread-safe. */
 final class MutatingWebhooks implements Plugin {
     private static final String MUTATION = "mutation.webhook.admission.k8s.io/";
 

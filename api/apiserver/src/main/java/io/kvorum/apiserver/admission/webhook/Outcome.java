@@ -10,12 +10,12 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What has come of asking one webhook, or of not being able to.
+ * Result of calling one webhook.
  *
- * @param isConcerned whether it was to be asked, by its {@code matchConditions}
- * @param refusal null when the request may go on
- * @param patch null when the object stays as it is
- * @param notes for the audit
+ * @param isConcerned whether its {@code matchConditions} matched
+ * @param refusal null when the request is allowed
+ * @param patch null when the object is unchanged
+ * @param notes audit annotations
  */
 record Outcome(
         boolean isConcerned,

@@ -10,9 +10,9 @@ import tools.jackson.databind.node.ObjectNode;
 /**
  * The request of an AdmissionReview.
  *
- * @param id which the answer repeats
- * @param asked what the caller wants
- * @param seen the same in the version that the webhook understands
+ * @param id the UID that the response must repeat
+ * @param asked the original request
+ * @param seen the request in the API version that the webhook expects
  */
 record Question(String id, AdmissionRequest asked, AdmissionRequest seen) {
     /** @param version of AdmissionReview; its fields are the same in all */

@@ -16,7 +16,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
-/** Lets webhooks refuse an object, all at the same time; any thread. */
+/** Calls validating webhooks in parallel. Thread-safe. */
 final class ValidatingWebhooks implements Plugin {
     private static final String FAILED_OPEN = "failed-open.validating.webhook.admission.k8s.io/round_0_index_";
 

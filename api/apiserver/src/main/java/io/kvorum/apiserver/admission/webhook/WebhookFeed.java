@@ -12,7 +12,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Keeps the current webhooks of one sort by following their configurations; they may be read by any thread. Started and closed once. */
+/** Watches the webhook configurations of one type and keeps the current webhooks. Thread-safe; start and close it once. */
 final class WebhookFeed implements AutoCloseable {
     private final GroupVersionResource resource;
     private final Runnable change;

@@ -1,4 +1,4 @@
-/** Admission by webhooks: what MutatingWebhookConfigurations and ValidatingWebhookConfigurations ask for. */
+/** Mutating and validating admission webhooks. */
 @NullMarked
 package io.kvorum.apiserver.admission.webhook;
 

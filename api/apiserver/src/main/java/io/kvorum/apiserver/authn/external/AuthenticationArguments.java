@@ -26,7 +26,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import javax.net.ssl.X509TrustManager;
 
-/** Whom the API server believes beside the cluster's own, as {@code --kube-apiserver-arg} says it. Immutable. */
+/** The settings for external authentication from {@code --kube-apiserver-arg}. Immutable. */
 public final class AuthenticationArguments {
     private static final String FILE = "authentication-config";
     private static final String ISSUER = "oidc-issuer-url";

@@ -27,9 +27,9 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 
 /**
- * What a file with an AuthenticationConfiguration says.
+ * A parsed AuthenticationConfiguration file.
  *
- * @param anonymous empty when it does not say who gets in without credentials
+ * @param anonymous empty when the file does not configure anonymous access
  */
 public record AuthenticationFile(List<OpenIdIssuer> issuers, Optional<AnonymousAccess> anonymous) {
     private static final List<String> VERSIONS = List.of(

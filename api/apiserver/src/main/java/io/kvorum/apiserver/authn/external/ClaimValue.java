@@ -8,12 +8,12 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.MissingNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** How something about a user comes out of a token's claims. Immutable. */
+/** Derives a user attribute from a token's claims. Immutable. */
 public sealed interface ClaimValue {
-    /** Not at all. */
+    /** The attribute is not mapped. */
     record None() implements ClaimValue {}
 
-    /** @param prefix put in front, so that a token cannot name users and groups of the cluster's own */
+    /** @param prefix prepended, so that a token cannot name the cluster's own users and groups */
     record OfClaim(String claim, String prefix) implements ClaimValue {}
 
     record Computed(Expression expression) implements ClaimValue {}

@@ -22,7 +22,7 @@ import org.slf4j.event.Level;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Knows callers by the tokens of one OpenID Connect provider; any thread. */
+/** Authenticates the tokens of one OpenID Connect provider. Thread-safe. */
 final class IssuedTokens implements TokenAuthenticator {
     private static final Logger log = LoggerFactory.getLogger(IssuedTokens.class);
     private static final Duration DEADLINE = Duration.ofSeconds(10);

@@ -10,8 +10,8 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * The keys of one issuer. A thread of its own fetches them: at first until the issuer answers, then every hour, and when somebody asks
- * because a token fits none. Started and closed once, asked by any thread.
+ * The signing keys of one issuer. A separate thread fetches them: at startup until it succeeds, then hourly, and when a token matches no
+ * key. Thread-safe; start and close it once.
  */
 final class IssuerKeys implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(IssuerKeys.class);
@@ -23,7 +23,7 @@ final class IssuerKeys implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofSeconds(5);
     private static final int MOST_WAITING = 100;
 
-    /** Asks the issuer. */
+    /** Fetches the keys. */
     interface Source {
         JsonWebKeys fetch() throws IOException, InterruptedException;
     }

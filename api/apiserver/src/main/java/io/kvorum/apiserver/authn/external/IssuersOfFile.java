@@ -17,8 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The issuers that an AuthenticationConfiguration names. Its file is read again when it has changed, so that nobody has to restart a
- * server for a new issuer; what makes no sense then is left alone. Closed once, asked by any thread.
+ * Authenticates tokens of the issuers in an AuthenticationConfiguration file. Reloads the file when it changes, and ignores an invalid
+ * version. Thread-safe; close it once.
  */
 final class IssuersOfFile implements TokenAuthenticator {
     private static final Logger log = LoggerFactory.getLogger(IssuersOfFile.class);

@@ -20,7 +20,7 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Short questions to one server outside the cluster, answered in JSON; any thread. */
+/** A JSON client for short requests to one external server. Thread-safe. */
 final class JsonCalls implements AutoCloseable {
     private static final Duration CONNECT_DEADLINE = Duration.ofSeconds(5);
     private static final int MOST_BYTES = 1 << 20;

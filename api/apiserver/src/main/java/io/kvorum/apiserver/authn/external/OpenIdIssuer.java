@@ -9,13 +9,13 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * An OpenID Connect provider whose tokens name users.
+ * Settings of an OpenID Connect provider.
  *
- * @param url as its tokens have it in {@code iss}
- * @param discovery where it describes itself, and says where its keys are
- * @param authorities by which it is known over TLS; none for those that this JVM trusts
- * @param audiences of which a token must name one
- * @param algorithms with which its tokens may be signed
+ * @param url the {@code iss} claim of its tokens
+ * @param discovery URL of its discovery document
+ * @param authorities CAs that verify its TLS certificate; empty for the JVM's
+ * @param audiences a token must name one of them
+ * @param algorithms the accepted signing algorithms
  */
 public record OpenIdIssuer(
         String url,

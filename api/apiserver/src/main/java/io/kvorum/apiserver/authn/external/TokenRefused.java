@@ -1,6 +1,6 @@
 package io.kvorum.apiserver.authn.external;
 
-/** A token that lets nobody in; the message says why, in upstream's words, which people search for. */
+/** Thrown for a rejected token. The message uses upstream's wording, which users search for. */
 final class TokenRefused extends Exception {
     private static final long serialVersionUID = 1;
 

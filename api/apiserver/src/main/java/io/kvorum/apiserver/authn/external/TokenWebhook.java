@@ -22,8 +22,8 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * Asks a webhook whom a token stands for, by a TokenReview; any thread. Its answers are remembered, its failures are not. When it hangs,
- * callers with tokens that only it may know wait their turn for a while and are refused; nobody else waits.
+ * Authenticates tokens by sending a TokenReview to a webhook. Responses are cached, failures are not. If the webhook hangs, only
+ * requests with tokens that need it wait, and they are rejected after a timeout. Thread-safe.
  */
 final class TokenWebhook implements TokenAuthenticator {
     private static final Logger log = LoggerFactory.getLogger(TokenWebhook.class);
@@ -31,10 +31,10 @@ final class TokenWebhook implements TokenAuthenticator {
     private static final int MOST_CALLS = 32;
 
     /**
-     * How the webhook is asked.
+     * Settings of the webhook.
      *
-     * @param version of {@code authentication.k8s.io} that it speaks: v1 or v1beta1
-     * @param memory how long its answers hold
+     * @param version of {@code authentication.k8s.io}: v1 or v1beta1
+     * @param memory time to live of cached responses
      */
     record Settings(WebhookKubeconfig address, String version, Duration memory) {}
 

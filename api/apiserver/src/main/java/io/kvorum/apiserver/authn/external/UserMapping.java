@@ -18,12 +18,12 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * Whom a token's claims stand for. Immutable, any thread.
+ * Maps a token's claims to a user. Immutable.
  *
- * @param extra by the keys that the user gets
- * @param requiredClaims claims that must be there with just this value
- * @param claimRules see {@code claims}
- * @param userRules see {@code user}, as the mapping has made it
+ * @param extra by the key of the user's extra attribute
+ * @param requiredClaims claims that must have exactly these values
+ * @param claimRules evaluated with the variable {@code claims}
+ * @param userRules evaluated with the variable {@code user}, after mapping
  */
 public record UserMapping(
         ClaimValue username,
@@ -51,9 +51,9 @@ public record UserMapping(
     static final Scope USER_SCOPE = Scope.EMPTY.with("user", USER);
 
     /**
-     * What must be true.
+     * A validation rule.
      *
-     * @param message shown when it is not; empty for a general one
+     * @param message reported when the rule fails; empty for a generic message
      */
     public record Rule(String text, Expression expression, String message) {}
 

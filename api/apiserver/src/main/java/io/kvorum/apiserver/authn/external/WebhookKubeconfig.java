@@ -24,9 +24,9 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Where a webhook is and how it is called, in the form of a kubeconfig.
+ * A webhook's address and credentials, read from a kubeconfig.
  *
- * @param authorization the header by which the webhook knows this server; empty for none
+ * @param authorization the Authorization header to send; empty for none
  */
 record WebhookKubeconfig(URI server, SSLContext tls, String authorization) {
     /** @throws OperatorError that names the file and what is wrong in it */

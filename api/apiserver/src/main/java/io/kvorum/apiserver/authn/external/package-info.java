@@ -1,4 +1,4 @@
-/** Tokens that somebody outside the cluster answers for: issuers of JSON web tokens (OpenID Connect), and webhooks. */
+/** External token authentication: OpenID Connect and webhooks. */
 @NullMarked
 package io.kvorum.apiserver.authn.external;
 

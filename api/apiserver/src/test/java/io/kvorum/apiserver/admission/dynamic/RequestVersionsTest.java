@@ -21,7 +21,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.node.ObjectNode;
 
-/** A custom resource whose versions are converted by a program elsewhere, which counts its calls. */
+/** Tests a custom resource with a conversion webhook that counts its calls. */
 class RequestVersionsTest {
     private static final String DEFINITION = """
             {'metadata':{'name':'doors.example.com'},'spec':{'group':'example.com','scope':'Namespaced',

@@ -29,7 +29,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import tools.jackson.databind.node.ObjectNode;
 
-/** In which form policies see an object, and change it. */
+/** Tests the API version in which policies read and mutate an object. */
 class PolicyVersionsTest {
     private static final ServedKinds KINDS = new ServedKinds(BuiltInKinds.load());
     private static final String DEPLOYMENT = """

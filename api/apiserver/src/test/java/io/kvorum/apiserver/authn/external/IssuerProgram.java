@@ -29,7 +29,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** A small OpenID Connect provider on the loopback address, with an authority of its own. It signs with the JDK, and knows nothing of ours. */
+/** A small OpenID Connect provider on loopback, with its own CA. It signs with the JDK and shares no code with Kvorum. */
 public final class IssuerProgram implements AutoCloseable {
     private static final Base64.Encoder BASE64 = Base64.getUrlEncoder().withoutPadding();
 
