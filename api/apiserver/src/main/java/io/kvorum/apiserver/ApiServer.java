@@ -207,7 +207,7 @@ public final class ApiServer implements Endpoint, AutoCloseable {
         return bootstrap.isDone();
     }
 
-    /** Begins to read the policy and to make the start objects; answers requests from here on. */
+    /** Starts loading the RBAC policy and creating the bootstrap objects, and starts serving requests. */
     public void start() {
         authorizer.start();
         services.start();
@@ -221,13 +221,13 @@ public final class ApiServer implements Endpoint, AutoCloseable {
         fairness.start();
     }
 
-    /** Lets a part of this process answer for a further API, unless an APIService names somebody else. */
+    /** Serves an additional API in this process, unless an APIService delegates it to a Service. */
     public void serveToo(String group, String version, Endpoint endpoint) {
         aggregatedApis.serveHere(new GroupVersion(group, version), endpoint);
         localApis.addEmbedded(new GroupVersion(group, version));
     }
 
-    /** Whether every stage can do its work. */
+    /** Returns true if every stage is ready. */
     public boolean isReady() {
         return authorizer.isReady()
                 && customResources.isReady()
@@ -242,13 +242,13 @@ public final class ApiServer implements Endpoint, AutoCloseable {
         return bootstrap.awaitDone(deadline);
     }
 
-    /** @throws IOException when the connection broke; every other failure is answered */
+    /** @throws IOException if the connection fails; every other failure becomes a response */
     @Override
     public void handle(Exchange exchange) throws IOException {
         pipeline.handle(exchange);
     }
 
-    /** Ends watches, logs and execs; short requests end by themselves. Close the doors afterwards. */
+    /** Cancels long-running requests; others run to completion. Close the listeners afterwards. */
     @Override
     public void close() {
         isClosed = true;

@@ -168,7 +168,7 @@ final class RequestPipeline implements Endpoint {
         if (exchange.isCommitted()) {
             throw new IOException("the response was aborted: " + cause.getMessage(), cause);
         }
-        // A thread that was interrupted over its time could not write the answer.
+        // Clear the timeout's interrupt, which would prevent writing the response.
         Thread.interrupted();
         exchange.responseHeaders().remove("Content-Length").remove("Content-Encoding");
         StatusResponse.send(exchange, failure.status());

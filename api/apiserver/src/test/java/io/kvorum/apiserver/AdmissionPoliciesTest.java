@@ -47,7 +47,7 @@ class AdmissionPoliciesTest {
                 "{'metadata':{'name':'%s'},'spec':{%s,%s}}".formatted(name, MAPS, spec));
     }
 
-    /** Of a policy to the namespace with the same name. */
+    /** Binds a policy to the namespace with the same name. */
     private void bind(String name, String action, String more) throws Exception {
         made(GROUP + "validatingadmissionpolicybindings", """
                 {'metadata':{'name':'%s-binding'},'spec':{'policyName':'%s','validationActions':['%s'],
@@ -60,7 +60,7 @@ class AdmissionPoliciesTest {
                 "{'metadata':{'name':'%s'},'data':{%s}}".formatted(name, data));
     }
 
-    /** A policy holds a moment after it was made. */
+    /** A policy takes effect shortly after its creation. */
     private Answer awaitMap(String namespace, String data, Predicate<Answer> wanted) throws Exception {
         long deadline = System.nanoTime() + Duration.ofSeconds(10).toNanos();
         Answer answer = map(namespace, "m", data);
@@ -73,7 +73,7 @@ class AdmissionPoliciesTest {
     }
 
     @Test
-    void aFieldThatNoMatchedKindHasIsTold() throws Exception {
+    void unknownFieldIsReportedByTypeChecking() throws Exception {
         policy("typo", "'validations':[{'expression':'has(object.data)'},{'expression':'object.dta.size() > 0'}]");
 
         long deadline = System.nanoTime() + Duration.ofSeconds(10).toNanos();
@@ -94,7 +94,7 @@ class AdmissionPoliciesTest {
     }
 
     @Test
-    void aPolicyRefusesWhatItsExpressionsSay() throws Exception {
+    void policyDeniesWhatItsExpressionsReject() throws Exception {
         namespace("deny");
         policy("deny", """
                 'matchConditions':[{'name':'not-mine','expression':'object.metadata.name != \\"free\\"'}],
@@ -125,7 +125,7 @@ class AdmissionPoliciesTest {
     }
 
     @Test
-    void aPolicySeesTokensBeforeTheyAreMade() throws Exception {
+    void policySeesTokenRequestsBeforeIssuance() throws Exception {
         namespace("tokens");
         made("/api/v1/namespaces/tokens/serviceaccounts", "{'metadata':{'name':'robot'}}");
         made(GROUP + "validatingadmissionpolicies", """
@@ -189,7 +189,7 @@ class AdmissionPoliciesTest {
     }
 
     @Test
-    void aBindingThatOnlyWarnsAlsoDoesSoWhenAnExpressionHasNoAnswer() throws Exception {
+    void warnBindingAlsoWarnsOnEvaluationError() throws Exception {
         namespace("unclear");
         policy("unclear", """
                 'matchConditions':[{'name':'c','expression':'object.data.none == 1 || size(object.data) == 2'}],
@@ -216,7 +216,7 @@ class AdmissionPoliciesTest {
     }
 
     @Test
-    void aPolicyWithoutAnAnswerDecidesByItsFailurePolicy() throws Exception {
+    void evaluationErrorFollowsTheFailurePolicy() throws Exception {
         namespace("fail");
         policy("fail", "'validations':[{'expression':'object.data.none == 1'}]");
         bind("fail", "Deny", "");

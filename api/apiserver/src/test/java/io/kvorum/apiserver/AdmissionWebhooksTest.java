@@ -80,7 +80,7 @@ class AdmissionWebhooksTest {
         return answer;
     }
 
-    /** Registers a webhook for ConfigMaps of the namespace web, and waits until it is asked. */
+    /** Registers a webhook for ConfigMaps of the namespace web, and waits until it is called. */
     private void register(String sort, String name, String further) throws Exception {
         program.answer(review(_ -> Tree.object().put("allowed", true)));
         configure(
@@ -107,7 +107,7 @@ class AdmissionWebhooksTest {
         assertThat(made.headers().allValues("Warning")).isEmpty();
     }
 
-    /** Answers with the response that the function makes of the request. */
+    /** Responds with the function's result for the request. */
     private static java.util.function.UnaryOperator<JsonNode> review(Function<JsonNode, ObjectNode> answer) {
         return question -> {
             JsonNode request = Tree.at(question, "request");
@@ -129,7 +129,7 @@ class AdmissionWebhooksTest {
     }
 
     @Test
-    void aMutatingWebhookChangesWhatIsStoredAndIsAskedOnce() throws Exception {
+    void mutatingWebhookChangesTheStoredObjectAndIsCalledOnce() throws Exception {
         register("mutating", "labels", "");
         program.answer(review(_ -> patch("[{'op':'add','path':'/metadata/labels','value':{'by':'hook'}},"
                 + "{'op':'add','path':'/data','value':{'n':'1'}},{'op':'add','path':'/ghost','value':1}]")));
@@ -145,7 +145,7 @@ class AdmissionWebhooksTest {
     }
 
     @Test
-    void theReviewSaysWhoWantsWhat() throws Exception {
+    void reviewContainsUserAndOperation() throws Exception {
         register("validating", "look", "");
         admin.post(MAPS, MAP.formatted("seen"));
         admin.patch(MAPS + "/seen?fieldManager=me", "merge", "{'data':{'n':'2'}}");
@@ -176,7 +176,7 @@ class AdmissionWebhooksTest {
     }
 
     @Test
-    void aValidatingWebhookRefusesInItsOwnWords() throws Exception {
+    void validatingWebhookDeniesWithItsOwnMessage() throws Exception {
         register("validating", "strict", "");
         program.answer(review(_ -> {
             ObjectNode response = Tree.object().put("allowed", false);
@@ -234,7 +234,7 @@ class AdmissionWebhooksTest {
     }
 
     @Test
-    void aWebhookThatIsGoneIsNamedWithTheWayToGoOnWithoutIt() throws Exception {
+    void unreachableWebhookErrorExplainsHowToRemoveIt() throws Exception {
         register("validating", "gone", "");
         program.close();
 
@@ -271,7 +271,7 @@ class AdmissionWebhooksTest {
     }
 
     @Test
-    void requestsGoOnWithoutAWebhookThatMayFail() throws Exception {
+    void failurePolicyIgnoreAdmitsRequests() throws Exception {
         register("mutating", "optional", ",'failurePolicy':'Ignore'");
         program.answer(_ -> Tree.object().put("rub", "bish"));
 
@@ -280,7 +280,7 @@ class AdmissionWebhooksTest {
     }
 
     @Test
-    void rubbishIsNoAnswer() throws Exception {
+    void malformedResponseIsAFailure() throws Exception {
         register("mutating", "broken", "");
         program.answer(_ -> Tree.object().put("rub", "bish"));
         assertThat(admin.post(MAPS, MAP.formatted("one")).text())
@@ -296,7 +296,7 @@ class AdmissionWebhooksTest {
     }
 
     @Test
-    void aConditionWithoutAnAnswerFollowsTheFailurePolicy() throws Exception {
+    void matchConditionErrorFollowsTheFailurePolicy() throws Exception {
         register("validating", "plain", "");
         configure(
                 "validating",
@@ -317,7 +317,7 @@ class AdmissionWebhooksTest {
     }
 
     @Test
-    void selectorsDecideWhoIsAsked() throws Exception {
+    void selectorsDecideWhichWebhooksAreCalled() throws Exception {
         register(
                 "validating",
                 "some",
@@ -353,7 +353,7 @@ class AdmissionWebhooksTest {
     }
 
     @Test
-    void aWebhookThatWasNotAskedAtFirstIsNotAskedAboutChanges() throws Exception {
+    void webhookSkippedInTheFirstPassIsNotReinvoked() throws Exception {
         register("mutating", "b-second", "");
         configure(
                 "mutating",

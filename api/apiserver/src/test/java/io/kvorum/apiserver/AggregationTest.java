@@ -89,7 +89,7 @@ class AggregationTest {
     }
 
     @Test
-    void whoMayNotIsRefusedBeforeTheServiceIsAsked() throws Exception {
+    void unauthorizedRequestIsRejectedBeforeProxying() throws Exception {
         var asked = new LinkedBlockingQueue<String>();
         try (var foreign = new ForeignApi(server, folder, "guarded", exchange -> echo(exchange, asked))) {
             foreign.register("guarded.test", "v1");
@@ -105,7 +105,7 @@ class AggregationTest {
     }
 
     @Test
-    void aServerThatIsNotTheServiceIsNotBelieved() throws Exception {
+    void serverWithWrongCertificateIsNotTrusted() throws Exception {
         var asked = new LinkedBlockingQueue<String>();
         try (var foreign = new ForeignApi(
                 server, folder, "impostor", "other.kube-system.svc", exchange -> echo(exchange, asked))) {
@@ -124,7 +124,7 @@ class AggregationTest {
     }
 
     @Test
-    void aWatchComesAsItHappens() throws Exception {
+    void watchIsStreamedWithoutBuffering() throws Exception {
         var go = new LinkedBlockingQueue<String>();
         try (var foreign = new ForeignApi(server, folder, "watched", exchange -> {
             if (!exchange.path().endsWith("/things")) {
@@ -201,7 +201,7 @@ class AggregationTest {
     }
 
     @Test
-    void anApiWhoseServerIsGoneSaysSoAtOnce() throws Exception {
+    void unavailableApiFailsImmediately() throws Exception {
         var asked = new LinkedBlockingQueue<String>();
         var foreign = new ForeignApi(server, folder, "leaving", exchange -> echo(exchange, asked));
         foreign.register("leaving.test", "v1");

@@ -59,7 +59,7 @@ class ApiServerTest {
     }
 
     @Test
-    void whoIsUnknownGetsAStatusWith401() throws Exception {
+    void unauthenticatedRequestGets401() throws Exception {
         for (String token : new String[] {"", "nonsense"}) {
             Answer answer = server.withToken(token).get("/api/v1/pods");
             assertThat(answer.code()).isEqualTo(401);
@@ -70,7 +70,7 @@ class ApiServerTest {
     }
 
     @Test
-    void whoMayNotIsToldSoInUpstreamsWords() throws Exception {
+    void forbiddenRequestGetsUpstreamsMessage() throws Exception {
         Answer answer = server.client("alice").get("/api/v1/namespaces/default/pods");
         assertThat(answer.code()).isEqualTo(403);
         assertThat(answer.at("/message").asString())
@@ -97,7 +97,7 @@ class ApiServerTest {
     }
 
     @Test
-    void nothingIsMadeInAMissingNamespaceAndSomeStayForEver() throws Exception {
+    void missingNamespaceRejectsCreatesAndSystemNamespacesCannotBeDeleted() throws Exception {
         Answer lost = server.admin()
                 .post(
                         "/api/v1/namespaces/nowhere/configmaps",
@@ -111,7 +111,7 @@ class ApiServerTest {
     }
 
     @Test
-    void aBoundTokenSpeaksForItsAccountUntilItsPodIsGone() throws Exception {
+    void boundTokenIsValidUntilItsPodIsDeleted() throws Exception {
         server.createPod("speaker");
         Answer issued = server.admin()
                 .post(
@@ -139,7 +139,7 @@ class ApiServerTest {
     }
 
     @Test
-    void rolesTakeEffectAndCannotBeGivenAwayByThoseWhoLackThem() throws Exception {
+    void rolesTakeEffectAndEscalationIsPrevented() throws Exception {
         String binding = "{'apiVersion':'rbac.authorization.k8s.io/v1','kind':'RoleBinding','metadata':{'name':'%s'},"
                 + "'roleRef':{'apiGroup':'rbac.authorization.k8s.io','kind':'ClusterRole','name':'%s'},"
                 + "'subjects':[{'apiGroup':'rbac.authorization.k8s.io','kind':'User','name':'bob'}]}";
@@ -230,7 +230,7 @@ class ApiServerTest {
     }
 
     @Test
-    void discoveryComesInBothForms() throws Exception {
+    void discoveryIsServedInBothFormats() throws Exception {
         assertThat(server.client("x").get("/api/v1").text()).contains("\"pods/log\"");
         assertThat(server.client("x").get("/apis").text()).contains("\"apps\"");
         Answer aggregated = server.client("x")
@@ -292,7 +292,7 @@ class ApiServerTest {
     }
 
     @Test
-    void otherApiServersFindWhatIsServedHereAndWhomToBelieve() throws Exception {
+    void extensionServersFindApiServicesAndClientCas() throws Exception {
         String services = "/apis/apiregistration.k8s.io/v1/apiservices";
         for (String name : List.of("v1.", "v1.apps", "v2.autoscaling")) {
             Answer found = server.admin().get(services + "/" + name);
@@ -316,7 +316,7 @@ class ApiServerTest {
     }
 
     @Test
-    void logsComeFromTheKubeletAsTheyAreWritten() throws Exception {
+    void logsAreStreamedFromTheKubelet() throws Exception {
         var asked = new LinkedBlockingQueue<String>();
         int kubelet = server.serve(exchange -> {
             asked.add(exchange.rawPath() + "?" + exchange.rawQuery() + " "
@@ -340,7 +340,7 @@ class ApiServerTest {
     }
 
     @Test
-    void aKubeletThatDoesNotAnswerAtItsAddressIsReachedByItsTunnel() throws Exception {
+    void unreachableKubeletIsReachedThroughItsTunnel() throws Exception {
         int kubelet = server.serve(
                 exchange -> exchange.respond(200, "text/plain", "hello\n".getBytes(StandardCharsets.UTF_8)));
         server.runPod("hidden", "hidden-node", 1);

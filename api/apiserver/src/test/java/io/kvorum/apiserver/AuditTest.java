@@ -65,7 +65,7 @@ class AuditTest {
 
     private static List<JsonNode> events(String user) throws Exception {
         String written = Files.readString(log);
-        // The last line may be on its way yet.
+        // The last line may be incomplete.
         return written.substring(0, written.lastIndexOf('\n') + 1)
                 .lines()
                 .map(line -> JsonMapper.shared().readTree(line))
@@ -73,7 +73,7 @@ class AuditTest {
                 .toList();
     }
 
-    /** Waits for the last event of requests that the caller has seen the answer of. */
+    /** Waits for the final events of completed requests. */
     private static List<JsonNode> events(String user, int count) throws Exception {
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
         while (events(user).size() < count) {
@@ -83,7 +83,7 @@ class AuditTest {
     }
 
     @Test
-    void aCreatedObjectIsRecordedWithWhoWhatAndWhy() throws Exception {
+    void createIsRecordedWithUserObjectAndDecision() throws Exception {
         Client jane = server.client("jane", "system:masters");
         jane.post(
                 "/api/v1/namespaces/web/configmaps?fieldManager=hand",
@@ -127,7 +127,7 @@ class AuditTest {
     }
 
     @Test
-    void secretsStayOutOfTheLogWhereThePolicySaysMetadata() throws Exception {
+    void metadataLevelOmitsSecretData() throws Exception {
         Client user = server.client("keeper", "system:masters");
         user.post(
                 "/api/v1/namespaces/web/secrets",
@@ -143,7 +143,7 @@ class AuditTest {
     }
 
     @Test
-    void refusalsSayWhyAndUnknownCallersAreRecordedToo() throws Exception {
+    void rejectionsAndUnauthenticatedRequestsAreRecorded() throws Exception {
         server.client("mallory").get("/api/v1/nodes");
         JsonNode refused = events("mallory", 1).getFirst();
         assertThat(Tree.text(refused, "annotations", "authorization.k8s.io/decision"))
@@ -170,7 +170,7 @@ class AuditTest {
     }
 
     @Test
-    void whoActsAsAnotherIsNamedAndWhoIsLeftOutByThePolicyIsNot() throws Exception {
+    void impersonationIsRecordedAndExcludedUsersAreNot() throws Exception {
         server.client("boss", "system:masters").get("/api/v1/nodes", "Impersonate-User", "worker");
         JsonNode event = events("boss", 1).getFirst();
         assertThat(Tree.text(event, "impersonatedUser", "username")).isEqualTo("worker");
@@ -183,7 +183,7 @@ class AuditTest {
     }
 
     @Test
-    void aWatchIsRecordedWhenItBeginsAndWhenItEnds() throws Exception {
+    void watchIsRecordedAtStartAndCompletion() throws Exception {
         Client watcher = server.client("watcher", "system:masters");
         try (InputStream watch =
                 watcher.stream("/api/v1/nodes?watch=true&timeoutSeconds=1").body()) {
@@ -221,7 +221,7 @@ class AuditTest {
     }
 
     @Test
-    void theAuditTellsWhichTokenWasMade() throws Exception {
+    void issuedTokenIdIsRecorded() throws Exception {
         Client user = server.client("issuer", "system:masters");
         String token = user.post("/api/v1/namespaces/web/serviceaccounts/default/token", "{'spec':{}}")
                 .at("/status/token")

@@ -31,7 +31,7 @@ final class AuthorizationMatrix {
     /** The invalid timeout ends a watch right after authorization. */
     private static final String QUERY = "?dryRun=All&timeoutSeconds=invalid";
 
-    /** Tells the authorizer's 403 from that of an admission plugin. */
+    /** Distinguishes the authorizer's 403 from that of an admission plugin. */
     private static final Pattern DENIAL = Pattern.compile(" cannot \\w+ resource ");
 
     /** An API server, called as its administrator. */

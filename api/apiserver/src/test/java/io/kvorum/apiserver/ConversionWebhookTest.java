@@ -89,7 +89,7 @@ class ConversionWebhookTest {
         program.asked.clear();
     }
 
-    /** @param further what the program does to each object beside converting it */
+    /** @param further an additional change that the webhook makes to each object */
     private void answer(Consumer<ObjectNode> further) {
         program.answer(question -> {
             ObjectNode review = Tree.object();
@@ -146,7 +146,7 @@ class ConversionWebhookTest {
     }
 
     @Test
-    void nobodyIsAskedAboutTheStoredVersion() throws Exception {
+    void storageVersionNeedsNoConversion() throws Exception {
         create(NEW, "back", "'host':'yard','port':'1'");
         admin.get(NEW + "/back");
         admin.get(NEW);
@@ -202,7 +202,7 @@ class ConversionWebhookTest {
     }
 
     @Test
-    void aProgramThatFailsIsNamedWithItsDefinition() throws Exception {
+    void webhookFailureNamesItsDefinition() throws Exception {
         create(NEW, "lost", "'host':'h','port':'1'");
         program.answer(_ -> Tree.object());
 
@@ -216,7 +216,7 @@ class ConversionWebhookTest {
     }
 
     @Test
-    void metadataAndDeletionNeedNoProgram() throws Exception {
+    void metadataAndDeletionNeedNoWebhook() throws Exception {
         create(NEW, "orphan", "'host':'h','port':'1'");
         admin.patch(NEW + "/orphan", "merge", "{'metadata':{'finalizers':['example.com/wait']}}");
         program.asked.clear();
@@ -251,7 +251,7 @@ class ConversionWebhookTest {
     }
 
     @Test
-    void aDefinitionGoesWithoutItsProgramThoughItsObjectsAreStoredInAnotherVersion() throws Exception {
+    void definitionWithObjectsInAnotherVersionIsDeletedWithoutItsWebhook() throws Exception {
         String definition = DEFINITIONS + "/gates.example.com";
         String gates = GROUP + "v1/namespaces/default/gates";
         admin.post(DEFINITIONS, definition("gates", "Gate"));

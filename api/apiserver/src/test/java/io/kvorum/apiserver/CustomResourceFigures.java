@@ -128,7 +128,7 @@ class CustomResourceFigures {
         return registry;
     }
 
-    /** What is left when nothing more can be thrown away. */
+    /** Returns the heap in use after garbage collection. */
     private static long used() {
         long before = Long.MAX_VALUE;
         long now = Long.MAX_VALUE - 1;
@@ -142,7 +142,7 @@ class CustomResourceFigures {
 
     @Test
     @Timeout(280)
-    void besideConfigMaps(@TempDir Path folder) throws Exception {
+    void comparedWithConfigMaps(@TempDir Path folder) throws Exception {
         try (var server = new RunningServer(folder)) {
             server.makeWeb();
             LocalCall call = server.local();

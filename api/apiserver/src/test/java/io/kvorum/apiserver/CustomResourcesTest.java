@@ -82,7 +82,7 @@ class CustomResourcesTest {
     }
 
     @Test
-    void aDefinitionSaysWhatItWasGivenAndIsDiscovered() throws Exception {
+    void definitionReportsAcceptedNamesAndIsDiscovered() throws Exception {
         define("engines", "Engine");
 
         Answer definition = admin.get(DEFINITIONS + "/engines.example.com");
@@ -115,7 +115,7 @@ class CustomResourcesTest {
     }
 
     @Test
-    void aKindIsServedOnceItsDefinitionSaysThatItIsEstablished() throws Exception {
+    void kindIsServedOnceItsDefinitionIsEstablished() throws Exception {
         try (Stream<String> lines = admin.lines(DEFINITIONS + "?watch=true&timeoutSeconds=60")) {
             Iterator<String> events = lines.iterator();
             for (int i = 0; i < 20; i++) {
@@ -195,7 +195,7 @@ class CustomResourcesTest {
     }
 
     @Test
-    void aValueOfTheWrongTypeIsRefusedByItsPlaceInTheStatusToo() throws Exception {
+    void wrongTypeIsRejectedWithItsFieldPathInTheStatusToo() throws Exception {
         String pumps = define("pumps", "Pump");
         admin.post(pumps, object("Pump", "a", "'name':'abc'"));
 
@@ -289,7 +289,7 @@ class CustomResourcesTest {
     }
 
     @Test
-    void aDefinitionGoesWithItsObjects() throws Exception {
+    void deletingADefinitionDeletesItsObjects() throws Exception {
         String bolts = define("bolts", "Bolt");
         admin.post(bolts, object("Bolt", "a", "'name':'abc'"));
         String unreadable = "/registry/example.com/bolts/default/b";

@@ -8,7 +8,7 @@ final class EveryResource {
     private static final String TEMPLATE =
             "{'metadata':{'labels':{'app':'a'}},'spec':{'containers':[{'name':'c','image':'i'}]}}";
     private static final String ONCE = TEMPLATE.replace("'spec':{", "'spec':{'restartPolicy':'Never',");
-    /** Of a resource that no test has, so that no request waits for the webhook or is judged by the policy. */
+    /** Matches a resource that no test uses, so that the webhook or policy affects no request. */
     private static final String RULES =
             "[{'apiGroups':['x.example.com'],'apiVersions':['v1'],'operations':['CREATE'],'resources':['things']}]";
 
@@ -169,7 +169,7 @@ final class EveryResource {
         return BODIES.containsKey(qualified);
     }
 
-    /** The name that an object of this kind must have where names have a rule of their own. */
+    /** Returns a valid name for kinds with special naming rules. */
     static String name(String qualified, String wish) {
         return switch (qualified) {
             case "ipaddresses.networking.k8s.io" -> "198.51.100." + (1 + Math.floorMod(wish.hashCode(), 250));

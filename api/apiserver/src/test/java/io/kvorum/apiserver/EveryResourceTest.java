@@ -57,7 +57,7 @@ class EveryResourceTest {
             return EveryResource.name(qualified(), own(wish));
         }
 
-        /** Events of both groups are the same objects, and so need names of their own. */
+        /** Events of both groups share their storage, so they need distinct names. */
         private String own(String wish) {
             return group.equals("events.k8s.io") ? "new-" + wish : wish;
         }
@@ -75,7 +75,7 @@ class EveryResourceTest {
             return name.equals("customresourcedefinitions");
         }
 
-        /** What stands in the status of a new object once the server itself has written it; empty where it writes none. */
+        /** The status that the server writes to a new object; empty if it writes none. */
         String ofServer() {
             return switch (name) {
                 case "customresourcedefinitions" -> "Established";
@@ -150,7 +150,7 @@ class EveryResourceTest {
 
     @ParameterizedTest
     @MethodSource("stored")
-    void itIsMadeWithItsMetadataAndReadBack(Resource resource) throws Exception {
+    void createSetsMetadataAndGetReturnsIt(Resource resource) throws Exception {
         Answer made = admin.send("POST", resource.path(), resource.object("made"));
 
         assertThat(made.code()).as(made.text()).isEqualTo(201);
@@ -181,7 +181,7 @@ class EveryResourceTest {
 
     @ParameterizedTest
     @MethodSource("stored")
-    void itIsChangedInEveryWay(Resource resource) throws Exception {
+    void supportsEveryKindOfUpdate(Resource resource) throws Exception {
         ObjectNode object = made(resource, "changed", "");
         String path = resource.path("changed");
 
@@ -312,7 +312,7 @@ class EveryResourceTest {
 
     @ParameterizedTest
     @MethodSource("stored")
-    void aListIsCutAndGoesOn(Resource resource) throws Exception {
+    void listIsPaginated(Resource resource) throws Exception {
         for (String wish : List.of("page-a", "page-b", "page-c")) {
             made(resource, wish, ",'labels':{'page':'yes'}");
         }
@@ -353,7 +353,7 @@ class EveryResourceTest {
 
     @ParameterizedTest
     @MethodSource("discovered")
-    void aVerbThatItLacksIsRefused(Resource resource) throws Exception {
+    void unsupportedVerbIsRejected(Resource resource) throws Exception {
         if (!resource.verbs().contains("list")) {
             Answer list = admin.get(resource.path());
             assertThat(list.code()).as(list.text()).isEqualTo(405);

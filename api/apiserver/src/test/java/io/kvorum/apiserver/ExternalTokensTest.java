@@ -113,7 +113,7 @@ class ExternalTokensTest {
     }
 
     @Test
-    void aWebhookIsAskedOnceForATokenThatNobodyElseKnows() throws Exception {
+    void webhookIsCalledOnceForAnUnknownToken() throws Exception {
         int before = webhook.asked.size();
         Client client = server.withToken("opaque");
         for (int i = 0; i < 3; i++) {

@@ -57,7 +57,7 @@ final class ForeignApi implements AutoCloseable {
         placeBehind(cluster, service, door.addresses().getFirst().getPort());
     }
 
-    /** Makes a Service with one endpoint, on this machine. */
+    /** Creates a Service with one endpoint on this host. */
     static void placeBehind(RunningServer cluster, String service, int port) throws Exception {
         require(cluster.admin()
                 .post(
@@ -74,14 +74,14 @@ final class ForeignApi implements AutoCloseable {
                                 .formatted(service, service, port)));
     }
 
-    /** Makes an APIService that trusts the server's own authority. */
+    /** Creates an APIService that trusts this server's CA. */
     void register(String group, String version) throws Exception {
         String bundle =
                 Base64.getEncoder().encodeToString(Pem.encode(authority.chain()).getBytes(StandardCharsets.UTF_8));
         register(cluster, service, group, version, "'caBundle':'%s'".formatted(bundle));
     }
 
-    /** @param trust the fields that say by what the server is believed */
+    /** @param trust the APIService's TLS verification fields */
     static void register(RunningServer cluster, String service, String group, String version, String trust)
             throws Exception {
         require(cluster.admin()
@@ -93,7 +93,7 @@ final class ForeignApi implements AutoCloseable {
                                 .formatted(version, group, group, version, service, trust)));
     }
 
-    /** Its pod is gone, and the Service knows. */
+    /** Removes the Service's endpoint. */
     void leave() throws Exception {
         require(cluster.admin().delete(SLICES + "/" + service));
     }

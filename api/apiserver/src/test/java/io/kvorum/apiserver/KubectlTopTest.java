@@ -71,7 +71,7 @@ class KubectlTopTest {
     }
 
     @Test
-    void kubectlDoesNotWaitForAServerThatIsGone() throws Exception {
+    void kubectlDoesNotWaitForAnUnavailableServer() throws Exception {
         ForeignApi.register(server, "nobody", "gone.test", "v1", "'insecureSkipTLSVerify':true");
         long start = System.nanoTime();
         assertThat(kubectl("get", "nodes", "-o", "name")).endsWith("node/box\n");

@@ -32,7 +32,7 @@ class MistakesTest {
 
     @ParameterizedTest
     @CsvSource({"PUT,''", "PATCH,''", "POST,/there", "OPTIONS,/there", "TRACE,''"})
-    void aMethodThatTheUrlDoesNotTakeIsRefused(String method, String rest) throws Exception {
+    void unsupportedMethodIsRejected(String method, String rest) throws Exception {
         Answer answer = admin.send(method, MAPS + rest, "");
 
         assertThat(answer.code()).isEqualTo(405);
@@ -76,7 +76,7 @@ class MistakesTest {
     }
 
     @Test
-    void unknownFieldsAreRefusedNamedOrDroppedAsAsked() throws Exception {
+    void unknownFieldsFollowFieldValidation() throws Exception {
         String body = "{'metadata':{'name':'fields'},'foo':1,'data':{'a':'b','a':'c'}}";
 
         Answer strict = admin.post(MAPS + "?fieldValidation=Strict&dryRun=All", body);

@@ -50,7 +50,7 @@ class PriorityAndFairnessTest {
     }
 
     @Test
-    void answersNameTheSchemaAndTheLevel() throws Exception {
+    void responsesIdentifyTheSchemaAndTheLevel() throws Exception {
         Answer answer = server.client("system:node:h1", "system:nodes").get("/api/v1/nodes/h1");
         assertThat(answer.headers().firstValue("X-Kubernetes-PF-FlowSchema-UID"))
                 .contains(server.admin()
@@ -65,7 +65,7 @@ class PriorityAndFairnessTest {
     }
 
     @Test
-    void whatEveryClusterHasComesBackUnlessAdministratorsTookItOver() throws Exception {
+    void defaultObjectsAreRestoredUnlessAdministratorsManageThem() throws Exception {
         String level = LEVELS + "/workload-low";
         String change = "{'metadata':{'annotations':{'apf.kubernetes.io/autoupdate-spec':'%s'}},"
                 + "'spec':{'limited':{'nominalConcurrencyShares':77}}}";
@@ -92,7 +92,7 @@ class PriorityAndFairnessTest {
 
     /** Such as a server of another release. */
     @Test
-    void whoWantsAnotherSpecDoesNotMakeTheServerWriteAsFastAsItCan() throws Exception {
+    void conflictingSpecWritesAreRateLimited() throws Exception {
         String level = LEVELS + "/leader-election";
         int writes = 0;
         for (long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(3); System.nanoTime() < end; writes++) {
@@ -123,7 +123,7 @@ class PriorityAndFairnessTest {
     }
 
     @Test
-    void aSchemaWhoseLevelIsMissingSaysSo() throws Exception {
+    void schemaWithMissingLevelIsDangling() throws Exception {
         Answer created = server.admin().post(SCHEMAS, schema("mine"));
         assertThat(created.code()).as(created.text()).isEqualTo(201);
         assertThat(created.headers().firstValue("Warning")).isEmpty();
@@ -138,7 +138,7 @@ class PriorityAndFairnessTest {
                 .asString();
     }
 
-    /** The rule that matters on small boxes; the lists here are as slow as can be, since they never end by themselves. */
+    /** The key guarantee on small hosts. The lists in this test never complete. */
     @Test
     void nodesRenewTheirLeasesWhileListsWait() throws Exception {
         var end = new CountDownLatch(1);

@@ -67,7 +67,7 @@ class ProtobufTest {
     }
 
     @Test
-    void metadataAloneComesInProtobufAndATableDoesNot() throws Exception {
+    void partialMetadataUsesProtobufAndTablesDoNot() throws Exception {
         HttpResponse<byte[]> metadata = server.admin()
                 .bytes(
                         "GET",
@@ -83,7 +83,7 @@ class ProtobufTest {
     }
 
     @Test
-    void aFailureComesInTheEncodingThatIsPreferred() throws Exception {
+    void errorUsesThePreferredEncoding() throws Exception {
         HttpResponse<byte[]> missing = get(CONFIG_MAPS + "/nowhere");
 
         assertThat(missing.statusCode()).isEqualTo(404);
@@ -94,7 +94,7 @@ class ProtobufTest {
     }
 
     @Test
-    void aKindThatDoesNotTravelSoIsAnsweredInJsonAndNotTaken() throws Exception {
+    void kindWithoutProtobufRespondsInJsonAndRejectsProtobufBodies() throws Exception {
         String snapshots = "/apis/k3s.cattle.io/v1/etcdsnapshotfiles";
 
         assertThat(get(snapshots).headers().firstValue("Content-Type")).contains("application/json");

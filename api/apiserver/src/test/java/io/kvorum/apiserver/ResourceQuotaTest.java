@@ -103,7 +103,7 @@ class ResourceQuotaTest {
     }
 
     @Test
-    void aPodIsRefusedInUpstreamsWords() throws Exception {
+    void podIsRejectedWithUpstreamsMessage() throws Exception {
         makeNamespace("tight");
         limit("tight", "compute", "'requests.cpu':'1','limits.memory':'1Gi','pods':'3'", "");
 
@@ -119,7 +119,7 @@ class ResourceQuotaTest {
     }
 
     @Test
-    void whatIsGoneOrHasEndedMakesRoomAtOnce() throws Exception {
+    void deletedOrTerminatedObjectsReleaseQuotaImmediately() throws Exception {
         makeNamespace("turnover");
         limit("turnover", "one", "'pods':'1'", "");
         String pods = "/api/v1/namespaces/turnover/pods/";
@@ -154,7 +154,7 @@ class ResourceQuotaTest {
     }
 
     @Test
-    void servicesAndClaimsAreCountedByWhatTheyTake() throws Exception {
+    void servicesAndClaimsAreChargedByTheirUsage() throws Exception {
         makeNamespace("things");
         limit(
                 "things",
@@ -181,7 +181,7 @@ class ResourceQuotaTest {
     }
 
     @Test
-    void aWrongCountHeals() throws Exception {
+    void wrongUsageIsCorrected() throws Exception {
         makeNamespace("healing");
         require(createPod("healing", "early", "", ""));
         limit("healing", "late", "'pods':'2'", "");

@@ -80,7 +80,7 @@ final class RunningServer implements AutoCloseable {
     private final ApiServer api;
     private final HttpsServer door;
     private final List<HttpsServer> others = new ArrayList<>();
-    /** By node: the port of another way to its kubelet. */
+    /** The tunnel port of each node. */
     private final Map<String, Integer> tunnels = new ConcurrentHashMap<>();
 
     RunningServer(Path folder) throws Exception {
@@ -159,7 +159,7 @@ final class RunningServer implements AutoCloseable {
                 .isEmpty();
     }
 
-    /** A way to the node's kubelet by this port. */
+    /** Registers a tunnel to the node's kubelet. */
     void tunnel(String node, int port) {
         tunnels.put(node, port);
     }
@@ -196,7 +196,7 @@ final class RunningServer implements AutoCloseable {
                                 .formatted(name));
     }
 
-    /** Makes the namespace web, with the account its pods run as. */
+    /** Creates the namespace web and its default service account. */
     void makeWeb() throws Exception {
         admin().post("/api/v1/namespaces", "{'apiVersion':'v1','kind':'Namespace','metadata':{'name':'web'}}");
         admin().post(
@@ -241,7 +241,7 @@ final class RunningServer implements AutoCloseable {
         return Files.writeString(folder.resolve("kubeconfig"), config);
     }
 
-    /** Writes a kubeconfig of somebody who has nothing but a token. */
+    /** Writes a kubeconfig that has only a token. */
     Path kubeconfig(Path folder, String token) throws IOException {
         String config = """
                 apiVersion: v1
@@ -258,7 +258,7 @@ final class RunningServer implements AutoCloseable {
         return Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** An administrator's way in without a network. */
+    /** Returns an in-process administrator client. */
     LocalCall local() {
         return LocalCall.to(
                 api,
@@ -336,7 +336,7 @@ final class RunningServer implements AutoCloseable {
             return send("PATCH", path, body, "Content-Type", media);
         }
 
-        /** The lines of a long answer, as they come; closing ends it. */
+        /** Streams the lines of a response; closing cancels it. */
         Stream<String> lines(String path) throws Exception {
             HttpRequest request = HttpRequest.newBuilder(URI.create("https://127.0.0.1:" + port() + path))
                     .build();
@@ -349,7 +349,7 @@ final class RunningServer implements AutoCloseable {
             return http.send(request.build(), BodyHandlers.ofByteArray());
         }
 
-        /** An answer that does not end by itself. */
+        /** Opens a streaming response. */
         HttpResponse<InputStream> stream(String path, String... headers) throws Exception {
             return http.send(
                     request("GET", path, BodyPublishers.noBody(), headers).build(), BodyHandlers.ofInputStream());

@@ -50,7 +50,7 @@ class ServerSideApplyTest {
     }
 
     @Test
-    void anApplyMakesWhatIsNotThereAndThenLeavesItAlone() throws Exception {
+    void applyCreatesAMissingObjectAndIsThenANoOp() throws Exception {
         String path = DEPLOYMENTS + "/fresh?fieldManager=anne";
 
         Answer made = apply(path, DEPLOYMENT.formatted("fresh"));
@@ -64,7 +64,7 @@ class ServerSideApplyTest {
     }
 
     @Test
-    void somebodyElsesScaleIsAConflictUntilItIsLeftToThem() throws Exception {
+    void replicasOfAnotherManagerConflictUntilOmitted() throws Exception {
         apply(DEPLOYMENTS + "/scaled?fieldManager=anne", DEPLOYMENT.formatted("scaled"));
         admin.patch(DEPLOYMENTS + "/scaled/scale?fieldManager=bob", "merge", "{'spec':{'replicas':5}}");
 
@@ -84,9 +84,9 @@ class ServerSideApplyTest {
         assertThat(forced.at("/spec/replicas").asInt()).isEqualTo(2);
     }
 
-    /** So does who goes over from updates to applying, such as kubectl. */
+    /** Clients such as kubectl do this when they migrate from updates to server-side apply. */
     @Test
-    void anUpdateThatIsDeclaredAnApplyIsTakenBackByTheNext() throws Exception {
+    void fieldsOfAnUpdateRelabelledAsApplyAreRemovedByTheNextApply() throws Exception {
         String service =
                 "{'apiVersion':'v1','kind':'Service','metadata':{'name':'moved'},'spec':{'ports':[{'name':'http','port':%d}]}}";
         String claim = "{'apiVersion':'v1','kind':'PersistentVolumeClaim','metadata':{'name':'moved'},"
@@ -193,7 +193,7 @@ class ServerSideApplyTest {
     }
 
     @Test
-    void anApplyNeedsAManagerAndBringsNoOwners() throws Exception {
+    void applyRequiresAManagerAndRejectsManagedFields() throws Exception {
         Answer nameless = apply(MAPS + "/x", "{'apiVersion':'v1','kind':'ConfigMap'}");
         Answer owning = apply(
                 MAPS + "/x?fieldManager=a",
@@ -210,7 +210,7 @@ class ServerSideApplyTest {
     }
 
     @Test
-    void whoMayOnlyPatchMakesNothingByApplying() throws Exception {
+    void patchPermissionCannotCreateByApply() throws Exception {
         admin.post(
                 "/apis/rbac.authorization.k8s.io/v1/namespaces/default/roles",
                 "{'metadata':{'name':'patches'},'rules':[{'apiGroups':[''],'resources':['configmaps'],'verbs':['patch']}]}");

@@ -123,7 +123,7 @@ class SocketSessionTest {
     }
 
     @Test
-    void aCommandLearnsThatItsInputIsOverAndTheCallerHowItEnded() throws Exception {
+    void commandSeesEndOfInputAndClientGetsExitStatus() throws Exception {
         var seen = new Seen();
         WebSocket socket = exec("command=tr&stdin=true&stdout=true&stderr=true", seen);
         assertThat(socket.getSubprotocol()).isEqualTo("v5.channel.k8s.io");
@@ -137,9 +137,9 @@ class SocketSessionTest {
         assertThat(asked).contains("/exec/web/shell/c?command=tr&input=1&output=1&error=1 v4.channel.k8s.io");
     }
 
-    /** By hand, since the JDK's websockets know no protocol with a slash. */
+    /** Written by hand, because the JDK's WebSocket client rejects a subprotocol with a slash. */
     @Test
-    void aPortForwardGoesThroughAWebsocketAsItIs() throws Exception {
+    void portForwardIsTunnelledThroughAWebSocket() throws Exception {
         try (SSLSocket socket = (SSLSocket) server.tls("system:admin", "system:masters")
                 .getSocketFactory()
                 .createSocket("127.0.0.1", server.port())) {

@@ -98,7 +98,7 @@ class SocketWatchTest {
     }
 
     @Test
-    void aWatchThatIsOverSaysGoodbye() throws Exception {
+    void finishedWatchSendsACloseFrame() throws Exception {
         var seen = new Seen();
         open(seen, MAPS + "?watch=true&timeoutSeconds=1");
 
@@ -106,7 +106,7 @@ class SocketWatchTest {
     }
 
     @Test
-    void whoMayNotWatchGetsNoWebsocket() {
+    void unauthorizedWatchIsNotUpgraded() {
         HttpClient client =
                 HttpClient.newBuilder().sslContext(server.tls("nobody")).build();
         assertThatThrownBy(() -> client.newWebSocketBuilder()

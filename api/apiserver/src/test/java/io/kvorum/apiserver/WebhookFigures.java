@@ -77,7 +77,7 @@ class WebhookFigures {
         return took;
     }
 
-    /** How long the webhook takes as a plain socket sees it: TLS, HTTP, JSON and its answer. */
+    /** Measures the webhook's own latency over a plain socket, including TLS, HTTP and JSON. */
     private static long[] askPlainly(WebhookProgram program) throws Exception {
         byte[] body = program.asked.getLast().toString().getBytes(StandardCharsets.UTF_8);
         String head =

@@ -15,7 +15,7 @@ final class AddressFunctions {
     private static final Pattern LEADING_ZERO = Pattern.compile("(.*[./])?0[0-9].*");
 
     private record Address(IpNetwork network) {
-        /** @return whether it begins with these bits */
+        /** @return whether the address is in this CIDR */
         boolean isIn(String cidr) {
             return IpNetwork.cidr(cidr).filter(each -> holds(each, network)).isPresent();
         }

@@ -262,7 +262,7 @@ final class CostEstimator {
         };
     }
 
-    /** What it costs to look at so many characters. */
+    /** Returns the cost of reading this many characters. */
     private static double looked(double characters) {
         return Math.ceil(characters * PER_CHARACTER);
     }

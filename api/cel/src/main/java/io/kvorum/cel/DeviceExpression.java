@@ -68,7 +68,7 @@ public final class DeviceExpression {
         return view;
     }
 
-    /** By the domain before the slash of a name, which is the driver's where there is none. */
+    /** Groups by the domain before the slash of each name, which defaults to the driver's. */
     private static ObjectNode grouped(String driver, JsonNode values) {
         ObjectNode groups = Tree.object();
         values.forEachEntry((name, value) -> {

@@ -17,7 +17,7 @@ import tools.jackson.databind.JsonNode;
 public final class Expression {
     private static final int CHARACTERS_PER_STEP = 32;
     private static final int ELEMENTS_PER_STEP = 32;
-    /** Of a list that a call gives: the library looks at each element when it takes the list over. */
+    /** For a list that a call returns: the library visits each element when it adopts the list. */
     private static final int MADE_ELEMENTS_PER_STEP = 4;
 
     static final String NO_KEY = "no such key: ";
@@ -27,7 +27,7 @@ public final class Expression {
     private final @Nullable CelAbstractSyntaxTree tree;
 
     private final Set<String> variables;
-    /** Why there is no program. */
+    /** The compilation error, if there is no program. */
     private final String fault;
 
     Expression(CelRuntime.Program program, CelAbstractSyntaxTree tree, Set<String> variables) {
@@ -45,18 +45,18 @@ public final class Expression {
         this.fault = fault;
     }
 
-    /** One that was stored though it does not compile: it never has an answer. */
+    /** A stored expression that does not compile. Its evaluation always fails. */
     public static Expression broken(String fault) {
         return new Expression(null, null, Set.of(), fault);
     }
 
-    /** Whether it looks at this variable. */
+    /** Returns true if it references this variable. */
     public boolean uses(String variable) {
         return variables.contains(variable);
     }
 
     /**
-     * How much one evaluation can cost, as {@link Budget} counts.
+     * Returns the worst-case cost of one evaluation, in the units of {@link Budget}.
      *
      * @param schemas of the variables
      */
@@ -101,7 +101,7 @@ public final class Expression {
         }
     }
 
-    /** As {@link #evaluate}, for what an expression makes. */
+    /** As {@link #evaluate}, but returns JSON. */
     public JsonNode json(Map<String, ?> values, Budget budget) throws EvaluationFailed {
         return Literals.json(evaluate(values, budget));
     }
@@ -151,7 +151,7 @@ public final class Expression {
             }
         }
 
-        /** Whether it gives the list that a macro such as {@code map} is making, which is only added to. */
+        /** Returns true for the accumulator list of a macro such as {@code map}, which is only appended to. */
         private static boolean isGrowing(CelExpr expression) {
             return switch (expression.getKind()) {
                 case IDENT -> expression.ident().name().startsWith("@");
@@ -160,7 +160,7 @@ public final class Expression {
             };
         }
 
-        /** What it takes besides one step for each part of an expression. */
+        /** Returns the cost in addition to the one step per subexpression. */
         private static int steps(CelExpr expression, Object value) {
             return switch (value) {
                 case String text -> text.length() / CHARACTERS_PER_STEP;

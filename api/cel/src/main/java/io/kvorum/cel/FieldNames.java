@@ -36,7 +36,7 @@ final class FieldNames {
 
     private FieldNames() {}
 
-    /** @return empty for a name that expressions cannot say */
+    /** @return empty for a name that cannot be escaped */
     static Optional<String> escape(String name) {
         if (!EXPRESSIBLE.matcher(name).matches()) {
             return Optional.empty();

@@ -86,7 +86,7 @@ final class Functions implements CelCompilerLibrary, CelRuntimeLibrary {
         return this;
     }
 
-    /** The runtime takes a function of one or two arguments only as such. All bodies are free of state, though their type cannot say so. */
+    /** The runtime needs unary and binary functions bound as such. All bodies are stateless, although their type cannot declare it. */
     @SuppressWarnings("Immutable")
     private static CelFunctionBinding binding(String id, List<Parameter<?>> parameters, Body body) {
         List<Class<?>> classes =

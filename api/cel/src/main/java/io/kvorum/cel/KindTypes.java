@@ -15,7 +15,7 @@ import java.util.TreeMap;
  */
 public final class KindTypes {
     private final Catalogue catalogue;
-    /** By the names of schemas; one that is being made counts as anything, for schemas may contain themselves. */
+    /** By schema name. A type under construction counts as dynamic, because schemas can be recursive. */
     private final Map<String, ValueType> made = new HashMap<>();
 
     public KindTypes(Catalogue catalogue) {

@@ -80,7 +80,7 @@ final class PermissionFunctions {
                         TEXT,
                         (each, name) -> with(each, each.act.subresource(), each.act.namespace(), name))
                 .member("fieldSelector", RESOURCE.cel(), RESOURCE, TEXT, PermissionFunctions::selecting)
-                // No authorizer here looks at labels.
+                // No authorizer of Kvorum uses label selectors.
                 .member("labelSelector", RESOURCE.cel(), RESOURCE, TEXT, (each, _) -> each)
                 .member("check", DECISION.cel(), RESOURCE, TEXT, Question::ask)
                 .member(

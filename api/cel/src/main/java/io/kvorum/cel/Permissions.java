@@ -34,6 +34,6 @@ public interface Permissions {
 
     Verdict judge(Act act);
 
-    /** Those of a service account. */
+    /** Returns the permissions of a service account. */
     Permissions of(String namespace, String serviceAccount);
 }

@@ -8,7 +8,7 @@ import tools.jackson.databind.JsonNode;
 /** Computes the maximum sizes of values from a structural schema and the request size limit. Stateless. */
 public final class SchemaSizes {
     private static final double LARGEST_REQUEST = 3 << 20;
-    /** What is left of a request within one pair of quotes or brackets. */
+    /** The request size limit minus one pair of quotes or brackets. */
     private static final double LARGEST_VALUE = LARGEST_REQUEST - 2;
 
     private static final int BYTES_PER_CHARACTER = 4;
@@ -47,7 +47,7 @@ public final class SchemaSizes {
         };
     }
 
-    /** The bytes that the shortest value takes in a request. */
+    /** Returns the minimum serialized size of a value. */
     private static double least(JsonNode schema) {
         return switch (Tree.text(schema, "type")) {
             case "boolean" -> 4;
@@ -67,12 +67,12 @@ public final class SchemaSizes {
         };
     }
 
-    /** How many values of the schema fit into one request. */
+    /** Returns the maximum number of such values in one request. */
     public static double mostInRequest(JsonNode schema) {
         return LARGEST_REQUEST / (least(schema) + 1);
     }
 
-    /** How many parts of one kind a value has; infinite where the schema sets no bound. */
+    /** Returns the maximum number of elements; infinite if the schema sets no bound. */
     public static double mostParts(JsonNode schema) {
         return switch (Tree.text(schema, "type")) {
             case "array" -> Tree.has(schema, "maxItems") ? Tree.number(schema, "maxItems") : Double.POSITIVE_INFINITY;

@@ -17,7 +17,7 @@ import java.util.List;
 
 /** The CEL functions that search and replace in strings. Positions count code points. Stateless. */
 final class TextFunctions {
-    /** More than an object may have. Without it a short expression makes a text that fills the memory. */
+    /** Larger than any object. Without a limit, a short expression could build a string that fills the heap. */
     private static final int LONGEST = 4 << 20;
 
     @SuppressWarnings("rawtypes")

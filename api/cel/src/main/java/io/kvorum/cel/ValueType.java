@@ -34,15 +34,15 @@ public abstract sealed class ValueType {
 
     public static final ValueType TEXT = new Plain(SimpleType.STRING);
     public static final ValueType BOOLEAN = new Plain(SimpleType.BOOL);
-    /** Of {@link Permissions}. */
+    /** The type of {@link Permissions}. */
     public static final ValueType PERMISSIONS = new Plain(PermissionFunctions.AUTHORIZER.cel());
 
-    /** Of a question about a resource that only lacks its verb, as {@link #question} makes it. */
+    /** The type of a resource check without its verb, as {@link #question} returns it. */
     public static final ValueType QUESTION = new Plain(PermissionFunctions.RESOURCE.cel());
 
     static final ValueType INTEGER = new Plain(SimpleType.INT);
 
-    /** What every object of the API has, whether its schema says so or not. */
+    /** The fields of every API object, regardless of its schema. */
     private static final Map<String, ValueType> OF_RESOURCE = Map.of(
             "apiVersion",
             TEXT,
@@ -52,10 +52,10 @@ public abstract sealed class ValueType {
             new Fields("ObjectMeta", new TreeMap<>(Map.of("name", TEXT, "generateName", TEXT))));
 
     /**
-     * Of values that have this structural schema.
+     * Returns the type of a structural schema.
      *
-     * @param name by which complaints call it, and its parts with more behind it; none may be what an expression could call a variable
-     * @param isResource whether it is an object with a kind and a name, which the schema need not say
+     * @param name the type's name in errors, and the prefix of nested types; must not be a valid variable name
+     * @param isResource whether it has a kind and a name, which the schema need not declare
      * @return empty for values that the schema does not describe
      */
     public static Optional<ValueType> of(String name, JsonNode schema, boolean isResource) {
@@ -164,17 +164,17 @@ public abstract sealed class ValueType {
         return new PermissionFunctions.Question(permissions, act);
     }
 
-    /** Of a value that may be missing. */
+    /** Returns the optional type. */
     public ValueType optional() {
         return new Maybe(this);
     }
 
-    /** @return what an expression may be given as a variable of this type; it looks into the tree, which must not change */
+    /** @return the CEL value, a view of the tree, which must not change */
     public final Object read(JsonNode node) {
         return node.isNull() ? NullValue.NULL_VALUE : value(node);
     }
 
-    /** As {@link #read}, for a value that may itself be a text that is not what its format says. */
+    /** As {@link #read}, for a string that may not match its format. */
     public final Object tryRead(JsonNode node) throws EvaluationFailed {
         try {
             return read(node);
@@ -187,7 +187,7 @@ public abstract sealed class ValueType {
 
     abstract CelType celType();
 
-    /** All types with fields in it, which the compiler looks up by their names. */
+    /** Returns all nested struct types, which the compiler looks up by name. */
     Stream<CelType> structures() {
         return Stream.empty();
     }

@@ -37,7 +37,7 @@ final class DeviceExpressionTest {
                 "'gpu.example.com' in device.attributes && device.attributes['other.example'].size() == 0",
                 "cel.bind(own, device.attributes['gpu.example.com'], own.shared && own.model.startsWith('A'))",
             })
-    void anExpressionSeesWhatTheDriverTellsOfADevice(String text) throws Exception {
+    void expressionSeesDeviceAttributes(String text) throws Exception {
         assertThat(matches(text)).as(text).isTrue();
     }
 
@@ -52,7 +52,7 @@ final class DeviceExpressionTest {
     }
 
     @Test
-    void whatCannotBeATestIsRefusedAtOnce() {
+    void nonBooleanExpressionIsRejected() {
         assertThatThrownBy(() -> DeviceExpression.compile("device.driver")).isInstanceOf(ExpressionRefused.class);
         assertThatThrownBy(() -> DeviceExpression.compile("device.model == 'x'"))
                 .isInstanceOf(ExpressionRefused.class);

@@ -86,12 +86,12 @@ final class ExpressionsTest {
                 "lists.range(50000).map(a, a + 1).size() == 50000 && lists.range(50000).filter(a, a < 9).size() == 9",
                 "self.parts.transformList(i, part, i).size() == 2 && b'a'.size() == 1",
             })
-    void rulesFindWhatTheyLookFor(String rule) throws Exception {
+    void rulesEvaluateCorrectly(String rule) throws Exception {
         assertThat(evaluate(rule)).isEqualTo(true);
     }
 
     @Test
-    void aRuleThatDoesNotFitIsRefusedWithItsPlace() {
+    void invalidRuleIsRejectedWithItsPosition() {
         assertThatThrownBy(() -> evaluate("self.nane == 'a'"))
                 .isInstanceOf(ExpressionRefused.class)
                 .hasMessage(
@@ -116,7 +116,7 @@ final class ExpressionsTest {
                 "any.name > 1|no such overload",
                 "1 / (self.replicas - 3) == 1|division by zero",
             })
-    void whatARuleDidNotExpectIsSaid(String rule, String reason) {
+    void evaluationErrorsAreReported(String rule, String reason) {
         assertThatThrownBy(() -> evaluate(rule))
                 .isInstanceOf(EvaluationFailed.class)
                 .hasMessageStartingWith(reason);
@@ -134,7 +134,7 @@ final class ExpressionsTest {
                         + ".map(a, a+a+a+a+a+a+a+a).map(a, a+a+a+a+a+a+a+a).map(a, a+a+a+a+a+a+a+a).size() == 1",
             })
     @Timeout(30)
-    void whatCostsTooMuchEnds(String rule) {
+    void costLimitAbortsEvaluation(String rule) {
         assertThatThrownBy(() -> evaluate(rule)).isInstanceOf(EvaluationFailed.TooExpensive.class);
     }
 
@@ -155,7 +155,7 @@ final class ExpressionsTest {
     }
 
     @Test
-    void anExpressionCanAskWhoMayDoWhat() throws Exception {
+    void expressionCanQueryTheAuthorizer() throws Exception {
         Permissions permissions = new Permissions() {
             @Override
             public Verdict judge(Act act) {
@@ -205,7 +205,7 @@ final class ExpressionsTest {
                 "Object{metadata: Object.metadata{labels: {'a.b/c': any.name}}}|{\"metadata\":{\"labels\":{\"a.b/c\":\"web\"}}}",
                 "[JSONPatch{op: 'add', path: '/data/' + jsonpatch.escapeKey('a/b'), value: any.tags}]|[{\"op\":\"add\",\"path\":\"/data/a~1b\",\"value\":[\"a\",\"b\"]}]",
             })
-    void anExpressionCanMakeObjectsAndPatches(String text, String made) throws Exception {
+    void expressionCanBuildObjectsAndPatches(String text, String made) throws Exception {
         Scope scope = Scope.EMPTY.with("any", ValueType.ANY).withObjects();
 
         assertThat(Expressions.compile(text, scope, ValueType.ANY)

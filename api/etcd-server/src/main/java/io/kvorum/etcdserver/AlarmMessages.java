@@ -12,7 +12,7 @@ import java.util.List;
 final class AlarmMessages {
     private AlarmMessages() {}
 
-    /** Those that a request means; etcd's client names no member and no kind for "all there are". */
+    /** Returns the alarms that a request selects. No member and no type selects all. */
     static List<Alarm> meant(AlarmRequest request, List<Alarm> alarms) {
         boolean isEnd = request.getAction() == AlarmRequest.AlarmAction.DEACTIVATE;
         return alarms.stream()

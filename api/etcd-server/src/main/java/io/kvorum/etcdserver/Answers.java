@@ -16,7 +16,7 @@ final class Answers {
     /** Revision an operation of a transaction sees: the one before, until something has been written. */
     private long seen;
 
-    /** @param writes whether the answer is about a transaction that made a new revision */
+    /** @param writes whether the transaction created a new revision */
     Answers(ResponseHeader header, boolean writes) {
         this.header = header;
         this.revision = header.getRevision();
@@ -73,7 +73,7 @@ final class Answers {
         return built.build();
     }
 
-    /** As in etcd the heads inside a transaction tell nothing but the revision. */
+    /** As in etcd, headers inside a transaction contain only the revision. */
     private ResponseOp operation(Answer answer) {
         return switch (answer) {
             case Answer.OfRange range ->
@@ -103,7 +103,7 @@ final class Answers {
         return ResponseHeader.newBuilder().setRevision(revision).build();
     }
 
-    /** Whether anything in the answer was written. */
+    /** Returns true if the result includes a write. */
     static boolean writes(Answer answer) {
         return switch (answer) {
             case Answer.OfRange ignored -> false;

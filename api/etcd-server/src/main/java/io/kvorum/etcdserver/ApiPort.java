@@ -48,10 +48,10 @@ final class ApiPort implements AutoCloseable {
     /** Chunks of 256 KB. */
     private static final int POOL_CHUNK_ORDER = 5;
 
-    /** An API server has some thousands of watches under way at most. */
+    /** An API server has at most a few thousand open watches. */
     private static final int MOST_CALLS_A_CONNECTION = 20_000;
 
-    /** Whoever gives up calls faster than this only wants to keep the server busy. */
+    /** Limits rapid-reset attacks. */
     private static final int MOST_RESETS = 5_000;
 
     private static final int RESET_WINDOW_SECONDS = 10;
@@ -81,8 +81,8 @@ final class ApiPort implements AutoCloseable {
     }
 
     /**
-     * @param others answers methods that no service has
-     * @throws UncheckedIOException when an address cannot be listened on
+     * @param others handles methods that no service has
+     * @throws UncheckedIOException if an address cannot be bound
      */
     synchronized void start(List<ServerServiceDefinition> services, @Nullable HandlerRegistry others) {
         NettyServerBuilder builder = builder().addServices(services);
@@ -161,7 +161,7 @@ final class ApiPort implements AutoCloseable {
         exchange.respond(page.status(), page.type(), page.bytes());
     }
 
-    /** Where clients come in, with the ports that were free if any was asked for. */
+    /** Returns the bound client addresses, with ephemeral ports resolved. */
     synchronized List<InetSocketAddress> addresses() {
         return Optional.ofNullable(server).stream()
                 .flatMap(running -> running.getListenSockets().stream())
@@ -169,12 +169,12 @@ final class ApiPort implements AutoCloseable {
                 .toList();
     }
 
-    /** Where health and metrics are answered. */
+    /** Returns the bound addresses for health and metrics. */
     synchronized List<InetSocketAddress> healthAddresses() {
         return healthDoor == null ? List.of() : healthDoor.addresses();
     }
 
-    /** Calls under way are broken off; their callers try again at another member. */
+    /** Aborts running calls; clients retry on another member. */
     @Override
     public synchronized void close() {
         leader.close();

@@ -62,7 +62,7 @@ final class AuthService extends AuthGrpc.AuthImplBase {
         this.gate = gate;
     }
 
-    /** With all that was acknowledged before, at whichever member. */
+    /** Includes every change that any member has acknowledged. */
     private AuthState current() {
         store.readBarrier();
         return accounts.state();

@@ -22,7 +22,7 @@ import javax.net.ssl.SSLSession;
 record Caller(String token, String commonName) {
     static final Context.Key<Caller> KEY = Context.key("caller");
 
-    /** Of a connection whose other end has shown a certificate. */
+    /** Set on a connection with a client certificate. */
     static final Attributes.Key<String> COMMON_NAME = Attributes.Key.create("common-name");
 
     private static final Metadata.Key<String> TOKEN = Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
@@ -76,10 +76,7 @@ record Caller(String token, String commonName) {
         }
     }
 
-    /**
-     * Who has shown a certificate, if anybody: looked at once a connection, since reading a name costs more than a small
-     * answer.
-     */
+    /** Returns the client certificate's common name. Read once per connection, because parsing it costs more than a small response. */
     static Optional<String> commonName(SSLSession session) {
         try {
             return session.getPeerCertificates()[0] instanceof X509Certificate leaf

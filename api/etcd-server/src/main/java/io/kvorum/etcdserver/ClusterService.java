@@ -37,7 +37,7 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
     public void memberAdd(MemberAddRequest request, StreamObserver<MemberAddResponse> caller) {
         Unary.answer(caller, () -> {
             gate.pass().isRoot();
-            // What another member has changed already must be known here before it is judged whether this can be done.
+            // Apply other members' changes before checking whether this one is allowed.
             store.readBarrier();
             if (request.getPeerURLsCount() == 0) {
                 throw Problem.BAD_MEMBER_URLS.exception();
@@ -56,7 +56,7 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
     public void memberRemove(MemberRemoveRequest request, StreamObserver<MemberRemoveResponse> caller) {
         Unary.answer(caller, () -> {
             gate.pass().isRoot();
-            // What another member has changed already must be known here before it is judged whether this can be done.
+            // Apply other members' changes before checking whether this one is allowed.
             store.readBarrier();
             store.members().remove(new MemberId(request.getID()));
             return MemberRemoveResponse.newBuilder()
@@ -70,7 +70,7 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
     public void memberUpdate(MemberUpdateRequest request, StreamObserver<MemberUpdateResponse> caller) {
         Unary.answer(caller, () -> {
             gate.pass().isRoot();
-            // What another member has changed already must be known here before it is judged whether this can be done.
+            // Apply other members' changes before checking whether this one is allowed.
             store.readBarrier();
             if (request.getPeerURLsCount() == 0) {
                 throw Problem.BAD_MEMBER_URLS.exception();
@@ -101,7 +101,7 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
     public void memberPromote(MemberPromoteRequest request, StreamObserver<MemberPromoteResponse> caller) {
         Unary.answer(caller, () -> {
             gate.pass().isRoot();
-            // What another member has changed already must be known here before it is judged whether this can be done.
+            // Apply other members' changes before checking whether this one is allowed.
             store.readBarrier();
             store.members().promote(new MemberId(request.getID()));
             return MemberPromoteResponse.newBuilder()

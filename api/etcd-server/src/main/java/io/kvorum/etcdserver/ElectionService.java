@@ -100,7 +100,7 @@ final class ElectionService extends ElectionGrpc.ElectionImplBase {
         });
     }
 
-    /** Tells who leads, and again whenever that or what it proclaims changes, until the caller goes away. */
+    /** Streams the current leader and every change of the leader or its value, until the client cancels. */
     @Override
     public void observe(LeaderRequest request, StreamObserver<LeaderResponse> caller) {
         ServerCallStreamObserver<LeaderResponse> stream = (ServerCallStreamObserver<LeaderResponse>) caller;
@@ -142,7 +142,7 @@ final class ElectionService extends ElectionGrpc.ElectionImplBase {
                 }
             }
         } catch (StoreException.Compacted e) {
-            // Looked at anew by the caller of this method.
+            // The caller rereads the state.
         }
     }
 

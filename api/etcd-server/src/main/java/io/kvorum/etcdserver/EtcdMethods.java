@@ -24,7 +24,7 @@ final class EtcdMethods extends HandlerRegistry {
 
     private final Supplier<Optional<String>> changeOver;
 
-    /** @param changeOver says why there can be no etcd now, if so; returns at once, however often it is called */
+    /** @param changeOver starts the migration, or returns why it is impossible; idempotent and non-blocking */
     EtcdMethods(Supplier<Optional<String>> changeOver) {
         this.changeOver = changeOver;
     }
@@ -44,7 +44,7 @@ final class EtcdMethods extends HandlerRegistry {
         });
     }
 
-    /** Clients do not try again by themselves. */
+    /** Uses a code that clients do not retry. */
     private static Status refusal(String obstacle) {
         return Status.FAILED_PRECONDITION.withDescription(
                 "etcdserver: this request needs embedded etcd, and the server cannot migrate to it: " + obstacle);

@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
 public final class EtcdServer implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(EtcdServer.class);
     private static final long RETRY_MILLIS = 200;
-    /** As etcd: three times an election's time. */
+    /** Three election timeouts, as in etcd. */
     static final int LOOKS_WITHOUT_LEADER = 3;
 
     private final EtcdServerConfig config;
@@ -58,7 +58,7 @@ public final class EtcdServer implements AutoCloseable {
         Thread.ofVirtual().name("etcd-publish").start(this::describeSelf);
     }
 
-    /** Tried until there is a leader that takes it. */
+    /** Retries until a leader accepts it. */
     private void describeSelf() {
         EtcdServerConfig.Names names = config.names();
         try {
@@ -81,7 +81,7 @@ public final class EtcdServer implements AutoCloseable {
         }
     }
 
-    /** Where clients come in, with the ports that were free if any was asked for. */
+    /** Returns the bound client addresses, with ephemeral ports resolved. */
     public List<InetSocketAddress> addresses() {
         return port.addresses();
     }
@@ -90,12 +90,12 @@ public final class EtcdServer implements AutoCloseable {
         return pages.page("GET", "/metrics", "").text();
     }
 
-    /** Where health and metrics are answered. */
+    /** Returns the bound addresses for health and metrics. */
     public List<InetSocketAddress> healthAddresses() {
         return port.healthAddresses();
     }
 
-    /** Calls under way are broken off; their callers try again at another member. */
+    /** Aborts running calls; clients retry on another member. */
     @Override
     public void close() {
         closed.countDown();

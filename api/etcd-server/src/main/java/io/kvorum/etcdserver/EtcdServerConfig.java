@@ -29,7 +29,7 @@ public record EtcdServerConfig(
         int maxRequestBytes,
         Duration progressEvery,
         Duration leaderLookEvery) {
-    /** What etcd has, too. */
+    /** The same as etcd's default. */
     private static final int DEFAULT_REQUEST_BYTES = 3 << 19;
 
     private static final Duration DEFAULT_PROGRESS = Duration.ofMinutes(10);
@@ -84,7 +84,7 @@ public record EtcdServerConfig(
                 listen, tls, healthListen, clusterId, names, version, maxRequestBytes, progressEvery, interval);
     }
 
-    /** The same, behind something else that listens in its place. */
+    /** Returns these settings for a server behind a proxy that listens in its place. */
     EtcdServerConfig listeningOn(InetSocketAddress address) {
         return new EtcdServerConfig(
                 List.of(address),

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * starts the server only for the first client. Start it once; close it before the store.
  */
 public final class EtcdShim implements AutoCloseable {
-    /** All of etcd's clients speak first, and at once. */
+    /** All etcd clients send first, immediately after connecting. */
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 
     private final EtcdServerConfig config;
@@ -50,7 +50,7 @@ public final class EtcdShim implements AutoCloseable {
         public static final Quota NONE = new Quota(0, () -> false, () -> {});
     }
 
-    /** @param changeOver has this server go over to an etcd soon, for clients that need one, or says why it cannot */
+    /** @param changeOver starts the migration to embedded etcd for clients that need it, or returns why it is impossible */
     public EtcdShim(EtcdServerConfig config, Source source, Supplier<Optional<String>> changeOver) {
         this.config = config;
         this.source = source;
@@ -102,7 +102,7 @@ public final class EtcdShim implements AutoCloseable {
         return port;
     }
 
-    /** Where clients come in, with the ports that were free if any was asked for. */
+    /** Returns the bound client addresses, with ephemeral ports resolved. */
     List<InetSocketAddress> addresses() {
         return ports.stream().map(OnDemandPort::address).toList();
     }

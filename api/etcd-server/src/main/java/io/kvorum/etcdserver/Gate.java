@@ -23,7 +23,7 @@ final class Gate {
     private final Function<String, Optional<String>> userOf;
     private final Function<LeaseId, List<Key>> keysOf;
 
-    /** @param userOf finds who came in with a token */
+    /** @param userOf resolves a token to its user */
     Gate(Supplier<AuthState> state, Function<String, Optional<String>> userOf, Function<LeaseId, List<Key>> keysOf) {
         this.state = state;
         this.userOf = userOf;
@@ -36,12 +36,12 @@ final class Gate {
         return new Gate(() -> nobody, token -> Optional.empty(), lease -> List.of());
     }
 
-    /** Whether everybody may do everything. */
+    /** Returns true if authentication is disabled. */
     boolean isOpen() {
         return !state.get().isEnabled();
     }
 
-    /** Finds out who the current caller is. */
+    /** Authenticates the current caller. */
     Pass pass() {
         AuthState now = state.get();
         return now.isEnabled() ? new Pass(now, user(Caller.current())) : new Pass(now, "");
@@ -124,13 +124,13 @@ final class Gate {
             return state.isEnabled() && user.equals(name) && !name.isEmpty() ? this : isRoot();
         }
 
-        /** Root, or somebody who has the role. */
+        /** Requires root or this role. */
         Pass isRootOrHas(String role) {
             AuthUser found = state.users().get(user);
             return found != null && found.roles().contains(role) ? this : isRoot();
         }
 
-        /** A lease's keys go with it, so only who may write them all may end or prolong it. */
+        /** Revoking a lease deletes its keys, so revoking or renewing it requires write permission on all of them. */
         Pass writesKeysOf(LeaseId lease) {
             if (state.isEnabled() && !lease.equals(LeaseId.NONE)) {
                 keysOf.apply(lease).forEach(key -> writes(KeyRange.single(key)));
@@ -143,7 +143,7 @@ final class Gate {
             return this;
         }
 
-        /** As in etcd a list of leases is for those who may know of all that hangs on them. */
+        /** As in etcd, listing leases requires read permission on all attached keys. */
         Pass readsKeysOf(Collection<LeaseId> leases) {
             if (state.isEnabled() && !state.isRoot(user)) {
                 leases.forEach(lease -> readsKeys(keysOf.apply(lease)));
@@ -151,7 +151,7 @@ final class Gate {
             return this;
         }
 
-        /** As in etcd all branches count, whichever is taken. */
+        /** As in etcd, all branches are checked, whichever runs. */
         Pass runs(Operation.Txn txn) {
             if (state.isEnabled()) {
                 for (Compare compare : txn.compares()) {

@@ -13,7 +13,7 @@ final class Headers {
         this.clusterId = clusterId;
     }
 
-    /** As etcd has it in answers about members: without a revision. */
+    /** Returns a header without a revision, as etcd sends in membership responses. */
     ResponseHeader bare() {
         return at(Revision.ZERO);
     }

@@ -34,7 +34,7 @@ final class HealthChecks {
         SERIALIZABLE_READ("serializable_read"),
         LINEARIZABLE_READ("linearizable_read"),
         NON_LEARNER("non_learner"),
-        /** Not one of etcd's: a member that has no room for its log or cannot write its vote says why. */
+        /** Kvorum only: fails when the member has no disk space for its log or cannot write its vote. */
         DISK("disk");
 
         private final String text;
@@ -58,7 +58,7 @@ final class HealthChecks {
         };
     }
 
-    /** {@code /health}: {@code exclude} names alarms not to look at, {@code serializable} does without the others. */
+    /** Serves {@code /health}. {@code exclude} names alarms to ignore; {@code serializable} skips the quorum check. */
     Pages.Page health(QueryParameters query) {
         boolean isLocal = query.first("serializable").orElse("").equals("true");
         String reason = reason(query.all("exclude"), isLocal);

@@ -52,10 +52,7 @@ final class KvService extends KVGrpc.KVImplBase {
         });
     }
 
-    /**
-     * Called by a network thread, which it does not hold up: a put that went to a thread of its own and back took a fifth
-     * more processor time.
-     */
+    /** Runs on a network thread without blocking it: handing a put to another thread costs a fifth more CPU time. */
     @Override
     public void put(PutRequest request, StreamObserver<PutResponse> caller) {
         Unary.answerLater(caller, () -> {
@@ -93,7 +90,7 @@ final class KvService extends KVGrpc.KVImplBase {
         });
     }
 
-    /** All that it reads is of one moment. */
+    /** All reads use one revision. */
     private Answered<Answer.OfTxn> readLocally(Operation.Txn txn) {
         gate.pass().runs(txn);
         Revision now = store.revision();

@@ -28,7 +28,7 @@ final class LeaderWatch implements AutoCloseable {
     private final CountDownLatch closed = new CountDownLatch(1);
     private final AtomicLong changes = new AtomicLong();
 
-    /** @param patience how many looks without a leader there may be in a row */
+    /** @param patience the number of consecutive checks without a leader to tolerate */
     LeaderWatch(Supplier<Leadership> leadership, Duration every, int patience) {
         this.leadership = leadership;
         this.every = every;

@@ -101,16 +101,16 @@ final class LeaseService extends LeaseGrpc.LeaseImplBase {
         };
     }
 
-    /** As in etcd a lease that is gone is answered with no time left. */
+    /** As in etcd, an expired lease gets a TTL of zero. */
     private LeaseKeepAliveResponse keepAlive(LeaseId id) {
         gate.pass().isAuthenticated().writesKeysOf(id);
-        // Before the lease is renewed, so that nobody takes it for alive at a revision at which it was gone.
+        // Read before the renewal, so that the lease is never reported alive at a revision at which it had expired.
         ResponseHeader header = headers.now();
         long seconds = 0;
         try {
             seconds = store.leases().keepAlive(id);
         } catch (StoreException.LeaseNotFound e) {
-            // Said by the zero.
+            // Reported as a TTL of zero.
         }
         return LeaseKeepAliveResponse.newBuilder()
                 .setHeader(header)

@@ -18,7 +18,7 @@ final class Metrics {
             API + "KV/Compact",
             API + "Lease/LeaseGrant",
             API + "Lease/LeaseRevoke");
-    /** How a call ends whose entry the log did not take. */
+    /** The status codes of a failed proposal. */
     private static final List<Status.Code> LOST =
             List.of(Status.Code.UNAVAILABLE, Status.Code.DEADLINE_EXCEEDED, Status.Code.UNKNOWN, Status.Code.INTERNAL);
 
@@ -184,7 +184,7 @@ final class Metrics {
         text.family(
                 "grpc_server_msg_sent_total", "Total number of gRPC stream messages sent by the server.", "counter");
         methods.forEach((name, one) -> text.line("grpc_server_msg_sent_total", labels(name, one), one.sent.sum()));
-        // of streams, which last as long as somebody watches, it would say nothing
+        // unary calls only: the duration of a watch stream is meaningless
         text.family(
                 "grpc_server_handling_seconds",
                 "Histogram of response latency (seconds) of gRPC that had been application-level handled by the server.",

@@ -29,10 +29,10 @@ final class OnDemandPort implements AutoCloseable {
     }
 
     /**
-     * Opens it.
+     * Starts listening.
      *
-     * @param patience with clients that have not said anything yet; one that lost its power would stay for ever
-     * @param server starts the server if need be, and says where it is
+     * @param patience timeout for a client's first byte; without it, a dead client would stay connected forever
+     * @param server starts the server if necessary, and returns its address
      */
     static OnDemandPort open(InetSocketAddress address, Duration patience, Supplier<InetSocketAddress> server) {
         try {
@@ -65,7 +65,7 @@ final class OnDemandPort implements AutoCloseable {
                 } catch (IOException e) {
                     if (!door.isClosed()) {
                         log.atWarn().setCause(e).log("failed to accept an etcd API connection");
-                        Thread.sleep(PAUSE); // such as for want of files, of which others may close some
+                        Thread.sleep(PAUSE); // for example out of file descriptors, which may be temporary
                     }
                 }
             }
@@ -78,7 +78,7 @@ final class OnDemandPort implements AutoCloseable {
         open.add(client);
         try (client;
                 var behind = new Socket()) {
-            // who only looks whether somebody listens says nothing, and starts nothing
+            // a port probe sends nothing and must not start the server
             client.setSoTimeout((int) patience.toMillis());
             int first = client.getInputStream().read();
             if (first < 0 || door.isClosed()) {
@@ -101,7 +101,7 @@ final class OnDemandPort implements AutoCloseable {
         }
     }
 
-    /** Until one side has no more to say; the other one hears of that. */
+    /** Copies until end of stream, then forwards the half-close. */
     private static void pass(Socket from, Socket to) {
         try {
             from.getInputStream().transferTo(to.getOutputStream());

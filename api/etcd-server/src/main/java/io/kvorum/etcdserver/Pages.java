@@ -65,7 +65,7 @@ final class Pages {
                 "{\"etcdserver\":\"%s\",\"etcdcluster\":\"%s\",\"storage\":\"%s\"}".formatted(version, minor, minor));
     }
 
-    /** What members of different patches agree on, as etcd writes it: 3.6.0 for 3.6.4. */
+    /** Returns the cluster version as etcd writes it: 3.6.0 for 3.6.4. */
     static String minor(String version) {
         return version.substring(0, version.lastIndexOf('.')) + ".0";
     }

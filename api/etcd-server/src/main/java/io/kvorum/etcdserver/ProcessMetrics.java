@@ -38,7 +38,7 @@ final class ProcessMetrics {
                     "Resident memory size in bytes.",
                     Long.parseLong(pages[1]) * PAGE_BYTES);
         } catch (IOException | NumberFormatException e) {
-            // Not Linux: these two are left out.
+            // Not Linux: omit these two.
         }
     }
 }

@@ -30,7 +30,7 @@ import java.util.random.RandomGenerator;
  */
 final class Queue {
     private static final Duration LOOK_UP = Duration.ofMillis(500);
-    /** As in etcd who comes without a lease gets one that nobody renews. */
+    /** As in etcd, a caller without a lease gets one that is never renewed. */
     private static final long OWN_LEASE_SECONDS = 60;
 
     private final EmbeddedStore store;
@@ -66,7 +66,7 @@ final class Queue {
         return name.concat(Bytes.utf8("/"));
     }
 
-    /** Takes a place, or finds the one that the lease has already. */
+    /** Creates the waiter's key, or finds the one that the lease already has. */
     Place enter(Bytes name, LeaseId lease, Bytes value) {
         Key key = new Key(prefix(name).concat(Bytes.utf8(Long.toHexString(lease.value()))));
         Operation.Txn txn = new Operation.Txn(
@@ -83,7 +83,7 @@ final class Queue {
         return new Place(key, held.created(), false, held.value());
     }
 
-    /** Waits until everybody who was there before is gone, as long as the caller waits. */
+    /** Waits until all earlier keys are deleted, or the client cancels. */
     void awaitTurn(Bytes name, Place place) {
         KeyRange all = KeyRange.prefix(new Key(prefix(name)));
         while (true) {
@@ -120,7 +120,7 @@ final class Queue {
                 }
             }
         } catch (StoreException.Compacted e) {
-            // So much has happened that the line must be looked at anew.
+            // The history was compacted: reread the queue.
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw Status.CANCELLED
@@ -133,14 +133,14 @@ final class Queue {
         return event.type() == Event.Type.DELETE;
     }
 
-    /** Whether the place is still held: its lease may have run out while waiting. */
+    /** Returns true if the key still exists; its lease may have expired during the wait. */
     boolean isHeld(Place place) {
         Operation.Range range = new Operation.Range(KeyRange.single(place.key()));
         return store.range(range, Consistency.LINEARIZABLE).answer().items().stream()
                 .anyMatch(item -> item.created().equals(place.created()));
     }
 
-    /** Whose turn it is. */
+    /** Returns the oldest key, which is the current holder. */
     Optional<KeyValue> first(Bytes name) {
         Operation.Range range = new Operation.Range(
                 KeyRange.prefix(new Key(prefix(name))),
@@ -156,14 +156,14 @@ final class Queue {
                 .findFirst();
     }
 
-    /** Writes at a place that is still held since then; false when it is not. */
+    /** Updates the key if it still has this create revision; returns false otherwise. */
     boolean write(Key key, Revision created, LeaseId lease, Bytes value) {
         return run(whileHeld(key, created, new Operation.Put(key, value, lease, false, false, false)))
                 .answer()
                 .succeeded();
     }
 
-    /** Gives up a place, if it is still the same. */
+    /** Deletes the key if it still has this create revision. */
     void leave(Key key, Revision created) {
         Answered<Answer.OfTxn> ignored =
                 run(whileHeld(key, created, new Operation.DeleteRange(KeyRange.single(key), false)));

@@ -91,7 +91,7 @@ final class Requests {
         return txn(request, MOST_OPERATIONS);
     }
 
-    /** Whether it only reads what this member has; comparing is done by the store, which asks the others first. */
+    /** Returns true if it only reads local data. Comparisons need a linearizable read by the store. */
     static boolean isSerializable(TxnRequest request) {
         return request.getCompareCount() == 0
                 && Stream.concat(request.getSuccessList().stream(), request.getFailureList().stream())
@@ -99,7 +99,7 @@ final class Requests {
                                 && operation.getRequestRange().getSerializable());
     }
 
-    /** The same range at a revision, unless it asks for one itself. */
+    /** Returns the range at this revision, unless it sets its own. */
     static Operation.Range at(Operation.Range range, Revision revision) {
         return range.at().equals(Revision.ZERO)
                 ? new Operation.Range(

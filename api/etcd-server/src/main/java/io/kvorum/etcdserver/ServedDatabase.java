@@ -89,6 +89,6 @@ record ServedDatabase(EtcdShim.Source source, EtcdServerConfig.Names names) impl
 
     @Override
     public void describeTimes(MetricsText text) {
-        // there is no log, and nobody else to talk to
+        // there is no log and no peer
     }
 }

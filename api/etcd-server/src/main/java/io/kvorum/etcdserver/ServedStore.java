@@ -23,7 +23,7 @@ interface ServedStore {
 
     <T> Watches<T> watches();
 
-    /** What it holds now, for a snapshot. */
+    /** Returns a consistent view for a snapshot. */
     FrozenContent freeze();
 
     MemberId self();
@@ -43,10 +43,10 @@ interface ServedStore {
     /** 0 for none. */
     long quotaBytes();
 
-    /** Whether its own file turned out to be damaged. */
+    /** Returns true if its database file is corrupt. */
     boolean isDamaged();
 
-    /** What hampers it and an operator has to mend; empty while all is well. */
+    /** Returns a problem that an operator must fix; empty when healthy. */
     Optional<String> trouble();
 
     /** Adds how its disks and its network do. */

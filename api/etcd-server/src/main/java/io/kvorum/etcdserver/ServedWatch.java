@@ -19,13 +19,13 @@ final class ServedWatch {
     private final boolean wantsDeletes;
     private final boolean wantsFragments;
     private final boolean wantsNotice;
-    /** The revision its client was told of when it was created. Watches may hear of that one a moment later. */
+    /** The revision reported to the client at creation. The watch may receive that revision slightly later. */
     private final long created;
 
     private final AtomicBoolean isClosed = new AtomicBoolean();
     private volatile @Nullable OpenWatch open;
     private volatile long told;
-    /** Progress was asked for before there was a watch to ask. */
+    /** Progress was requested before the store's watch existed. */
     private volatile boolean isAsked;
 
     private long lastSent = System.nanoTime();
@@ -56,12 +56,12 @@ final class ServedWatch {
 
     // The sender's thread
 
-    /** When the client is due to get notice of progress, if it wants that and hears nothing before. */
+    /** Returns the time until the next progress notification is due, if the client requested them. */
     long noticeIn(long silenceNanos) {
         return wantsNotice ? lastSent + silenceNanos - System.nanoTime() : silenceNanos;
     }
 
-    /** What the store has now may not be handed over yet: once it is, the client is told how far that goes. */
+    /** Sends a progress notification once the store's current revision has been delivered. */
     void giveNotice() {
         lastSent = System.nanoTime();
         owesNotice = true;
@@ -96,7 +96,7 @@ final class ServedWatch {
         return events;
     }
 
-    /** In one answer; or in parts, if the client can put them together again. */
+    /** Sends one response, or fragments if the client supports them. */
     private void send(ResponseHeader header, List<Event> events, WatchMessageCache messages)
             throws InterruptedException {
         WatchResponse.Builder part = part(header);
@@ -136,7 +136,7 @@ final class ServedWatch {
         return !isClosed.get();
     }
 
-    /** Whether it was open until now. */
+    /** Returns true if it was open. */
     boolean close() {
         if (!isClosed.compareAndSet(false, true)) {
             return false;

@@ -31,10 +31,10 @@ final class ServerTls {
     }
 
     /**
-     * Whoever has no certificate is let in as far as the pages, which probes and Prometheus read; the desk turns back
-     * everything else of theirs. HTTP/1.1 comes first since clients that speak both want a page, and gRPC offers h2 only.
+     * Client certificates are optional in the handshake, so that probes and Prometheus can read the HTTP endpoints; an interceptor
+     * rejects gRPC calls without one. HTTP/1.1 is preferred, because gRPC clients offer only h2.
      *
-     * <p>The managers are asked at each handshake, so they may change what they answer while the server runs.
+     * <p>The key and trust managers are called for each handshake, so certificates can change at run time.
      */
     static SslContext context(Tls tls, SslProvider provider) {
         ClientAuth clients = switch (tls.clientCertificates()) {

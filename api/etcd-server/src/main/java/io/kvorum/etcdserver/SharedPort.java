@@ -22,7 +22,7 @@ import javax.net.ssl.SSLSession;
 
 /** Serves gRPC and HTTP/1.1 on one port: connections that start with the HTTP/2 preface go to gRPC. Runs on Netty's threads only. */
 final class SharedPort implements InternalProtocolNegotiator.ProtocolNegotiator {
-    /** How HTTP/2's preface begins; no method of HTTP/1.1 does. */
+    /** The start of the HTTP/2 preface, which no HTTP/1.1 method shares. */
     private static final byte[] PREFACE = {'P', 'R', 'I', ' '};
 
     private static final int MOST_BODY_BYTES = 64 * 1024;
@@ -78,7 +78,7 @@ final class SharedPort implements InternalProtocolNegotiator.ProtocolNegotiator 
                 context.pipeline().addAfter(context.name(), null, new HttpObjectAggregator(MOST_BODY_BYTES));
                 context.pipeline().addAfter(context.name(), null, new HttpServerCodec());
             }
-            // What was read so far goes on to whoever has just been put behind.
+            // The bytes read so far pass to the handler that was just added.
             context.pipeline().remove(this);
         }
 

@@ -72,7 +72,7 @@ final class SingleMemberServices {
         var service = ServerServiceDefinition.builder(MaintenanceGrpc.SERVICE_NAME);
         add(service, MaintenanceGrpc.getStatusMethod(), _ -> MemberReport.of(store, headers, version));
         add(service, MaintenanceGrpc.getAlarmMethod(), this::alarms);
-        // the store gives room back by itself
+        // the store reclaims space automatically
         add(service, MaintenanceGrpc.getDefragmentMethod(), _ -> DefragmentResponse.getDefaultInstance());
         add(service, MaintenanceGrpc.getHashKVMethod(), this::hash);
         add(service, MaintenanceGrpc.getMoveLeaderMethod(), _ -> {
@@ -88,7 +88,7 @@ final class SingleMemberServices {
         return service.build();
     }
 
-    /** Only the store itself begins one. */
+    /** Only the store itself raises alarms. */
     private AlarmResponse alarms(AlarmRequest request) {
         List<Alarm> concerned = switch (request.getAction()) {
             case GET, DEACTIVATE, UNRECOGNIZED -> AlarmMessages.meant(request, store.alarms());

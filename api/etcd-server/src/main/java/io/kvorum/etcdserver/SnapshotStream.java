@@ -34,7 +34,7 @@ final class SnapshotStream {
     private static final int CHUNK_BYTES = 32 << 10;
     private static final int TRAILER_BYTES = 32;
     private static final Duration CLIENT_PATIENCE = Duration.ofMinutes(2);
-    /** Room that must stay on the disk for the store itself. */
+    /** Disk space that must stay free for the store. */
     private static final long SPARE_BYTES = 64 << 20;
 
     private final ServedStore store;
@@ -46,7 +46,7 @@ final class SnapshotStream {
         this.version = version;
     }
 
-    /** Returns at once: the client's readiness is told on the thread that asked. */
+    /** Returns immediately, because gRPC signals readiness on the calling thread. */
     void serve(ServerCallStreamObserver<SnapshotResponse> caller, Supplier<ResponseHeader> header) {
         if (!turns.tryAcquire()) {
             throw Problem.TOO_MANY_REQUESTS.exception();

@@ -114,7 +114,7 @@ final class StoreWatches<T> implements Watches<T> {
     public void close() {
         isClosed = true;
         readers.forEach(Reader::close);
-        // wakes who waits; a full queue has woken it already
+        // wakes the reader; a full queue has already woken it
         boolean ignored = waiting.offer(() -> {
             throw closed();
         });

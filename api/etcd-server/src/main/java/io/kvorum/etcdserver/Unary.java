@@ -25,7 +25,7 @@ final class Unary {
         caller.onCompleted();
     }
 
-    /** For work that is answered by another thread; the calling one does not wait. */
+    /** Responds asynchronously, without blocking the calling thread. */
     static <T> void answerLater(StreamObserver<T> caller, Supplier<CompletableFuture<T>> work) {
         outliveCaller(caller);
         CompletableFuture<T> begun;
@@ -50,10 +50,7 @@ final class Unary {
         return cause instanceof RuntimeException known ? known : new IllegalStateException(cause);
     }
 
-    /**
-     * As in etcd, whose locks and elections are made by a client inside the server: the texts of refusals are the same,
-     * but their codes get lost.
-     */
+    /** Keeps error messages but drops their codes, as etcd does, whose locks and elections use an internal client. */
     static <T> void answerAsClient(StreamObserver<T> caller, Supplier<T> work) {
         answer(caller, () -> {
             try {
@@ -66,7 +63,7 @@ final class Unary {
         });
     }
 
-    /** An answer to a caller who has gone away goes nowhere, instead of being a failure of ours. */
+    /** Discards a response to a cancelled call instead of throwing. */
     static void outliveCaller(StreamObserver<?> caller) {
         if (caller instanceof ServerCallStreamObserver<?> call) {
             call.setOnCancelHandler(() -> {});

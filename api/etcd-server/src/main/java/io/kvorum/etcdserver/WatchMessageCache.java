@@ -15,7 +15,7 @@ final class WatchMessageCache {
     private final IdentityHashMap<io.kvorum.mvcc.Event, Event> kept = new IdentityHashMap<>();
     private ResponseHeader header = ResponseHeader.getDefaultInstance();
 
-    /** @param mostBytes of events in an answer, when it may be split */
+    /** @param mostBytes the maximum size of a fragment's events */
     WatchMessageCache(WatchResponses responses, Headers headers, int mostBytes) {
         this.responses = responses;
         this.headers = headers;
@@ -50,7 +50,7 @@ final class WatchMessageCache {
         return made;
     }
 
-    /** Nothing is under way: what is kept would only take memory, and the next head may name another term. */
+    /** Called when idle: frees memory, and the next header may have another term. */
     void clear() {
         kept.clear();
         header = ResponseHeader.getDefaultInstance();

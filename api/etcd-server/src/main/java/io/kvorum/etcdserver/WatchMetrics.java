@@ -25,7 +25,7 @@ final class WatchMetrics {
         watches.decrement();
     }
 
-    /** A watch has something for a client that does not take it. */
+    /** Counts a watch that is blocked by a slow client. */
     void waits() {
         waiting.increment();
     }

@@ -55,7 +55,7 @@ final class WatchResponses {
         }
     }
 
-    /** Waits until the client takes more, then hands it over if that is still wanted. */
+    /** Waits until the client is ready, then sends the response if it is still wanted. */
     void deliver(WatchResponse response, BooleanSupplier isWanted) throws InterruptedException {
         lock.lock();
         try {

@@ -15,7 +15,7 @@ import java.util.function.Consumer;
  * delay all other calls. It exits when its watch group closes.
  */
 final class WatchSender {
-    /** Then calls that wait for a processor have their turn. */
+    /** Yields after this many deliveries, so that other calls get CPU time. */
     private static final int DELIVERIES_A_TURN = 64;
 
     private final Watches<ServedWatch> group;
@@ -36,7 +36,7 @@ final class WatchSender {
     record Listener(
             Runnable progressed, BiConsumer<ServedWatch, Revision> overtaken, Consumer<RuntimeException> failed) {}
 
-    /** @param noticeEvery how long a watch that wants notice of progress hears nothing */
+    /** @param noticeEvery the interval of progress notifications */
     WatchSender(
             Watches<ServedWatch> group,
             Collection<ServedWatch> watches,
@@ -50,14 +50,14 @@ final class WatchSender {
         this.listener = listener;
     }
 
-    /** With the first watch; asked again it does nothing. */
+    /** Called for the first watch. Idempotent. */
     void start() {
         if (isStarted.compareAndSet(false, true)) {
             Thread.ofVirtual().name("etcd-watch").start(this::send);
         }
     }
 
-    @SuppressWarnings("ThreadPriorityCheck") // a virtual thread keeps its processor until it gives it away
+    @SuppressWarnings("ThreadPriorityCheck") // virtual threads are not preempted
     private void send() {
         nextLook = System.nanoTime() + noticeNanos;
         try {
@@ -70,8 +70,7 @@ final class WatchSender {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (RuntimeException e) {
-            // whatever it was, a disk that cannot be read say: a client that heard nothing would believe nothing
-            // happened
+            // report any failure, such as a disk error: otherwise the client would assume that nothing changed
             listener.failed().accept(e);
         }
     }

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A progress request is answered for the whole stream, after every watch has delivered the events that preceded the request.
  */
 final class WatchSession implements StreamObserver<WatchRequest> {
-    /** As etcd: no watch in particular. */
+    /** etcd's watch ID for the whole stream. */
     private static final long ALL = -1;
 
     private static final String DUPLICATE = "mvcc: duplicate watch ID provided on the WatchStream";
@@ -122,7 +122,7 @@ final class WatchSession implements StreamObserver<WatchRequest> {
         }
     }
 
-    /** Whether it was there until now. */
+    /** Returns true if it was present. */
     private boolean remove(ServedWatch watch) {
         boolean wasThere = watches.remove(watch.id(), watch);
         if (wasThere) {
@@ -153,7 +153,7 @@ final class WatchSession implements StreamObserver<WatchRequest> {
         }
     }
 
-    /** As etcd an empty key means the first one there can be. */
+    /** As in etcd, an empty key means the smallest key. */
     private static KeyRange range(WatchCreateRequest request) {
         ByteString key = request.getKey().isEmpty() ? ByteString.copyFrom(new byte[] {0}) : request.getKey();
         return Wire.range(key, request.getRangeEnd());
@@ -197,7 +197,7 @@ final class WatchSession implements StreamObserver<WatchRequest> {
         progressed();
     }
 
-    /** A watch has come further, or is gone. */
+    /** Called when a watch has advanced or ended. */
     private void progressed() {
         if (wantedProgress == null) {
             return;
@@ -233,7 +233,7 @@ final class WatchSession implements StreamObserver<WatchRequest> {
         closeAll();
     }
 
-    /** The client has no more to ask; what it watches it goes on hearing of. */
+    /** The client has half-closed; its watches keep receiving events. */
     @Override
     public void onCompleted() {
         hasHeardAll = true;

@@ -16,12 +16,12 @@ final class Wire {
         return Bytes.wrap(text.toByteArray());
     }
 
-    /** Without a copy: the store's bytes never change. */
+    /** Does not copy, because the store's bytes are immutable. */
     static ByteString text(Bytes bytes) {
         return UnsafeByteOperations.unsafeWrap(bytes.asReadOnlyBuffer());
     }
 
-    /** etcd's way to name a range: no end means one key, a zero byte means everything from the key on. */
+    /** Parses an etcd range: no end means one key, and a zero byte means all keys from this one. */
     static KeyRange range(ByteString key, ByteString end) {
         if (end.isEmpty()) {
             return KeyRange.single(new Key(bytes(key)));

@@ -168,7 +168,7 @@ class AccessTest {
     }
 
     @Test
-    void whoeverHasNoNameLearnsNothingOfTheClusterAndGetsNoLease() {
+    void anonymousClientGetsNoClusterDataAndNoLease() {
         Map<String, Function<Channel, Object>> calls = new TreeMap<>();
         calls.put("status", caller -> maintenance(caller).status(StatusRequest.getDefaultInstance()));
         calls.put("alarms", caller -> maintenance(caller).alarm(AlarmRequest.getDefaultInstance()));
@@ -201,7 +201,7 @@ class AccessTest {
     }
 
     @Test
-    void aLeaseIsForThoseWhoMayWriteItsKeys() {
+    void leaseRequiresWritePermissionOnItsKeys() {
         Map<String, Function<Channel, Object>> calls = new TreeMap<>();
         calls.put("1 keep alive", AccessTest::keepAlive);
         calls.put(
@@ -245,7 +245,7 @@ class AccessTest {
                 LeaseKeepAliveRequest.newBuilder().setID(LEASE).build());
     }
 
-    /** What a stream says to one request. */
+    /** Returns a stream's response to one request. */
     private static <Q, A> A first(Function<StreamObserver<A>, StreamObserver<Q>> call, Q request) {
         var answer = new CompletableFuture<A>();
         call.apply(new StreamObserver<>() {

@@ -115,7 +115,7 @@ class ApiTest {
     }
 
     @Test
-    void aStreamCarriesManyWatchesAndTellsThemApart() throws Exception {
+    void streamMultiplexesWatches() throws Exception {
         int many = 500;
         for (int i = 0; i < many; i++) {
             watch(WatchCreateRequest.newBuilder().setKey(text("key-" + i)));
@@ -134,7 +134,7 @@ class ApiTest {
     }
 
     @Test
-    void anAskedForProgressComesAfterAllThatHadHappened() throws Exception {
+    void progressResponseFollowsAllEarlierEvents() throws Exception {
         watch(WatchCreateRequest.newBuilder().setKey(text("a")).setWatchId(4));
         watch(WatchCreateRequest.newBuilder().setKey(text("b")).setWatchId(5));
         next();
@@ -152,7 +152,7 @@ class ApiTest {
     }
 
     @Test
-    void aQuietWatchIsToldHowFarItHasComeIfItWishes() throws Exception {
+    void idleWatchGetsRequestedProgressNotifications() throws Exception {
         watch(WatchCreateRequest.newBuilder().setKey(text("a")).setProgressNotify(true));
         next();
         put("other", "1");
@@ -190,7 +190,7 @@ class ApiTest {
     }
 
     @Test
-    void aDowngradeIsRefusedInEtcdsWords() {
+    void downgradeIsRejectedWithEtcdsMessage() {
         assertThat(downgrade(DowngradeRequest.DowngradeAction.VALIDATE, "3.3.0"))
                 .isEqualTo("INVALID_ARGUMENT: etcdserver: invalid downgrade target version");
         assertThat(downgrade(DowngradeRequest.DowngradeAction.ENABLE, "3.3"))
@@ -216,7 +216,7 @@ class ApiTest {
 
     /** Frames of HTTP/2 by hand: a client of the library keeps the rules. */
     @Test
-    void whoPingsTooOftenIsSentAway() throws Exception {
+    void clientThatPingsTooOftenIsDisconnected() throws Exception {
         InetSocketAddress address = ours.server().addresses().getFirst();
         try (var socket = new Socket(address.getAddress(), address.getPort())) {
             socket.setSoTimeout(10_000);
@@ -234,7 +234,7 @@ class ApiTest {
     }
 
     @Test
-    void rangesAndTransactionsLargerThanARequestMayBeAreAnswered() {
+    void responsesCanExceedTheRequestSizeLimit() {
         for (int i = 0; i < 4; i++) {
             put("large-" + i, "x".repeat(1_000_000));
         }
@@ -252,7 +252,7 @@ class ApiTest {
     }
 
     @Test
-    void aWatchOnCompactedHistoryLearnsWhereItMayResume() throws Exception {
+    void watchOnCompactedRevisionReturnsCompactRevision() throws Exception {
         put("a", "1");
         put("a", "2");
         put("a", "3");
@@ -265,7 +265,7 @@ class ApiTest {
     }
 
     @Test
-    void aWatchThatCanHearOfNothingIsRefusedAtOnce() throws Exception {
+    void watchOnAnEmptyRangeIsRejected() throws Exception {
         for (String end : List.of("a", "b")) {
             watch(WatchCreateRequest.newBuilder()
                     .setKey(text("b"))
@@ -288,7 +288,7 @@ class ApiTest {
     }
 
     @Test
-    void whatMakesNoSenseIsRefusedInEtcdsWords() {
+    void invalidRequestsAreRejectedWithEtcdsMessages() {
         assertThatThrownBy(() -> kv.txn(TxnRequest.newBuilder()
                         .addSuccess(RequestOp.getDefaultInstance())
                         .build()))
@@ -330,7 +330,7 @@ class ApiTest {
     }
 
     @Test
-    void theStatusTellsOfTheStoragesVersionAndOfNoDowngrade() {
+    void statusReportsStorageVersionAndNoDowngrade() {
         var status = MaintenanceGrpc.newBlockingStub(channel).status(StatusRequest.getDefaultInstance());
 
         assertThat(status.getStorageVersion()).isEqualTo("3.4.0");
@@ -339,7 +339,7 @@ class ApiTest {
     }
 
     @Test
-    void whatIsTooLargeIsRefusedInEtcdsWords() {
+    void oversizedRequestsAreRejectedWithEtcdsMessages() {
         assertThatThrownBy(() -> put("a", "x".repeat(3 << 19)))
                 .hasMessage("INVALID_ARGUMENT: etcdserver: request is too large");
         TxnRequest.Builder txn = TxnRequest.newBuilder();
@@ -357,7 +357,7 @@ class ApiTest {
     }
 
     @Test
-    void aFullStoreSaysSoUntilAnOperatorHasMadeRoom() throws Exception {
+    void fullStoreRejectsWritesUntilSpaceIsFreed() throws Exception {
         assumeTrue(Commands.areThere(), "etcdctl is not installed");
         EngineConfig small = EngineConfig.in(folder.resolve("small")).withQuotaBytes(3_000_000);
         try (Side.Ours full = new Side.Ours(small, null, Duration.ofMinutes(10))) {
@@ -387,7 +387,7 @@ class ApiTest {
     }
 
     @Test
-    void grpcHealthSaysServing() {
+    void grpcHealthReportsServing() {
         var answer = HealthGrpc.newBlockingStub(channel).check(HealthCheckRequest.getDefaultInstance());
         assertThat(answer.getStatus()).isEqualTo(ServingStatus.SERVING);
     }

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 class ClusterTranscriptTest {
     private static final int MEMBERS = 3;
     private static final Duration LIMIT = Duration.ofSeconds(30);
-    /** What a command says depends on who leads, so a busy machine must not bring about an election between two of them. */
+    /** The output depends on the leader, so a busy host must not cause an election between commands. */
     private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(5);
 
     private static final Pattern STATUS = Pattern.compile("\"member_id\":(\\d+).*\"leader\":(\\d+)");
@@ -192,14 +192,14 @@ class ClusterTranscriptTest {
             return seen;
         }
 
-        /** Notes what was said and returns it as it was. */
+        /** Records the output and returns it unchanged. */
         private String say(Side side, String... arguments) {
             String said = run(side, arguments);
             seen.add("$ " + String.join(" ", arguments).replaceAll("[0-9a-f]{13,16}", "HEX") + "\n" + sorted(said));
             return said;
         }
 
-        /** In the order of their ids, members come in another order there. */
+        /** Members are listed by ID, which differs between the clusters. */
         private static String sorted(String said) {
             return GoldenTranscriptTest.normalized(said)
                             .replaceAll(", \\d+(\\.\\d+)? [kM]?B, ", ", SIZE, ")

@@ -33,7 +33,7 @@ final class Commands {
             try (OutputStream in = process.getOutputStream()) {
                 in.write(input.getBytes(StandardCharsets.UTF_8));
             } catch (IOException e) {
-                // It does not want to read.
+                // The command does not read its input.
             }
             List<byte[]> said = new ArrayList<>();
             Thread reader = Thread.ofVirtual().start(() -> said.add(all(process.getInputStream())));

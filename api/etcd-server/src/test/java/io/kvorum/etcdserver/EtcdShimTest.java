@@ -117,7 +117,7 @@ class EtcdShimTest {
     }
 
     @Test
-    void anOperatorEndsTheAlarmOfAFullStore() {
+    void operatorCanDisarmTheQuotaAlarm() {
         isAlarmOn.set(true);
         assertThat(etcdctl("alarm", "list")).isEqualTo("memberID:171 alarm:NOSPACE \nexit 0\n");
         assertThat(etcdctl("endpoint", "status")).contains("memberID:171 alarm:NOSPACE");
@@ -149,7 +149,7 @@ class EtcdShimTest {
     }
 
     @Test
-    void whatOnlyAnEtcdCanDoHasTheServerChangeOverToOne() {
+    void etcdOnlyMethodStartsMigration() {
         assertThat(etcdctl("lease", "grant", "60", "--command-timeout=2s"))
                 .contains("needs embedded etcd, and the server is migrating to it from SQLite")
                 .endsWith("exit 1\n");
@@ -157,7 +157,7 @@ class EtcdShimTest {
     }
 
     @Test
-    void whoNeedsAnEtcdHearsWhyThereCanBeNone() {
+    void etcdOnlyMethodReportsWhyMigrationIsImpossible() {
         obstacle = Optional.of("the disk is full");
 
         assertThat(etcdctl("lease", "grant", "60", "--command-timeout=20s"))

@@ -117,7 +117,7 @@ class GoldenTranscriptTest {
         }
     }
 
-    /** What must differ: ids, times, sizes, ports, positions in the log. */
+    /** Masks the values that must differ: IDs, times, sizes, ports and log indexes. */
     static String normalized(String said) {
         return said.replaceAll("https?://127\\.0\\.0\\.1:\\d+", "URL")
                 .replaceAll("\"(cluster_id|member_id|ID|leader|memberID|lease)\":\\d{5,}", "\"$1\":ID")

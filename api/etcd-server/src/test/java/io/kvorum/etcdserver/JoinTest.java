@@ -184,7 +184,7 @@ class JoinTest {
     }
 
     @Test
-    void aLearnerIsPromotedWhenAskedForAndNotBefore() {
+    void learnerIsPromotedOnlyOnRequest() {
         EmbeddedStore first = first(member(1));
         Member two = member(2);
         first.members().add(two.id(), urls(two), true);

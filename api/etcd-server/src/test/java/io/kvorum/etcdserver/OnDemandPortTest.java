@@ -25,7 +25,7 @@ class OnDemandPortTest {
     }
 
     @Test
-    void aClientThatSaysNothingIsCutOffAndStartsNothing() throws IOException {
+    void silentClientIsDisconnectedAndStartsNoServer() throws IOException {
         try (var port = OnDemandPort.open(ANY, SHORT, () -> {
                     throw new IllegalStateException("nobody has asked for it");
                 });

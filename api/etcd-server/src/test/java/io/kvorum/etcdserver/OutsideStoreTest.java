@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests one cluster's embedded etcd as the external etcd of another. */
 class OutsideStoreTest {
-    /** Of operations in a transaction. */
+    /** The maximum number of operations in a transaction. */
     private static final int MOST_OPERATIONS = 128;
 
     @TempDir

@@ -84,7 +84,7 @@ class PagesTest {
     }
 
     @Test
-    void disksAreToldOfAsEtcdTellsOfThem() {
+    void diskMetricsMatchEtcd() {
         assertThat(get("/metrics"))
                 .contains("# TYPE etcd_disk_wal_fsync_duration_seconds histogram")
                 .contains("etcd_disk_wal_fsync_duration_seconds_bucket{le=\"0.001\"} ")
@@ -121,7 +121,7 @@ class PagesTest {
     }
 
     @Test
-    void whoAsksForEtcdsApiAsJsonLearnsWhatToUse() {
+    void jsonGatewayRequestGetsAHint() {
         HttpRequest range = HttpRequest.newBuilder(URI.create(ours.endpoint() + "/v3/kv/range"))
                 .POST(HttpRequest.BodyPublishers.ofString("{\"key\":\"Zm9v\"}"))
                 .build();
@@ -131,7 +131,7 @@ class PagesTest {
 
     /** Curl offers HTTP/2 first. */
     @Test
-    void curlNeedsTheAuthorityOnly() {
+    void curlNeedsOnlyTheCa() {
         assumeTrue(Files.isExecutable(CURL), "curl is not installed");
         String said = Commands.run(
                 List.of(CURL.toString(), "-sf", "--cacert", keys.ca().toString(), ours.endpoint() + "/health"),
@@ -175,7 +175,7 @@ class PagesTest {
     }
 
     @Test
-    void aCertificateOfAnotherAuthorityIsNoCertificate() throws Exception {
+    void certificateOfAnotherCaIsRejected() throws Exception {
         TestKeys others = TestKeys.in(folder.resolve("others"));
         var identity = new ReloadableKeyManager(new Identity(
                 Pem.keyPair(others.client().keyFile()).getPrivate(),
@@ -199,7 +199,7 @@ class PagesTest {
     }
 
     @Test
-    void alarmsAreTold() {
+    void alarmsAreReported() {
         ours.store().upkeep().raise(new Alarm(1, Alarm.Kind.NO_SPACE));
         HttpResponse<String> full = answer("/health");
         assertThat(full.statusCode()).isEqualTo(503);
@@ -237,7 +237,7 @@ class PagesTest {
     }
 
     @Test
-    void healthIsAnsweredOnItsOwnPortToo() {
+    void healthIsAlsoServedOnItsOwnPort() {
         String own =
                 "http://127.0.0.1:" + ours.server().healthAddresses().getFirst().getPort();
         HttpRequest request =

@@ -123,7 +123,7 @@ class ServerTlsTest {
         }
     }
 
-    /** Then a byte goes each way: only that tells a client of TLS 1.3 that its certificate was taken. */
+    /** Also exchanges one byte, because only then does a TLS 1.3 client learn that its certificate was accepted. */
     private static void shakeHands(SSLEngine client, SSLEngine server) throws SSLException {
         ByteBuffer toServer = ByteBuffer.allocate(1 << 16);
         ByteBuffer toClient = ByteBuffer.allocate(1 << 16);
@@ -174,7 +174,7 @@ class ServerTlsTest {
 
     @ParameterizedTest
     @EnumSource(names = {"JDK", "OPENSSL_REFCNT"})
-    void aClientMayShowACertificateOrNone(SslProvider provider) throws SSLException {
+    void clientCertificateIsOptional(SslProvider provider) throws SSLException {
         SslContext context = server(provider);
 
         assertThat(meet(context, null)).isEqualTo(new Met("CN=first", Optional.empty(), "TLSv1.3", "h2"));
@@ -184,7 +184,7 @@ class ServerTlsTest {
 
     @ParameterizedTest
     @EnumSource(names = {"JDK", "OPENSSL_REFCNT"})
-    void aClientThatComesAgainIsStillKnown(SslProvider provider) throws SSLException {
+    void resumedSessionKeepsTheClientIdentity(SslProvider provider) throws SSLException {
         SslContext context = server(provider);
 
         for (String version : List.of("TLSv1.3", "TLSv1.2")) {
@@ -211,10 +211,10 @@ class ServerTlsTest {
         assertThat(meet(context, client, "TLSv1.2").client()).contains("CN=with RSA");
     }
 
-    /** As etcd's own clients do, these show a certificate only where the server asks for one of its authority. */
+    /** Like etcd's clients, these present a certificate only if the server lists its CA. */
     @ParameterizedTest
     @EnumSource(names = {"JDK", "OPENSSL_REFCNT"})
-    void whileOneAuthorityTakesAnothersPlaceClientsOfBothAreKnown(SslProvider provider) throws Exception {
+    void bothCasAreTrustedDuringRotation(SslProvider provider) throws Exception {
         KeyManager early = choosy(identity(authority, "early"));
         SSLContext trustsOldAlone = client(early);
         CertificateAuthority.Successor successor = authority.successor("next");
@@ -254,7 +254,7 @@ class ServerTlsTest {
 
     @ParameterizedTest
     @EnumSource(names = {"JDK", "OPENSSL_REFCNT"})
-    void aCertificateThatExpiredOrIsOfAnotherAuthorityIsRefused(SslProvider provider) {
+    void expiredOrUntrustedCertificateIsRejected(SslProvider provider) {
         SslContext context = server(provider);
         Identity foreign = identity(authority("others", Instant.now()), "foreign");
 

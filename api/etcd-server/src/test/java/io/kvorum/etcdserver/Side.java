@@ -41,7 +41,7 @@ abstract sealed class Side implements AutoCloseable {
             command.add("--key=" + keys.client().keyFile());
         }
         if (arguments.stream().noneMatch(word -> word.startsWith("--command-timeout"))) {
-            // by default it gives up after 5 s, which a busy machine may take
+            // the default of 5 s is too short on a busy host
             command.add("--command-timeout=15s");
             command.add("--dial-timeout=15s"); // covers the password check; 2 s by default
         }
@@ -81,7 +81,7 @@ abstract sealed class Side implements AutoCloseable {
         private final int port = freePort();
         private final Process process;
 
-        /** One of several; it answers once most of them run. */
+        /** Starts one member of a cluster; it responds once there is a quorum. */
         static Debian oneOf(Path folder, String name, int peerPort, String cluster, Duration electionTimeout) {
             String peer = "http://127.0.0.1:" + peerPort;
             return new Debian(
@@ -156,7 +156,7 @@ abstract sealed class Side implements AutoCloseable {
             super.awaitStart();
         }
 
-        /** One member of several; it may not answer yet. */
+        /** Starts one member of a cluster; it may not respond yet. */
         Ours(EngineConfig config, ReplicatedLog log, @Nullable TestKeys keys, Duration progressEvery) {
             this(
                     config,
@@ -168,7 +168,7 @@ abstract sealed class Side implements AutoCloseable {
                             "one", List.of("http://127.0.0.1:2380"), List.of("http://127.0.0.1:2379")));
         }
 
-        /** One of several, which tells the others where its clients come in. */
+        /** Starts one member of a cluster, which publishes its client URLs. */
         static Ours oneOf(EngineConfig config, ReplicatedLog log, String name, int peerPort) {
             int port = freePort();
             return new Ours(

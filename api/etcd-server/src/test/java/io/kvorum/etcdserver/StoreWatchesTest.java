@@ -44,7 +44,7 @@ class StoreWatchesTest {
         store.close();
     }
 
-    /** Of a store whose watches always have something. */
+    /** Uses a store whose watches always have events. */
     private StoreWatches<String> watches(Supplier<WatchBatch> next) {
         return new StoreWatches<>(new ForwardingStore(store) {
             @Override
@@ -76,7 +76,7 @@ class StoreWatchesTest {
     }
 
     @Test
-    void aWatchThatFailsUnexpectedlyIsNotTakenForASilentOne() {
+    void unexpectedWatchFailureIsReported() {
         try (StoreWatches<String> watches = watches(() -> {
                     throw new IllegalStateException("a row that cannot be read");
                 });

@@ -134,7 +134,7 @@ class StreamsTest {
     }
 
     @Test
-    void fiveThousandWatchesShareOneStreamAndHearTheSameChange() throws Exception {
+    void fiveThousandWatchesOnOneStreamReceiveTheSameChange() throws Exception {
         int many = 5000;
         Heard<WatchResponse> heard = new Heard<>();
         StreamObserver<WatchRequest> watches = WatchGrpc.newStub(channel).watch(heard);
@@ -155,7 +155,7 @@ class StreamsTest {
     }
 
     @Test
-    void whoHasSaidAllGoesOnHearingOfWhatItWatches() throws Exception {
+    void halfClosedClientKeepsReceivingEvents() throws Exception {
         Heard<WatchResponse> heard = new Heard<>();
         StreamObserver<WatchRequest> watches = WatchGrpc.newStub(channel).watch(heard);
         watches.onNext(watch("a", "b"));
@@ -169,7 +169,7 @@ class StreamsTest {
     }
 
     @Test
-    void aStreamEndsWhenItsClientHasSaidAllAndWatchesNothing() throws Exception {
+    void halfClosedStreamWithoutWatchesEnds() throws Exception {
         Heard<WatchResponse> heard = new Heard<>();
         StreamObserver<WatchRequest> watches = WatchGrpc.newStub(channel).watch(heard);
         watches.onNext(watch("a", "b"));
@@ -191,7 +191,7 @@ class StreamsTest {
     }
 
     @Test
-    void whoDoesNotReadWhatItWatchesCostsNobodyElse() throws Exception {
+    void slowWatcherDoesNotAffectOthers() throws Exception {
         ManagedChannel other = channel();
         try {
             CountDownLatch created = new CountDownLatch(1);
@@ -269,7 +269,7 @@ class StreamsTest {
     }
 
     @Test
-    void streamsThatWantALeaderEndWhenThereHasBeenNoneForTooLong() throws Exception {
+    void requireLeaderStreamsEndAfterLeaderLoss() throws Exception {
         Heard<WatchResponse> led = new Heard<>();
         StreamObserver<WatchRequest> watches =
                 WatchGrpc.newStub(wantingALeader()).watch(led);
@@ -295,7 +295,7 @@ class StreamsTest {
                                 .build()))
                 .hasMessage("UNAVAILABLE: etcdserver: no leader");
         assertThat(carefree.end).isEmpty();
-        // The server has let go of what was cut: only the watch of who does not mind is left.
+        // The cancelled stream is released; only the one that does not require a leader remains.
         await(() -> ours.server().metrics().contains("etcd_debugging_mvcc_watch_stream_total 1\n"));
         await(() -> ours.server().metrics().contains("etcd_debugging_mvcc_watcher_total 1\n"));
 
@@ -337,7 +337,7 @@ class StreamsTest {
     }
 
     @Test
-    void aMemberWithoutRoomOnItsDiskSaysSoAndGoesOnReading() {
+    void memberWithFullDiskReportsItAndServesReads() {
         put("a", "1");
         log.fillDisk();
 
@@ -351,7 +351,7 @@ class StreamsTest {
     }
 
     @Test
-    void aSnapshotComesInChunksThatTellHowMuchIsLeft() throws Exception {
+    void snapshotChunksReportRemainingBytes() throws Exception {
         for (int i = 0; i < 40; i++) {
             put("key-" + i, "x".repeat(5000));
         }
@@ -388,7 +388,7 @@ class StreamsTest {
     }
 
     @Test
-    void aSnapshotThatIsNotTakenLeavesNothingBehind() throws Exception {
+    void abandonedSnapshotLeavesNoFile() throws Exception {
         put("a", "x".repeat(1_000_000));
         put("b", "x".repeat(1_000_000));
         put("c", "x".repeat(1_000_000));

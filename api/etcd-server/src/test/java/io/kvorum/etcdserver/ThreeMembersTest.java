@@ -69,7 +69,7 @@ class ThreeMembersTest {
         awaitLeaderKnownToAll();
     }
 
-    /** Until then a member answers that there is none, and etcdctl gives up. */
+    /** Until then a member reports no leader, and etcdctl fails. */
     private void awaitLeaderKnownToAll() {
         await(() -> {
             Set<String> leaders = members.stream()
@@ -103,7 +103,7 @@ class ThreeMembersTest {
         assertThat(run(other, "lease", "timetolive", lease, "--keys")).contains("granted with TTL(2s)", "leased");
         await(() -> run(other, "get", "leased").equals("exit 0\n"));
 
-        // What only the leader has seen renewed a follower knows too, if asked.
+        // A follower reports renewals that only the leader has seen.
         String longer = found(GRANTED, run(one, "lease", "grant", "100"));
         run(leader, "lease", "keep-alive", "--once", longer);
         assertThat(run(other, "lease", "timetolive", longer)).containsPattern("remaining\\((99|100)s\\)");

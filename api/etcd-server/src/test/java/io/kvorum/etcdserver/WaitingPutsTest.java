@@ -37,7 +37,7 @@ class WaitingPutsTest {
     private Path folder;
 
     private final SlowLog log = new SlowLog();
-    /** The revision of each answer, or why there was none. */
+    /** The revision or error of each response. */
     private final BlockingQueue<String> answers = new LinkedBlockingQueue<>();
 
     private Side.Ours ours;
@@ -146,7 +146,7 @@ class WaitingPutsTest {
     }
 
     @Test
-    void theyHoldUpNoOtherCallAndEachGetsItsOwnAnswer() {
+    void slowPutsBlockNoOtherCallAndGetTheirOwnResponses() {
         putMany(channel, MANY);
         await("the puts are under way", () -> log.held.size() == MANY);
 
@@ -163,7 +163,7 @@ class WaitingPutsTest {
     }
 
     @Test
-    void whoeverLeavesBeforeItsAnswersCostsTheOthersNothing() throws InterruptedException {
+    void cancelledPutsDoNotAffectOthers() throws InterruptedException {
         ManagedChannel leaving = channel();
         putMany(leaving, MANY);
         await("the puts are under way", () -> log.held.size() == MANY);

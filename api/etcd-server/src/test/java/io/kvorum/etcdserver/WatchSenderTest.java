@@ -34,7 +34,7 @@ final class WatchSenderTest {
     private Path folder;
 
     @Test
-    void afterAFailureOfAnyKindTheStreamIsToldToEnd() throws Exception {
+    void anyFailureEndsTheStream() throws Exception {
         var failure = new IllegalStateException("the disk cannot be read");
         var heard = new CompletableFuture<RuntimeException>();
         try (EmbeddedStore store =
@@ -65,7 +65,7 @@ final class WatchSenderTest {
         }
     }
 
-    /** The store has a revision a moment before its watches hear of it. */
+    /** The store has a revision shortly before its watches receive it. */
     @Test
     void aWatchDoesNotGoBackBehindTheRevisionItWasCreatedAt() throws Exception {
         var client = new Silent();

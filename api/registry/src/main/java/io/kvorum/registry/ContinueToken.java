@@ -20,7 +20,7 @@ record ContinueToken(long revision, String start) {
     private static final String VERSION = "meta.k8s.io/v1";
     static final long NOW = -1;
 
-    /** The token for what comes behind a key. */
+    /** Returns the token for the keys after this one. */
     static ContinueToken behind(Key last, Bytes prefix, long revision) {
         return new ContinueToken(
                 revision,

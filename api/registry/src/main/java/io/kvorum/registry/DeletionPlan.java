@@ -85,7 +85,7 @@ sealed interface DeletionPlan {
         return finalizers;
     }
 
-    /** Whether an object that waits for its end has nothing left to wait for. */
+    /** Returns true if a terminating object can be removed now. */
     static boolean isOver(ObjectNode object, Strategy strategy) {
         Metadata metadata = Metadata.of(object);
         return metadata.isBeingDeleted()

@@ -8,21 +8,20 @@ public interface Gate {
     Gate OPEN = new Gate() {};
 
     /**
-     * Before the server completes the object and checks it.
+     * Mutating admission, before the server completes and validates the object.
      *
      * @param object the new object, which may be changed in place; null for a delete
-     * @param old the object before, not to be changed; null for a create. For a delete it is in the stored version where a program
-     *     elsewhere converts it
-     * @throws io.kvorum.apimachinery.status.ApiException to refuse
+     * @param old the previous object, read-only; null for a create. For a delete it is in the storage version if a webhook converts it
+     * @throws io.kvorum.apimachinery.status.ApiException to reject the request
      */
     default void change(@Nullable ObjectNode object, @Nullable ObjectNode old) {}
 
     /**
-     * When the object is as it would be stored.
+     * Validating admission, on the object as it would be stored.
      *
-     * @param object the new object, not to be changed; null for a delete
+     * @param object the new object, read-only; null for a delete
      * @param old as for {@link #change}
-     * @throws io.kvorum.apimachinery.status.ApiException to refuse
+     * @throws io.kvorum.apimachinery.status.ApiException to reject the request
      */
     default void check(@Nullable ObjectNode object, @Nullable ObjectNode old) {}
 

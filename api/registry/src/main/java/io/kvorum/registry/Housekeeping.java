@@ -48,7 +48,7 @@ final class Housekeeping implements AutoCloseable {
         Thread.ofVirtual().name("registry-housekeeping").start(this::run);
     }
 
-    /** Hears from now on whether this server leads. */
+    /** Subscribes to leadership changes. */
     void lead() {
         store.onLeadership(term -> fence = term);
     }
@@ -108,7 +108,7 @@ final class Housekeeping implements AutoCloseable {
                 term);
     }
 
-    /** The latest time that an Event speaks of; one that speaks of none, or cannot be read, is kept. */
+    /** Returns the latest timestamp in an Event. An unreadable Event, or one without a timestamp, is kept. */
     private static Instant lastSeen(KeyValue item) {
         ObjectNode event;
         try {

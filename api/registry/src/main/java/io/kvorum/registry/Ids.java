@@ -5,7 +5,7 @@ import java.util.random.RandomGenerator;
 
 /** Generates UIDs and the random suffixes of generated names. Thread-safe if its random generator is. */
 final class Ids {
-    /** Upstream's alphabet: no vowels and nothing that looks like them, so that no words come about. */
+    /** Upstream's alphabet: no vowels or similar digits, so that suffixes do not form words. */
     private static final String ALPHABET = "bcdfghjklmnpqrstvwxz2456789";
 
     private static final int SUFFIX_LENGTH = 5;

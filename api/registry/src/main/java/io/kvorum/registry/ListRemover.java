@@ -9,7 +9,7 @@ import java.util.function.Supplier;
 
 /** Deletes the objects of a collection one by one, skipping those that are deleted concurrently. Thread-safe. */
 final class ListRemover {
-    /** Of further objects only the names are returned. */
+    /** Beyond this size, only the names of deleted objects are returned. */
     private static final long MAX_RETURNED_BYTES = 4 << 20;
 
     private final Registry registry;

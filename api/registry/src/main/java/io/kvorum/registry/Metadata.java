@@ -95,7 +95,7 @@ final class Metadata {
         return this;
     }
 
-    /** Takes a field over from another object's metadata, also its absence. */
+    /** Copies a field from another object's metadata, or removes it if absent there. */
     Metadata restore(String field, Metadata from) {
         JsonNode value = from.node.get(field);
         if (value == null) {

@@ -47,7 +47,7 @@ final class NodePortMap {
         return new NodePortMap(range, readAt, known == null ? counted(store, range) : known);
     }
 
-    /** Null when it is of another range or form, so that it must be counted anew. */
+    /** Returns null for another range or format, so that the map must be rebuilt. */
     private static @org.jspecify.annotations.Nullable BigInteger decode(Bytes value, PortRange range) {
         try {
             JsonNode json = JSON.readTree(value.toByteArray());
@@ -88,7 +88,7 @@ final class NodePortMap {
         }
     }
 
-    /** A free port, taken; 0 when there is none. */
+    /** Allocates a free port; returns 0 if there is none. */
     int takeAny(RandomGenerator random) {
         int start = random.nextInt(range.size());
         for (int i = 0; i < range.size(); i++) {

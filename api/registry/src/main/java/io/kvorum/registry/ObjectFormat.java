@@ -40,7 +40,7 @@ public final class ObjectFormat {
 
     private static final Bytes CLOSING_BRACE = Bytes.utf8("}");
 
-    /** Of what one program has converted to one version. */
+    /** The cache limit for one webhook's conversions to one version. */
     private static final long KEPT_BYTES = 4 << 20;
 
     private static final int MOST_AT_ONCE = 500;
@@ -88,8 +88,8 @@ public final class ObjectFormat {
     }
 
     /**
-     * What the object is called, and its metadata. No program is asked for them, so that who cleans up or follows owners needs none:
-     * labels and annotations are those that are stored.
+     * Returns the object's type and stored metadata without calling a conversion webhook, so that garbage collection does not depend on
+     * one.
      */
     public ObjectNode metadata(StoredObject object) {
         if (!conversion.isRemote() && !object.value().startsWith(head)) {
@@ -130,8 +130,8 @@ public final class ObjectFormat {
     }
 
     /**
-     * As the served version has it or, where a program elsewhere would have to be asked for that, as it is stored: one that hangs would
-     * cost every object its whole patience.
+     * Returns the object in the served version, or as stored if that needs a conversion webhook: a hanging webhook would cost a timeout
+     * per object.
      */
     ObjectNode treeToDelete(StoredObject object) {
         return conversion.isRemote() ? at(object.revision(), parse(object.value())) : tree(object);
@@ -142,16 +142,15 @@ public final class ObjectFormat {
         return conversion.isRemote() ? ordered(marked) : encode(marked);
     }
 
-    /** Whether a program elsewhere may have to be asked what an object looks like. */
+    /** Returns true if serving an object may need a conversion webhook. */
     public boolean isConvertedElsewhere() {
         return conversion.isRemote();
     }
 
     /**
-     * The objects in the form in which they would be stored if the served version were the stored one, as far as a program elsewhere
-     * must be asked for it, which is asked about many at once; others are left as they are.
+     * Converts the objects that need a conversion webhook to the served version, in batches. Others are returned unchanged.
      *
-     * @throws ApiException 500 when the program does not answer
+     * @throws ApiException 500 if the webhook fails
      */
     public List<StoredObject> converted(List<StoredObject> objects) {
         return conversion.isRemote() ? new ConvertedList(objects, this::convertAll) : objects;
@@ -287,7 +286,7 @@ public final class ObjectFormat {
         return type;
     }
 
-    /** What the server does for the objects beyond what it does for all. */
+    /** Returns the kind-specific behaviour. */
     public Kind kind() {
         return kind;
     }

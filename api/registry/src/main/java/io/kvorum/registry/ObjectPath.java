@@ -18,7 +18,7 @@ public record ObjectPath(ResourceType type, String namespace, String name) {
         return Key.of(type.storageKey(namespace, name));
     }
 
-    /** Of an object of which nothing else is known. */
+    /** Returns a placeholder for an object of which only the path is known. */
     Bytes standIn() {
         ObjectNode object = Tree.object();
         object.put("kind", type.kind()).put("apiVersion", type.groupVersion().apiVersion());

@@ -31,15 +31,12 @@ import org.jspecify.annotations.Nullable;
 /** Reads objects from the watch cache, or from the store for an exact revision. Thread-safe. */
 final class ObjectReader {
     /**
-     * How long a reader waits for a revision that this replica has not seen yet, upstream's number; and for the present
-     * when the leader that was asked is gone: kubectl is often given 5 s.
+     * The time that a read waits for a future revision (upstream's value), or for the latest revision after the leader failed. kubectl
+     * often has a timeout of 5 s.
      */
     private static final Duration PATIENCE = Duration.ofSeconds(3);
 
-    /**
-     * A leader missed for so long will not be back at once, so nobody is kept waiting for it: an election takes less. A
-     * reader that asks earlier waits, and sees the present.
-     */
+    /** An election takes less than this. Reads wait for a leader until it has been missing for this long. */
     private static final Duration ELECTION = Duration.ofSeconds(2);
 
     /** The wait for a revision that exists, and that the cache has yet to process on a busy host. */
@@ -86,7 +83,7 @@ final class ObjectReader {
         }
     }
 
-    /** A store outside this process answers no read at all while it is away. */
+    /** An external datastore serves no reads during an outage. */
     private LookupResult lastSeen(ObjectPath path, StoreException.NoQuorum away) {
         ObjectSnapshot objects = cache.objects(path.type());
         if (objects.unreadable().contains(path.key())) {
@@ -280,7 +277,7 @@ final class ObjectReader {
         }
     }
 
-    /** Says how the client may go on: with a token that reads whatever is there now. */
+    /** The error includes a token that continues the list at the current revision. */
     private static ApiException tooOld(ContinueToken token) {
         String now = new ContinueToken(ContinueToken.NOW, token.start()).text();
         return new ApiException(new ApiStatus(

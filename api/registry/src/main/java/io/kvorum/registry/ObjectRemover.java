@@ -81,7 +81,7 @@ final class ObjectRemover {
         return Metadata.of(format.treeToDelete(object)).text("uid");
     }
 
-    /** Whoever names an object that cannot be read may delete it, since nothing else can be done with it. */
+    /** An unreadable object can be deleted by name, because nothing else can be done with it. */
     private @Nullable StoredObject current(ObjectPath path) {
         try {
             return transactions.read(path.key(), Consistency.LINEARIZABLE);

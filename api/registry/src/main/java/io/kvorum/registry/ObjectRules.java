@@ -18,7 +18,7 @@ final class ObjectRules {
         this.validation = new Validation(catalogue);
     }
 
-    /** Fills in, in place, what the client left out, then what is never absent. */
+    /** Applies defaults in place, then adds the fields that are always present. */
     static void fill(ObjectFormat format, ObjectNode object) {
         Defaults.apply(format.type(), format.kind(), object);
     }

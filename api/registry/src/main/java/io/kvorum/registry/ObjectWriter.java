@@ -175,8 +175,8 @@ final class ObjectWriter {
     }
 
     /**
-     * Begins with what this replica has, which is nearly always the present. Only where nothing is written, so that no guard
-     * could tell, is it compared with the present; and only if it was older is the same tried again.
+     * Starts from the local replica, which is nearly always current. A no-op update has no transaction to detect staleness, so it is
+     * compared with the latest revision and retried if it was stale.
      */
     StoredObject update(ObjectFormat format, ObjectPath path, Part part, Update update, WriteOptions options) {
         boolean isPresent = options.isDryRun();
@@ -229,7 +229,7 @@ final class ObjectWriter {
         return (one == null ? Revision.ZERO : one.revision()).equals(other == null ? Revision.ZERO : other.revision());
     }
 
-    /** What is reported, such as a pod's status, has happened: it is counted later, and never refused. */
+    /** A status update reports facts: it is charged to quotas later and never rejected. */
     private Outcome write(ObjectPath path, Part part, Step step, Write write, WriteOptions options) {
         boolean isCounted = write.value() != null && (part == Part.OBJECT || part == Part.RESIZE);
         return isCounted
@@ -258,7 +258,7 @@ final class ObjectWriter {
         ResourceType type = format.type();
         Kind kind = format.kind();
         ObjectNode old = format.tree(current);
-        // What another release stored may lack a default of today, which is no change of the client's.
+        // An object from another release may lack a current default, which is not a change by the client.
         ObjectRules.fill(format, old);
         ObjectNode wanted = update.apply(old.deepCopy());
         checkIdentity(kind, path, wanted, old);

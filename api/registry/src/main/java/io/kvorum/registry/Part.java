@@ -7,7 +7,7 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** The part of an object that a write may change, depending on the subresource. */
 public enum Part {
-    /** Everything but the status, where the kind has one with a URL of its own. */
+    /** Everything except the status, if the kind has a status subresource. */
     OBJECT,
     /** Only the status and the metadata that {@link StatusMetadata} lists. */
     STATUS,
@@ -22,7 +22,7 @@ public enum Part {
     /** Whatever the server itself changes, such as a binding; no new generation. */
     SERVER;
 
-    /** The old object with this part of the new one; leaves both alone where it makes a new tree. */
+    /** Returns the old object with this part of the new one. Modifies neither when it builds a new tree. */
     ObjectNode merged(ObjectNode next, ObjectNode old, boolean hasStatus) {
         return switch (this) {
             case OBJECT -> {

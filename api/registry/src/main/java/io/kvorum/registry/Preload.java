@@ -47,7 +47,7 @@ final class Preload implements AutoCloseable {
     void load() {
         try {
             for (ResourceType type : kinds.now().resources()) {
-                if (!type.storagePrefix().isEmpty()) { // such as reviews, which are answered and not stored
+                if (!type.storagePrefix().isEmpty()) { // such as reviews, which are not stored
                     cache.objects(type);
                 }
             }

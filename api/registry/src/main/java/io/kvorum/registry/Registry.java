@@ -50,7 +50,7 @@ public final class Registry implements AutoCloseable {
     private final InstantSource clock;
     private final Map<GroupVersionResource, ObjectFormat> formats = new ConcurrentHashMap<>();
 
-    /** @param random must be for any thread and hard to guess, such as SecureRandom, since uids come from it */
+    /** @param random generates UIDs; must be thread-safe and unpredictable, such as SecureRandom */
     public Registry(
             Store store,
             ServedKinds kinds,
@@ -83,19 +83,19 @@ public final class Registry implements AutoCloseable {
         kinds.follow(this::forgetOthers);
     }
 
-    /** The networks that addresses of Services come from as long as nobody adds others, the main one first. */
+    /** Returns the configured service CIDRs, primary first. */
     public List<String> serviceRanges() {
         return serviceRanges;
     }
 
-    /** What a kind that has left took in memory goes with it. */
+    /** Frees the memory of kinds that are no longer served. */
     private void forgetOthers(Kinds served) {
         formats.keySet().removeIf(id -> served.resource(id).isEmpty());
         cache.retain(
                 served.resources().stream().map(ResourceType::storagePrefix).collect(Collectors.toSet()));
     }
 
-    /** How many objects of the type are in memory; 0 before it has been read. */
+    /** Returns the number of cached objects of the type; 0 before it is loaded. */
     public int sizeInMemory(ResourceType type) {
         return cache.size(type);
     }
@@ -148,7 +148,7 @@ public final class Registry implements AutoCloseable {
         cache.close();
     }
 
-    /** How the type's objects are read off their stored bytes and served. */
+    /** Returns the storage format of the type. */
     public ObjectFormat format(ResourceType type) {
         ObjectFormat known = formats.get(type.id());
         Kind kind = kinds.now().of(type);
@@ -177,10 +177,10 @@ public final class Registry implements AutoCloseable {
     }
 
     /**
-     * Makes an object; fills metadata and what the kind's strategy decides.
+     * Creates an object, filling in metadata and the fields that the kind's strategy sets.
      *
-     * @param namespace of the request; empty for a cluster-wide kind
-     * @param object taken over
+     * @param namespace of the request; empty for a cluster-scoped kind
+     * @param object owned by the registry afterwards
      */
     public StoredObject create(ResourceType type, String namespace, ObjectNode object, WriteOptions options) {
         return writing(() -> writer.create(format(type), namespace, object, options));
@@ -209,12 +209,12 @@ public final class Registry implements AutoCloseable {
         });
     }
 
-    /** As {@link #get}, also of one that is not there: for whoever must say how old that knowledge is. */
+    /** As {@link #get}, but also reports the staleness of a not-found result. */
     public LookupResult seek(ObjectPath path, String resourceVersion) {
         return StoreFailures.translated(() -> reader.seek(path, resourceVersion));
     }
 
-    /** Why answers may be old while they are, for people: such as {@code no quorum}. */
+    /** Returns why reads may be stale, such as {@code no quorum}. */
     public String outageReason() {
         return reader.outageReason();
     }
@@ -250,18 +250,17 @@ public final class Registry implements AutoCloseable {
     }
 
     /**
-     * Changes an object: reads it, makes the new one, writes it unless somebody else wrote meanwhile, and tries again
-     * when so. A new object that carries a resourceVersion must carry the current one.
+     * Updates an object by read, modify and compare-and-swap, retrying on conflict. A resourceVersion in the new object must be the
+     * current one.
      */
     public StoredObject update(ObjectPath path, Part part, Update update, WriteOptions options) {
         return writing(() -> writer.update(format(path.type()), path, part, update, options));
     }
 
     /**
-     * The change that a server-side apply makes; to be written with {@link Tracking.Given}. Of an empty object it makes
-     * the new one.
+     * Returns the update of a server-side apply; write it with {@link Tracking.Given}. On an empty object it creates the new one.
      *
-     * @param configuration left alone
+     * @param configuration not modified
      */
     public Update applying(ResourceType type, ObjectNode configuration, FieldManager manager, boolean isForced) {
         return current ->
@@ -279,10 +278,10 @@ public final class Registry implements AutoCloseable {
     }
 
     /**
-     * Deletes what a list holds, and returns what it has deleted or marked.
+     * Deletes a collection, and returns the deleted or terminating objects.
      *
-     * @param isUnreadableMeant whether objects go too that the list leaves out since they cannot be read
-     * @param options made anew for each object
+     * @param isUnreadableMeant whether to also delete unreadable objects, which lists omit
+     * @param options called for each object
      */
     public List<StoredObject> delete(
             ResourceType type,

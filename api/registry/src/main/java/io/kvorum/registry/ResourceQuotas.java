@@ -54,10 +54,7 @@ final class ResourceQuotas {
     private final Transactions transactions;
     private final ValueSeal seal;
     private final InstantSource clock;
-    /**
-     * By namespace: who writes next. Without it, too, no limit would be passed, but writers of one server would spoil each other's
-     * transactions again and again.
-     */
+    /** Serializes local writers by namespace. Limits hold without it, but their transactions would conflict repeatedly. */
     private final List<Semaphore> turns =
             Stream.generate(() -> new Semaphore(1, true)).limit(TURNS).toList();
 
@@ -80,11 +77,11 @@ final class ResourceQuotas {
     }
 
     /**
-     * Lets an object be written together with its count.
+     * Writes an object together with its quota usage.
      *
-     * @param old null for a creation
-     * @param writer of the object, with what else must hold and be written; may be called again
-     * @throws ApiException 403 when a quota does not allow it
+     * @param old null for a create
+     * @param writer writes the object with the additional conditions and writes; may be called again
+     * @throws ApiException 403 if a quota would be exceeded
      */
     Outcome counted(ObjectPath path, ObjectNode next, @Nullable ObjectNode old, Function<Reservation, Outcome> writer) {
         Outcome outcome = countedIfNeeded(path, next, old, writer);
@@ -140,7 +137,7 @@ final class ResourceQuotas {
         return !quotas(namespace, known()).isEmpty();
     }
 
-    /** Whether the removal of such an object may have made a count wrong, which only a recount can tell. */
+    /** Returns true if deleting such an object may change quota usage, which needs a recalculation. */
     boolean isCounted(ObjectPath path) {
         return path.type().isNamespaced()
                 && !NEVER_COUNTED.contains(path.type().id().qualified())
@@ -157,12 +154,12 @@ final class ResourceQuotas {
                         && !Usage.of(resource, next, now).equals(Usage.of(resource, old, now)));
     }
 
-    /** What is at hand, but no older than what this server has written: who makes a quota may rely on it at once. */
+    /** Returns a resourceVersion no older than this server's last write, so that a new quota applies immediately. */
     private String known() {
         return Long.toString(newest.get());
     }
 
-    /** @param resourceVersion the oldest that will do; 0 for what is at hand, empty for what there is now */
+    /** @param resourceVersion the oldest acceptable one; 0 for any, empty for the most recent */
     private List<StoredObject> quotas(String namespace, String resourceVersion) {
         return reader.list(type(), ListOptions.ALL.in(namespace).at(resourceVersion, ""))
                 .items();
@@ -194,7 +191,7 @@ final class ResourceQuotas {
         for (StoredObject stored : quotas) {
             Quota quota = Quota.of(format().tree(stored));
             SortedMap<String, Quantity> more = increase(quota, resource, next, old);
-            if (old == null || !more.isEmpty()) { // what was there before the quota goes on
+            if (old == null || !more.isEmpty()) { // objects that predate the quota stay allowed
                 quota.complaint(resource, next).ifPresent(why -> refuse(path, why));
             }
             if (more.isEmpty()) {
@@ -260,9 +257,9 @@ final class ResourceQuotas {
     }
 
     /**
-     * Counts what there is.
+     * Recalculates usage.
      *
-     * @param quota as read before: whatever is added from then on changes it, so that a write of the count does not hold
+     * @param quota as read beforehand; any later charge changes it, so that writing the result fails
      */
     private Quota recounted(StoredObject quota, String namespace) {
         Quota known = Quota.of(format().tree(quota));
@@ -291,7 +288,7 @@ final class ResourceQuotas {
         return byName.values();
     }
 
-    /** Brings the status of the namespace's quotas in line with what there is; one that changes meanwhile is left for later. */
+    /** Updates the status of the namespace's quotas. One that changes meanwhile is left for the next round. */
     void recount(String namespace) {
         for (StoredObject stored : quotas(namespace, "")) {
             Charge charge = charge(stored, recounted(stored, namespace).used());

@@ -57,10 +57,10 @@ final class ServiceAddresses {
     }
 
     /**
-     * Takes or gives back what the object has for itself alone, in the same transaction; fills it into {@code next}.
+     * Allocates or releases the object's addresses and ports in the same transaction, and sets them in {@code next}.
      *
-     * @param next null for a removal
-     * @param old null for a creation
+     * @param next null for a delete
+     * @param old null for a create
      */
     Reservation reserve(@Nullable ObjectNode next, @Nullable ObjectNode old) {
         List<Compare> compares = new ArrayList<>();
@@ -183,7 +183,7 @@ final class ServiceAddresses {
     }
 
     private @Nullable String freeIn(ServiceRange range, Set<String> taken) {
-        int tries = range.size() < 1 ? 0 : TRIES_BY_CHANCE; // a network of one address has none to give
+        int tries = range.size() < 1 ? 0 : TRIES_BY_CHANCE; // a range of one address has nothing to allocate
         for (int i = 0; i < tries; i++) {
             String address = range.random(random, i > tries / 2);
             if (!isTaken(address, taken)) {
@@ -199,10 +199,7 @@ final class ServiceAddresses {
         return null;
     }
 
-    /**
-     * A store of Kubernetes before 1.33 has no IPAddress objects for its Services. What this replica holds will do: a Service that
-     * is newer has one.
-     */
+    /** Data from Kubernetes before 1.33 has no IPAddress objects. The local replica is sufficient, because newer Services have one. */
     private Set<String> addressesOfServices() {
         Set<String> taken = new HashSet<>();
         StoredServices.read(store, Consistency.SERIALIZABLE)

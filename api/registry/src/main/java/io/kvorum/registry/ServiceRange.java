@@ -12,7 +12,7 @@ record ServiceRange(IpNetwork network) {
         return new ServiceRange(IpNetwork.parse(cidr));
     }
 
-    /** How many addresses may be taken. */
+    /** Returns the number of allocatable addresses. */
     long size() {
         int hostBits = Math.min(network.bits() - network.prefix(), MOST_BITS);
         return (1L << hostBits) - (network.isIpv4() ? 2 : 1);
@@ -30,7 +30,7 @@ record ServiceRange(IpNetwork network) {
         return isIpv6() ? "IPv6" : "IPv4";
     }
 
-    /** An address by chance, from the part that is not kept for addresses chosen by people while that has room. */
+    /** Returns a random address, avoiding the lower band for static addresses unless {@code alsoLowerBand} is set. */
     String random(RandomGenerator random, boolean alsoLowerBand) {
         long lowerBand = Math.min(Math.max(16, size() / 16), 256);
         long first = alsoLowerBand || lowerBand >= size() ? 0 : lowerBand;

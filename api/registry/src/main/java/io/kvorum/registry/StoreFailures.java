@@ -10,7 +10,7 @@ import java.util.function.Supplier;
 
 /** Translates store exceptions to API errors. Stateless. */
 final class StoreFailures {
-    /** Told to come again, kubectl would do so ten times before it says anything; a person wants to know at once. */
+    /** With Retry-After, kubectl would retry ten times before it reports the error. */
     private static final int NO_RETRY = 0;
 
     private StoreFailures() {}

@@ -66,7 +66,7 @@ final class Transactions {
         return items.isEmpty() ? null : stored(items.getFirst());
     }
 
-    /** As {@link #read} of an object whose value cannot be read: a stand-in that has nothing but its name. */
+    /** As {@link #read} for an unreadable object: returns a placeholder that has only its name. */
     @Nullable
     StoredObject readUnreadable(ObjectPath path) {
         List<KeyValue> items = store.range(new Operation.Range(KeyRange.single(path.key())), Consistency.LINEARIZABLE)

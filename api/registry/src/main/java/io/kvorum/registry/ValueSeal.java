@@ -7,15 +7,15 @@ import java.util.List;
 
 /** Encrypts and decrypts values at rest. Thread-safe. */
 public interface ValueSeal {
-    /** What is to stand in the store under the key. */
+    /** Encrypts a value for storage under the key. */
     Sealed seal(Key key, Bytes value);
 
-    /** The value of what stands in the store; as it is when it was never sealed, or cannot be opened. */
+    /** Decrypts a stored value. Returns it unchanged if it is not encrypted or cannot be decrypted. */
     Bytes open(Bytes stored);
 
     /**
-     * Whether what a write that did not hold brought has to be sealed anew, since the cluster seals otherwise by now; looks
-     * into the store for that.
+     * Returns true if the value of a failed write must be encrypted again, because the cluster's encryption state has changed. Reads the
+     * store.
      */
     boolean isOutdated(Sealed written);
 
@@ -30,7 +30,7 @@ public interface ValueSeal {
         }
     }
 
-    /** Everything stands in the store as it is. */
+    /** Stores all values unencrypted. */
     static ValueSeal none() {
         return new ValueSeal() {
             @Override

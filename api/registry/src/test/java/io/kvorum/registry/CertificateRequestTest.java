@@ -25,7 +25,7 @@ class CertificateRequestTest {
     }
 
     @Test
-    void whoAskedStaysAsItWas() {
+    void requesterIsImmutable() {
         ObjectNode changed = cluster.update(requests, "r", current -> {
             current.withObjectProperty("spec").put("username", "system:node:a");
             return current;
@@ -54,7 +54,7 @@ class CertificateRequestTest {
     }
 
     @Test
-    void aDecisionIsNeverTakenBackOrContradicted() {
+    void decisionCannotBeRemovedOrContradicted() {
         approve(Part.APPROVAL);
 
         assertThatThrownBy(() -> cluster.update(requests, "r", Part.APPROVAL, current -> {

@@ -73,7 +73,7 @@ class CustomKindsTest {
     }
 
     @Test
-    void aKindThatLeavesTakesItsCacheAlongAndOthersKeepTheirs() {
+    void removingAKindDropsOnlyItsCache() {
         try (Cluster cluster = new Cluster()) {
             cluster.registry.kinds().serve(List.of(widgets()));
             cluster.create(WIDGETS, widget("a"));

@@ -37,20 +37,20 @@ class DeletingTest {
     }
 
     @Test
-    void anObjectThatNothingHoldsGoesAtOnce() {
+    void objectWithoutFinalizersIsRemovedImmediately() {
         cluster.create(cluster.configMaps, configMap("a", "1"));
         assertThat(cluster.delete(cluster.configMaps, "a").isGone()).isTrue();
         assertThat(isThere(cluster.configMaps, "a")).isFalse();
     }
 
     @Test
-    void aPodThatNeverRanGoesAtOnce() {
+    void podThatNeverRanIsRemovedImmediately() {
         cluster.create(cluster.pods, pod("a"));
         assertThat(cluster.delete(cluster.pods, "a").isGone()).isTrue();
     }
 
     @Test
-    void podThatGoesAtOnceHasADeletionTimestampInItsLastState() {
+    void immediatelyRemovedPodHasADeletionTimestampInItsLastState() {
         cluster.create(cluster.pods, pod("a"));
 
         ObjectNode last = cluster.registry.tree(
@@ -75,7 +75,7 @@ class DeletingTest {
     }
 
     @Test
-    void aClaimOfAnotherReleaseGoesWithItsLastFinalizer() {
+    void claimOfAnotherReleaseIsRemovedWithItsLastFinalizer() {
         ResourceType claims = Cluster.type("v1", "persistentvolumeclaims");
         Bytes stored = StoredValueTest.protobuf("io.k8s.api.core.v1.PersistentVolumeClaim", """
             {'apiVersion':'v1','kind':'PersistentVolumeClaim','spec':{'volumeName':'pv'},'metadata':{'name':'c',
@@ -94,7 +94,7 @@ class DeletingTest {
     }
 
     @Test
-    void aRunningPodIsGivenItsGraceAndGoesWhenItsNodeSaysSo() {
+    void runningPodGetsItsGracePeriodAndIsRemovedByItsNode() {
         runningPod("a");
         assertThat(cluster.delete(cluster.pods, "a").isGone()).isFalse();
         ObjectNode waiting = cluster.get(cluster.pods, "a");
@@ -125,7 +125,7 @@ class DeletingTest {
     }
 
     @Test
-    void anObjectWithFinalizersGoesWithTheLastOfThem() {
+    void objectIsRemovedWithItsLastFinalizer() {
         ObjectNode object = configMap("a", "1");
         object.withObjectProperty("metadata").putArray("finalizers").add("example.com/x");
         cluster.create(cluster.configMaps, object);
@@ -177,7 +177,7 @@ class DeletingTest {
     }
 
     @Test
-    void aNamespacesFinalizersHaveAUrlOfTheirOwn() {
+    void namespaceFinalizersHaveASubresource() {
         cluster.create(cluster.namespaces, json("{'apiVersion':'v1','kind':'Namespace','metadata':{'name':'x'}}"));
         ObjectNode updated = cluster.update(cluster.namespaces, "x", current -> {
             ((ObjectNode) current.get("spec")).putArray("finalizers");

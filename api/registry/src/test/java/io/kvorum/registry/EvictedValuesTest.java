@@ -119,7 +119,7 @@ class EvictedValuesTest {
     }
 
     @Test
-    void compactionFailsOnlyAListWhoseValuesAreGone() {
+    void compactionFailsOnlyAListWhoseValuesAreEvicted() {
         create("a", "x", "kept");
         create("b", "y", "old");
         ObjectList unchanged = cluster.registry.list(

@@ -65,7 +65,7 @@ class ListingTest {
     }
 
     @Test
-    void aPageOfCompactedHistoryIsGoneAndSaysHowToGoOn() {
+    void compactedPageReturnsGoneWithAContinueToken() {
         fill(4);
         ObjectList first = cluster.registry.list(cluster.configMaps, ListOptions.ALL.page(2, ""));
         cluster.create(cluster.configMaps, configMap("z", "x"));
@@ -108,7 +108,7 @@ class ListingTest {
     }
 
     @Test
-    void aRevisionOfTheFutureIsToldToWait() {
+    void futureRevisionGetsARetryableError() {
         fill(1);
         assertThatThrownBy(() -> cluster.registry.list(cluster.configMaps, ListOptions.ALL.at("999", "NotOlderThan")))
                 .isInstanceOfSatisfying(ApiException.class, failure -> {

@@ -50,7 +50,7 @@ public final class MemoryStore implements Store {
         hasQuorum = true;
     }
 
-    /** How often somebody asked for the present, which without a leader takes as long as a request may. */
+    /** Returns the number of read barriers. Without a leader, each would block until the request times out. */
     public synchronized int barriers() {
         return barriers;
     }

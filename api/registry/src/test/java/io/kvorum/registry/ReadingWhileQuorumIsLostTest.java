@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class ReadingWhileQuorumIsLostTest {
-    /** What kubectl and many others give a request. */
+    /** The request timeout of kubectl and many other clients. */
     private static final Duration A_CLIENTS_PATIENCE = Duration.ofSeconds(5);
 
     private final FaultyLog log = new FaultyLog();
@@ -37,7 +37,7 @@ class ReadingWhileQuorumIsLostTest {
     }
 
     @Test
-    void aReaderWhoAskedJustBeforeTheLeaderWasMissedGetsTheOldAnswerWhileItsClientStillWaits() throws Exception {
+    void readStartedJustBeforeLeaderLossGetsStaleDataBeforeTheClientTimeout() throws Exception {
         log.silenceLeader();
         long begun = System.nanoTime();
         var read = CompletableFuture.supplyAsync(() -> cluster.registry.get(cluster.path(cluster.configMaps, "a")));

@@ -87,7 +87,7 @@ class ReadingWhileTheDatastoreIsAwayTest {
     }
 
     @Test
-    void anObjectIsReadAsItWasLastSeenAndSaysSo() {
+    void lastSeenObjectIsServedAndMarkedStale() {
         store.isAway = true;
 
         LookupResult found = cluster.registry.seek(cluster.path(cluster.configMaps, "a"), "");
@@ -107,7 +107,7 @@ class ReadingWhileTheDatastoreIsAwayTest {
     }
 
     @Test
-    void aKindThatNobodyHasReadHereIsReadToo() {
+    void kindThatWasNeverReadIsServedToo() {
         cluster.create(cluster.pods, Cluster.pod("p"));
         cluster.registry.holdAllKinds();
         long deadline = System.nanoTime() + Duration.ofSeconds(10).toNanos();

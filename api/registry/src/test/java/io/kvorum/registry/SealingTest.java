@@ -85,7 +85,7 @@ class SealingTest {
     }
 
     @Test
-    void whatWasSealedByAnAgreementThatIsNotInForceAnyMoreIsSealedAnew() {
+    void valueEncryptedWithOutdatedStateIsEncryptedAgain() {
         agreeOn("2");
         cluster.create(SECRETS, secret("1"));
         assertThat(stored()).startsWith("2{");

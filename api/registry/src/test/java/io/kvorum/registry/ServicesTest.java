@@ -26,7 +26,7 @@ class ServicesTest {
     }
 
     @Test
-    void everyServiceGetsAnAddressOfItsOwn() {
+    void everyServiceGetsAUniqueAddress() {
         Set<String> addresses = new TreeSet<>();
         for (int i = 0; i < 50; i++) {
             ObjectNode made = cluster.create(cluster.services, service("s" + i, ""));
@@ -37,7 +37,7 @@ class ServicesTest {
     }
 
     @Test
-    void anAddressIsAnObjectThatGoesWithItsService() {
+    void ipAddressObjectIsDeletedWithItsService() {
         ResourceType addresses = Cluster.type("networking.k8s.io/v1", "ipaddresses");
         ObjectNode made = cluster.create(cluster.services, service("s", ""));
         String address = made.at("/spec/clusterIP").stringValue();
@@ -48,7 +48,7 @@ class ServicesTest {
     }
 
     @Test
-    void aChosenAddressIsTakenOnceAndMustBeInTheRange() {
+    void staticAddressMustBeFreeAndInRange() {
         cluster.create(cluster.services, service("dns", ",'clusterIP':'10.43.0.10'"));
         assertThatThrownBy(() -> cluster.create(cluster.services, service("x", ",'clusterIP':'10.43.0.10'")))
                 .hasMessageContaining("provided IP is already allocated");
@@ -115,7 +115,7 @@ class ServicesTest {
     }
 
     @Test
-    void aNodePortThatAClientAsksForByNameIsRefusedWhereThereIsNone() {
+    void requestedNodePortIsRejectedForAServiceWithoutNodePorts() {
         cluster.create(cluster.services, service("s", ",'type':'NodePort'"));
 
         assertThatThrownBy(() -> cluster.update(cluster.services, "s", current -> {
@@ -126,7 +126,7 @@ class ServicesTest {
     }
 
     @Test
-    void aNodePortStaysWithThePortOfItsNameUnlessAnotherAsksForIt() {
+    void nodePortStaysWithItsNamedPortUnlessAnotherRequestsIt() {
         ObjectNode made = cluster.create(cluster.services, service("s", ",'type':'NodePort'"));
         int nodePort = made.at("/spec/ports/0/nodePort").intValue();
 
@@ -225,7 +225,7 @@ class ServicesTest {
     }
 
     @Test
-    void nodePortsAreTakenGivenBackAndNeverShared() {
+    void nodePortsAreAllocatedReleasedAndNeverShared() {
         ObjectNode made = cluster.create(cluster.services, service("a", ",'type':'NodePort'"));
         int port = made.at("/spec/ports/0/nodePort").intValue();
         assertThat(port).isBetween(30000, 32767);
@@ -255,7 +255,7 @@ class ServicesTest {
     }
 
     @Test
-    void theAddressOfAServiceWithoutAnAddressObjectIsTaken() {
+    void addressOfAServiceWithoutIpAddressObjectStaysAllocated() {
         storeOldService("old", "10.43.0.77", 30080);
 
         assertThatThrownBy(() -> cluster.create(cluster.services, service("twin", ",'clusterIP':'10.43.0.77'")))
@@ -265,7 +265,7 @@ class ServicesTest {
     }
 
     @Test
-    void theNodePortOfAServiceThatAnotherReleaseCountedIsTaken() {
+    void nodePortAllocatedByAnotherReleaseStaysAllocated() {
         storeOldService("old", "10.43.0.77", 30080);
 
         assertThatThrownBy(() -> cluster.create(cluster.services, json("""

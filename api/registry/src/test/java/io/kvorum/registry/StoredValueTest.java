@@ -16,7 +16,7 @@ import tools.jackson.databind.node.ObjectNode;
 class StoredValueTest {
     private static final ProtobufCodec CODEC = ProtobufCodec.builtIn();
 
-    /** What another release stored: the fields of a schema under any version. */
+    /** Encodes a value as another release stored it: the fields of a schema under any version. */
     static Bytes protobuf(String schema, String json) {
         return Bytes.wrap(CODEC.encode(Cluster.json(json), schema));
     }
@@ -41,7 +41,7 @@ class StoredValueTest {
     }
 
     @Test
-    void aStatusThatAnEarlierReleaseLeftOutIsThere() {
+    void statusOmittedByAnEarlierReleaseIsAdded() {
         String job = "{'kind':'Job','apiVersion':'batch/v1','metadata':{'name':'a'},'spec':{'parallelism':2}%s}";
         Bytes complete = Bytes.utf8(job.formatted(",'status':{'active':2}").replace('\'', '"'));
 

@@ -40,7 +40,7 @@ class UnreadableObjectsTest {
     }
 
     @Test
-    void aListInPagesNamesWhatItLeavesOut() {
+    void paginatedListNamesOmittedObjects() {
         cluster.create(cluster.configMaps, Cluster.configMap("a", "1"));
         cluster.create(cluster.configMaps, Cluster.configMap("b", "1"));
         damage("c");

@@ -29,7 +29,7 @@ class VersionsTest {
     }
 
     @Test
-    void anAutoscalerOfTheFirstVersionKeepsWhatOnlyTheSecondCanSay() {
+    void autoscalerV1KeepsV2OnlyFields() {
         ResourceType first = Cluster.type("autoscaling/v1", "horizontalpodautoscalers");
         ResourceType second = Cluster.type("autoscaling/v2", "horizontalpodautoscalers");
         cluster.create(second, json("""

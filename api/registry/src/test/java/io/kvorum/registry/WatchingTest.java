@@ -30,7 +30,7 @@ class WatchingTest {
     }
 
     @Test
-    void aWatchWithoutARevisionBeginsWithWhatIsThere() throws InterruptedException {
+    void watchWithoutARevisionStartsWithExistingObjects() throws InterruptedException {
         try (Cluster cluster = new Cluster()) {
             cluster.create(cluster.configMaps, configMap("a", "1"));
             ObjectWatch watch = cluster.watch(cluster.configMaps, "");
@@ -116,7 +116,7 @@ class WatchingTest {
     }
 
     @Test
-    void anObjectThatStartsOrStopsMatchingComesAndGoes() throws InterruptedException {
+    void objectThatStartsOrStopsMatchingIsAddedOrDeleted() throws InterruptedException {
         try (Cluster cluster = new Cluster()) {
             ObjectWatch watch = cluster.watch(cluster.configMaps, "", cluster.labelled(cluster.configMaps, "app=web"));
             cluster.create(cluster.configMaps, labelled("a", "db"));
@@ -134,7 +134,7 @@ class WatchingTest {
     }
 
     @Test
-    void aWatcherThatFallsOutOfTheRecentChangesIsToldToListAnew() {
+    void laggingWatcherMustRelist() {
         try (Cluster cluster = new Cluster(Cluster.withRing(2000))) {
             ObjectNode first = cluster.create(cluster.configMaps, configMap("first", "x"));
             ObjectWatch slow = cluster.watch(cluster.configMaps, "");
@@ -153,7 +153,7 @@ class WatchingTest {
     }
 
     @Test
-    void whenRecentChangesTakeTooMuchTheResourceWithTheMostGivesWay() throws InterruptedException {
+    void longestHistoryShrinksWhenOverBudget() throws InterruptedException {
         try (Cluster cluster = new Cluster(Cluster.withRings(Long.MAX_VALUE, 20_000))) {
             cluster.registry.list(cluster.configMaps, ListOptions.ALL);
             cluster.registry.list(cluster.pods, ListOptions.ALL);
@@ -172,7 +172,7 @@ class WatchingTest {
     }
 
     @Test
-    void aSleepingWatcherKnowsHowFarItHasSeen() throws InterruptedException {
+    void idleWatcherTracksItsRevision() throws InterruptedException {
         try (Cluster cluster = new Cluster()) {
             ObjectWatch watch = cluster.watch(cluster.configMaps, "");
             cluster.create(cluster.pods, Cluster.pod("p"));
@@ -185,7 +185,7 @@ class WatchingTest {
     }
 
     @Test
-    void whoeverFollowsAWatchKnowsWhatAListWouldShow() throws InterruptedException {
+    void replayedWatchEqualsAList() throws InterruptedException {
         for (long seed = 1; seed <= 20; seed++) {
             try (Cluster cluster = new Cluster()) {
                 follow(cluster, new Random(seed), "seed " + seed);

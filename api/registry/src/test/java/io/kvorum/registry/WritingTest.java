@@ -48,7 +48,7 @@ class WritingTest {
     }
 
     @Test
-    void nobodyOwnsAStatusThatNobodyWrote() {
+    void unwrittenStatusHasNoManager() {
         WriteOptions byClient = WriteOptions.PLAIN.tracked(new Tracking.By(new FieldManager("client", "")));
 
         ObjectNode made = cluster.registry.tree(
@@ -68,7 +68,7 @@ class WritingTest {
     }
 
     @Test
-    void aNameIsTakenOnce() {
+    void duplicateNameIsRejected() {
         cluster.create(cluster.configMaps, configMap("a", "1"));
         assertStatus(
                 () -> cluster.create(cluster.configMaps, configMap("a", "2")),
@@ -217,7 +217,7 @@ class WritingTest {
     }
 
     @Test
-    void statusAndSpecAreWrittenThroughTheirOwnDoors() {
+    void statusAndSpecAreWrittenThroughSeparateEndpoints() {
         cluster.create(cluster.pods, pod("a"));
         Update everything = current -> {
             ((ObjectNode) current.at("/spec/containers/0")).put("image", "other");
@@ -237,7 +237,7 @@ class WritingTest {
     }
 
     @Test
-    void anObjectThatBreaksRulesIsRefusedWithAllOfThem() {
+    void invalidObjectIsRejectedWithAllErrors() {
         ObjectNode broken = deployment("web");
         ((ObjectNode) broken.get("spec")).remove("selector");
         assertStatus(
@@ -248,7 +248,7 @@ class WritingTest {
     }
 
     @Test
-    void aPodBeginsPendingWithItsQualityOfService() {
+    void newPodIsPendingWithItsQosClass() {
         ObjectNode made = cluster.create(cluster.pods, pod("a"));
         assertThat(made.at("/status/phase").stringValue()).isEqualTo("Pending");
         assertThat(made.at("/status/qosClass").stringValue()).isEqualTo("BestEffort");
@@ -363,7 +363,7 @@ class WritingTest {
     }
 
     @Test
-    void admissionIsAskedOnceThoughNothingIsWritten() {
+    void admissionRunsOnceForANoOpUpdate() {
         cluster.create(cluster.configMaps, configMap("a", "1"));
         ObjectPath path = cluster.path(cluster.configMaps, "a");
         List<String> asked = new ArrayList<>();
@@ -451,7 +451,7 @@ class WritingTest {
     }
 
     @Test
-    void admissionIsAskedAgainWhenAnUpdateRaces() {
+    void admissionRunsAgainAfterAConflict() {
         cluster.create(cluster.configMaps, configMap("a", "1"));
         List<String> asked = new ArrayList<>();
         Gate gate = recording(asked);
@@ -484,7 +484,7 @@ class WritingTest {
     }
 
     @Test
-    void withoutQuorumWritesFailAndReadsGoOnAndSaySo() {
+    void withoutQuorumWritesFailAndReadsAreMarkedStale() {
         cluster.create(cluster.configMaps, configMap("a", "1"));
         cluster.memory().loseQuorum();
         assertStatus(
@@ -499,7 +499,7 @@ class WritingTest {
     }
 
     @Test
-    void withoutQuorumNothingFoundIsNoMoreThanAnOldAnswerEither() {
+    void withoutQuorumNotFoundIsMarkedStale() {
         cluster.create(cluster.configMaps, configMap("a", "1"));
         cluster.memory().loseQuorum();
 
@@ -510,7 +510,7 @@ class WritingTest {
     }
 
     @Test
-    void aWriteWithoutQuorumIsRefusedForGoodSoThatKubectlSaysSoAtOnce() {
+    void writeWithoutQuorumFailsWithoutRetryAfter() {
         cluster.memory().loseQuorum();
 
         assertThatThrownBy(() -> cluster.create(cluster.configMaps, configMap("b", "1")))
@@ -521,7 +521,7 @@ class WritingTest {
     }
 
     @Test
-    void nobodyIsKeptWaitingForALeaderThatIsLongGone() {
+    void readsDoNotWaitAfterProlongedLeaderLoss() {
         cluster.create(cluster.configMaps, configMap("a", "1"));
         cluster.memory().loseQuorum();
         int asked = cluster.memory().barriers();

@@ -11,7 +11,7 @@ import javax.crypto.spec.SecretKeySpec;
  * guess against it, needs the server token. Stateless.
  */
 public final class AgentTokenMark {
-    /** Where {@code /v1-k3s/config} tells it, among our own members. */
+    /** The Kvorum-specific field in {@code /v1-k3s/config}. */
     public static final String MEMBER = "KvorumAgentTokenMark";
 
     private AgentTokenMark() {}

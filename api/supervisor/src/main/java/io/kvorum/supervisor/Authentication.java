@@ -25,7 +25,7 @@ final class Authentication {
         this.bootstrapTokens = bootstrapTokens;
     }
 
-    /** Empty for one who showed nothing that is valid. */
+    /** Empty if the request has no valid credentials. */
     Optional<SupervisorCaller> caller(Exchange exchange) throws IOException {
         Optional<String> shown = exchange.requestHeaders().first("Authorization");
         if (shown.isEmpty()) {
@@ -61,7 +61,7 @@ final class Authentication {
         };
     }
 
-    /** The door has verified the chain already. */
+    /** The listener has already verified the chain. */
     private static Optional<SupervisorCaller> byCertificate(Exchange exchange) {
         if (exchange.peerCertificates().isEmpty()) {
             return Optional.empty();

@@ -18,7 +18,7 @@ import tools.jackson.databind.node.ObjectNode;
  * {"Timestamp": ..., "Content": <base64>}, ...}}. Not thread-safe.
  */
 public final class BootstrapFiles {
-    /** K3s's names and where the files stand below {@code <data-dir>/server}. */
+    /** K3s's names of the files, and their paths under {@code <data-dir>/server}. */
     private static final Map<String, String> FILES = files();
 
     private final Path serverFolder;

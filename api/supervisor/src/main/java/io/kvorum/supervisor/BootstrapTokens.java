@@ -24,7 +24,7 @@ final class BootstrapTokens {
         this.clock = clock;
     }
 
-    /** @throws IOException when the API cannot say */
+    /** @throws IOException if the API is unavailable */
     boolean isValid(String token) throws IOException {
         var parts = FORMAT.matcher(token);
         if (!parts.matches()) {

@@ -54,9 +54,9 @@ public final class ClusterApi {
     }
 
     /**
-     * Server-side apply, which takes fields over from whoever said otherwise.
+     * Runs a forced server-side apply.
      *
-     * @return the object as it is now
+     * @return the resulting object
      */
     public ObjectNode apply(String path, ObjectNode object, String manager) throws IOException {
         var headers = new Headers().set("Content-Type", "application/apply-patch+yaml");
@@ -104,7 +104,7 @@ public final class ClusterApi {
         }
     }
 
-    /** Of an address that nothing serves, the answer is a line of text. */
+    /** The response for an unknown path is plain text. */
     private static JsonNode body(LocalCall.Response response) throws IOException {
         byte[] bytes = response.body().readAllBytes();
         try {

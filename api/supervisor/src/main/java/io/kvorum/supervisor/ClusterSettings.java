@@ -26,7 +26,7 @@ public record ClusterSettings(
     /** Our own member of the document; the others bear K3s's names. */
     public static final String CRITICAL = "KvorumCriticalFlags";
 
-    /** The flag by which servers are told how to reach nodes. */
+    /** The flag that selects how servers reach nodes. */
     private static final String EGRESS = "egress-selector-mode";
 
     private static final String NO_POLICIES = "disable-network-policy";
@@ -51,7 +51,7 @@ public record ClusterSettings(
         return document;
     }
 
-    /** As Go writes a network: address and mask, and the same again as a list. */
+    /** Writes a CIDR as Go does, as address and mask, and again as a list. */
     private static void putRange(ObjectNode document, String name, String cidr) {
         int slash = cidr.indexOf('/');
         String address = cidr.substring(0, slash);

@@ -10,9 +10,9 @@ public record JoinTokens(Supplier<String> serverPassword, Supplier<String> agent
         return isSame(serverPassword.get(), password);
     }
 
-    /** Who may join a server may join an agent as well. */
+    /** The server password is also valid for agents. */
     boolean isAgents(String password) {
-        // both are compared always: the time must not tell which one it was
+        // always compare both, so that timing does not reveal which one matched
         boolean isServers = isServers(password);
         boolean isAgents = isSame(agentPassword.get(), password);
         return isServers || isAgents;

@@ -23,11 +23,11 @@ public final class NodePasswords {
     }
 
     /**
-     * Notes the password of a new node, or compares it with the one noted. The password of a node that is not there any
-     * more counts for nothing: a replaced machine gets its name.
+     * Records a new node's password, or verifies it. The password of a deleted node is ignored, so that a replacement host can take its
+     * name.
      *
-     * @return whether the name is this node's
-     * @throws IOException when the API cannot say
+     * @return whether the name belongs to this node
+     * @throws IOException if the API is unavailable
      */
     public boolean admits(String nodeName, String password) throws IOException {
         String name = secretName(nodeName);
@@ -49,7 +49,7 @@ public final class NodePasswords {
                 .orElse(false);
     }
 
-    /** Gives the name to a machine that is trusted with it, whoever had it. */
+    /** Overwrites the password of a node name, for a trusted host. */
     public void replace(String nodeName, String password) throws IOException {
         String name = secretName(nodeName);
         cluster.delete(SECRETS + "/" + name);

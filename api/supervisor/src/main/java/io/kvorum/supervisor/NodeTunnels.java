@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class NodeTunnels implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NodeTunnels.class);
-    /** Where every agent finds its kubelet, K3s's too. */
+    /** The kubelet's address on every agent, including K3s's. */
     private static final String KUBELET = "127.0.0.1:10250";
 
     private static final int TUNNELS_OF_A_NODE = 4;
@@ -153,7 +153,7 @@ public final class NodeTunnels implements AutoCloseable {
                 door.close();
             }
         } catch (IOException alreadyGone) {
-            // nobody waits behind it
+            // no connection is pending
         }
     }
 }

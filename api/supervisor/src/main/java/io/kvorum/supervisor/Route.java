@@ -17,14 +17,14 @@ import java.util.function.Supplier;
 public record Route(String path, List<String> methods, Access access, Handler handler) {
     /** The credentials that a route requires. */
     public enum Access {
-        /** Without showing anything. */
+        /** No credentials. */
         ANYBODY(EnumSet.noneOf(Role.class), ""),
-        /** Whoever may join, or has joined. So many at a time are served that a whole site may start at once. */
+        /** Joining or joined nodes. The concurrency limit lets a whole site start at once. */
         JOINING(EnumSet.complementOf(EnumSet.of(Role.ANONYMOUS)), ""),
         NODES(EnumSet.of(Role.NODE), "requires a node's client certificate"),
-        /** The authorities' keys are for servers alone, and so is the token that opens them. */
+        /** Only servers may get the CA keys, and the token that decrypts them. */
         SERVERS(EnumSet.of(Role.SERVER), "is only for servers; join with the server token, not the agent token"),
-        /** What the commands of a server do, such as snapshots. */
+        /** The operations of server commands, such as snapshots. */
         SERVERS_AND_ADMINISTRATORS(EnumSet.of(Role.SERVER, Role.ADMINISTRATOR), SERVERS.refusal);
 
         private final Set<Role> roles;
@@ -51,12 +51,12 @@ public record Route(String path, List<String> methods, Access access, Handler ha
         methods = List.copyOf(methods);
     }
 
-    /** A row of which it does not matter who of those that may is asking. */
+    /** A route whose handler does not need the caller's identity. */
     public static Route of(String path, List<String> methods, Access access, Endpoint endpoint) {
         return new Route(path, methods, access, (_, exchange) -> endpoint.handle(exchange));
     }
 
-    /** A row for what this cluster has not got; the text says what to do instead. */
+    /** A route for a feature that this cluster lacks. The message says what to do instead. */
     public static Route refusing(String path, Access access, String message) {
         return new Route(path, List.of(), access, (_, _) -> {
             throw new Refusal(409, message);
@@ -64,9 +64,9 @@ public record Route(String path, List<String> methods, Access access, Handler ha
     }
 
     /**
-     * A row for what this cluster has not got yet; whoever asks is told to ask again.
+     * A route for a feature that is not available yet. Callers are told to retry.
      *
-     * @param prepare sees to it that it gets that, and says how that stands; returns at once, however often it is called
+     * @param prepare starts enabling the feature and returns its status; idempotent and non-blocking
      */
     public static Route postponing(String path, Access access, Supplier<String> prepare) {
         return new Route(path, List.of(), access, (_, _) -> {

@@ -7,7 +7,7 @@ import java.util.List;
  * is serving. One thread starts and closes it.
  */
 public interface ServerPart extends AutoCloseable {
-    /** For the log. */
+    /** The name for logs. */
     String name();
 
     default void start() {}

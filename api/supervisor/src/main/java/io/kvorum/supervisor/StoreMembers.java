@@ -23,10 +23,10 @@ public interface StoreMembers {
     List<StoreMember> all();
 
     /**
-     * Takes a running, empty member in and returns when it votes. Waits its turn while others join.
+     * Adds a running, empty member and returns when it is a voter. Concurrent joins run one at a time.
      *
-     * @param nodeName of the server; a member that bears it and is gone is replaced
-     * @throws JoinRefused when it may not, or not now
+     * @param nodeName of the server; a dead member with this name is replaced
+     * @throws JoinRefused if the join is not allowed, or not now
      */
     List<StoreMember> join(String nodeName, StoreMember newcomer);
 
@@ -34,7 +34,7 @@ public interface StoreMembers {
     final class JoinRefused extends RuntimeException {
         private final boolean isPermanent;
 
-        /** @param isPermanent asking again changes nothing */
+        /** @param isPermanent whether retrying is pointless */
         public JoinRefused(String reason, boolean isPermanent) {
             super(reason);
             this.isPermanent = isPermanent;

@@ -43,7 +43,7 @@ public final class Supervisor implements Endpoint {
     private final Semaphore readers = new Semaphore(READING, true);
     private final Semaphore writers = new Semaphore(WRITING, true);
 
-    /** @param further routes that other rooms bring */
+    /** @param further routes that other modules add */
     public Supervisor(SupervisorParts parts, List<Route> further, Endpoint api, InstantSource clock) {
         this.parts = parts;
         this.api = api;
@@ -182,7 +182,7 @@ public final class Supervisor implements Endpoint {
         exchange.respond(200, "application/json", new BootstrapFiles(parts.serverFolder()).read());
     }
 
-    /** Lasts as long as the node does, and so is not counted among those that wait for an answer. */
+    /** Lasts as long as the node runs, so it does not count towards the concurrency limit. */
     private void connect(SupervisorCaller caller, Exchange exchange) throws IOException {
         NodeTunnels tunnels = parts.tunnels();
         if (tunnels == null) {
@@ -195,7 +195,7 @@ public final class Supervisor implements Endpoint {
         tunnels.serve(caller.nodeName(), exchange);
     }
 
-    /** What nodes and clients reach this server by: a load balancer's address is known to nobody else. */
+    /** Records the address that the caller used, which is the only way to learn a load balancer's address. */
     private void noteAddress(Exchange exchange) {
         exchange.requestHeaders().first("Host").map(Supervisor::withoutPort).ifPresent(parts.joinedBy());
     }

@@ -28,7 +28,7 @@ class ClusterApiTest {
     }
 
     @Test
-    void anAddressThatNothingServesIsAnsweredInWords() throws IOException {
+    void unknownPathFailsWithThePlainTextResponse() throws IOException {
         byte[] words = "page not found\n".getBytes(StandardCharsets.UTF_8);
 
         assertThat(api(exchange -> exchange.respond(404, "text/plain", words)).find("/apis/helm.cattle.io/v1"))
@@ -40,7 +40,7 @@ class ClusterApiTest {
     }
 
     @Test
-    void whatIsAppliedIsTakenOverFromWhoeverSaidOtherwise() throws IOException {
+    void applyForcesFieldOwnership() throws IOException {
         List<String> asked = new ArrayList<>();
         ClusterApi api = api(exchange -> {
             asked.add(exchange.method() + " " + exchange.path() + " "

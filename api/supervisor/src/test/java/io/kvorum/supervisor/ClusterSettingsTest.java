@@ -21,7 +21,7 @@ class ClusterSettingsTest {
     }
 
     @Test
-    void nodesLearnThatServicesAreLedByAnotherProgram() {
+    void nodesLearnThatTheServiceProxyIsDisabled() {
         var settings = new ClusterSettings(
                 "10.42.0.0/16", "10.43.0.0/16", "10.43.0.10", "cluster.local", "none", false, new TreeMap<>());
 

@@ -142,7 +142,7 @@ class SupervisorTest {
     }
 
     @Test
-    void theAuthorityIsShownToAnybodyAndWhatIsNotOursGoesToTheApi() throws IOException {
+    void caIsPublicAndOtherPathsGoToTheApi() throws IOException {
         assertThat(get("/ping").body()).isEqualTo("pong");
         assertThat(get("/cacerts").body()).isEqualTo(certificates.serverCaPem());
         assertThat(get("/api/v1/nodes/none").status()).isEqualTo(404);
@@ -150,7 +150,7 @@ class SupervisorTest {
     }
 
     @Test
-    void anybodyMayReadTheStaticFilesAndNoOthers() throws IOException {
+    void onlyStaticFilesAreServedWithoutAuthentication() throws IOException {
         Path charts = Files.createDirectories(folder.resolve("static/charts"));
         Files.writeString(charts.resolve("shop-1.0.0.tgz"), "chart");
         assertThat(get("/static/charts/shop-1.0.0.tgz").body()).isEqualTo("chart");
@@ -159,7 +159,7 @@ class SupervisorTest {
     }
 
     @Test
-    void whoHasNoTokenOrAWrongOneIsToldSo() throws IOException {
+    void missingOrWrongTokenIsRejected() throws IOException {
         assertThat(get("/v1-k3s/config").status()).isEqualTo(401);
         assertThat(get("/v1-k3s/config", "node", "wrong").status()).isEqualTo(401);
         assertThat(get("/v1-k3s/config", "server", "for-agents").status()).isEqualTo(401);
@@ -167,7 +167,7 @@ class SupervisorTest {
     }
 
     @Test
-    void anAgentsTokenBringsNoKeysOfTheCluster() throws IOException {
+    void agentTokenCannotFetchClusterKeys() throws IOException {
         assertThat(get("/v1-k3s/config", "node", "for-agents").status()).isEqualTo(200);
         assertThat(get("/v1-k3s/config", "node", "for-servers").status()).isEqualTo(200);
         for (String path : List.of("/v1-k3s/server-bootstrap", "/db/info", "/db/join", "/db/further")) {
@@ -194,7 +194,7 @@ class SupervisorTest {
     }
 
     @Test
-    void theSettingsAreToldInTheFormOfGosNetworks() throws IOException {
+    void configEncodesCidrsAsGoDoes() throws IOException {
         JsonNode config = json(get("/v1-k3s/config", "node", "for-agents"));
 
         assertThat(config.path("ClusterIPRange").toString()).isEqualTo("{\"IP\":\"10.42.0.0\",\"Mask\":\"//8AAA==\"}");
@@ -283,7 +283,7 @@ class SupervisorTest {
     }
 
     @Test
-    void aRouteTakesItsMethodsFromThoseWhoMayAsk() throws IOException {
+    void routeChecksMethodAndAccess() throws IOException {
         byte[] nothing = new byte[0];
 
         assertThat(call("PUT", "/db/further", headers("server", "for-servers"), nothing)
@@ -298,7 +298,7 @@ class SupervisorTest {
     }
 
     @Test
-    void whatIsNotThereYetIsPreparedForThoseAloneWhoMayAsk() throws IOException {
+    void unavailableFeatureIsPreparedOnlyForAuthorizedCallers() throws IOException {
         assertThat(get("/db/later", "node", "for-agents").status()).isEqualTo(403);
         assertThat(learned).doesNotContain("prepared");
 
@@ -307,7 +307,7 @@ class SupervisorTest {
     }
 
     @Test
-    void aBootstrapTokenAdmitsAgentsUntilItEnds() throws IOException {
+    void bootstrapTokenAdmitsAgentsUntilItExpires() throws IOException {
         api.objects.put(SECRETS + "/bootstrap-token-abcdef", bootstrapToken("2026-05-02T00:00:00Z"));
         api.objects.put(SECRETS + "/bootstrap-token-oldold", bootstrapToken("2026-04-30T00:00:00Z"));
 
@@ -334,7 +334,7 @@ class SupervisorTest {
     }
 
     @Test
-    void theMembersAreShownAsEtcdsJsonAndANewOneIsTakenIn() throws IOException {
+    void membersAreListedAsEtcdJsonAndANewOneCanJoin() throws IOException {
         JsonNode info = json(get("/db/info", "server", "for-servers"));
         assertThat(info.path("clusterID").asString()).isEqualTo("00000000000000aa");
         assertThat(info.path("members").path(0).path("ID").toString()).isEqualTo("18446744073709551615");

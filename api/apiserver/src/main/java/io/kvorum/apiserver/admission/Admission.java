@@ -3,16 +3,16 @@ package io.kvorum.apiserver.admission;
 /** The admission chain as the handlers use it. Each write attempt runs mutating admission once, then validating admission. Thread-safe. */
 public interface Admission {
     /**
-     * Lets every plugin change the object.
+     * Runs mutating admission.
      *
-     * @throws io.kvorum.apimachinery.status.ApiException when a plugin refuses
+     * @throws io.kvorum.apimachinery.status.ApiException if a plugin rejects the request
      */
     void change(AdmissionRequest request);
 
     /**
-     * Lets every plugin check the object as it would be stored, and warn of it.
+     * Runs validating admission on the object as it would be stored.
      *
-     * @throws io.kvorum.apimachinery.status.ApiException when a plugin refuses
+     * @throws io.kvorum.apimachinery.status.ApiException if a plugin rejects the request
      */
     void check(AdmissionRequest request);
 

@@ -48,7 +48,7 @@ public final class AdmissionChain implements Admission {
                 new LoopbackEndpoints(settings.allowsLoopbackEndpoints())));
     }
 
-    /** This chain with others at its end. */
+    /** Returns this chain with more plugins appended. */
     public AdmissionChain followedBy(List<Plugin> last) {
         return new AdmissionChain(Stream.concat(plugins.stream(), last.stream()).toList());
     }

@@ -33,8 +33,8 @@ public final class AdmissionContext {
     private final ObjectVersions oldVersions = new ObjectVersions();
 
     /**
-     * @param id the request's, as its answer's Audit-ID names it
-     * @param isHeard whether anybody reads warnings
+     * @param id the request's Audit-ID
+     * @param isHeard whether the client reads warnings
      */
     public AdmissionContext(String id, Options options, boolean isHeard) {
         this.id = id;
@@ -54,7 +54,7 @@ public final class AdmissionContext {
         return isHeard;
     }
 
-    /** What has to be asked again, since others have changed the object meanwhile. */
+    /** Tracks the webhooks and policies to reinvoke. */
     public Reinvocation reinvocation() {
         return reinvocation;
     }
@@ -64,12 +64,12 @@ public final class AdmissionContext {
         return objectVersions;
     }
 
-    /** What the request's object was before, in other versions. */
+    /** The old object in other API versions. */
     public ObjectVersions oldVersions() {
         return oldVersions;
     }
 
-    /** Tells the caller something, should the object be admitted. */
+    /** Adds a warning for the client. */
     public void warn(String text) {
         if (isHeard) {
             warnings.add(text);
@@ -80,7 +80,7 @@ public final class AdmissionContext {
         return List.copyOf(warnings);
     }
 
-    /** Notes something for whoever looks into requests later. */
+    /** Adds an audit annotation. */
     public void note(String key, String value) {
         auditNotes.put(key, value);
     }

@@ -17,7 +17,7 @@ record LimitBounds(String type, JsonNode limit) {
     private static final String NOT_SAID = "%s %s usage per %s is %s.  No %s is specified";
     private static final String BROKEN = "%s %s usage per %s is %s, but %s is %s";
 
-    /** @param limits null for what has none, such as a claim */
+    /** @param limits null for an object without limits, such as a claim */
     List<String> complaints(Map<String, Quantity> requests, @Nullable Map<String, Quantity> limits) {
         List<String> complaints = new ArrayList<>();
         Map<String, Quantity> upper = limits == null ? Map.of() : limits;

@@ -29,7 +29,7 @@ final class LimitRanger implements Plugin {
         this.objects = objects;
     }
 
-    /** Says in an annotation what was not the client's own wish. */
+    /** Records the applied defaults in an annotation. */
     @Override
     public void change(AdmissionRequest request) {
         if (!Subject.isNew(request, KnownResources.PODS)) {
@@ -122,7 +122,7 @@ final class LimitRanger implements Plugin {
                 && request.subresource().equals("resize");
     }
 
-    /** A claim that asks for nothing new must stay changeable under limits that came after it. */
+    /** A claim with unchanged requests must stay updatable under limits that were added later. */
     private static boolean isNewWishOfClaim(AdmissionRequest request) {
         return Subject.isNew(request, KnownResources.VOLUME_CLAIMS)
                 || (request.operation() == Operation.UPDATE

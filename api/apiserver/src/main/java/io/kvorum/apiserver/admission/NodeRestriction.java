@@ -172,7 +172,7 @@ final class NodeRestriction implements Plugin {
         }
     }
 
-    /** A node tells how large the volumes of its pods have become, and how that went; nothing else of their claims is its own. */
+    /** A node may update only the capacity and resize status of its pods' claims. */
     private static void checkClaim(AdmissionRequest request, String node) {
         if (request.operation() != Operation.UPDATE || !request.subresource().equals("status")) {
             throw Subject.forbidden(

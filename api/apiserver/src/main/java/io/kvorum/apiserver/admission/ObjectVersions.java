@@ -37,7 +37,7 @@ public final class ObjectVersions {
         stored = neutral;
     }
 
-    /** Brings what has been made of the object in another version back into that of the request. */
+    /** Converts a mutated object back to the request's version. */
     public ObjectNode back(ObjectNode changed, ResourceType from, ResourceType to, Kinds kinds) {
         ObjectNode neutral = kinds.of(from).conversion(from).stored(changed.deepCopy());
         ObjectNode object = kinds.of(to).conversion(to).served(neutral.deepCopy());

@@ -7,13 +7,13 @@ import java.util.List;
  * AdmissionRequest#context()}. Thread-safe.
  */
 public interface Plugin {
-    /** May change the request's object in place; refuses here what must be refused before the object's own mistakes are told. */
+    /** May mutate the request's object in place. Rejections here take precedence over validation errors. */
     default void change(AdmissionRequest request) {}
 
     /** Sees the object as it would be stored, and leaves it alone. */
     default void check(AdmissionRequest request) {}
 
-    /** What the caller should know though the plugin lets the request pass; only asked of new objects, and when somebody hears it. */
+    /** Returns warnings for an admitted request. Called only for new objects, and only if the client reads warnings. */
     default List<String> warnings(AdmissionRequest request) {
         return List.of();
     }

@@ -22,7 +22,7 @@ import tools.jackson.databind.node.ObjectNode;
  */
 final class PodSecurity implements Plugin {
     private static final String NOTES = PodSecurityLevel.LABELS;
-    /** Where a pod may come to run something else; upstream leaves the other subresources alone. */
+    /** The subresources that can change what a pod runs; upstream ignores the others. */
     private static final Set<String> JUDGED = Set.of("", "ephemeralcontainers", "resize");
 
     private final ClusterObjects objects;
@@ -60,7 +60,7 @@ final class PodSecurity implements Plugin {
         return settings.exemption(request, Tree.text(pod, "spec", "runtimeClassName"));
     }
 
-    /** What an earlier release let in may stay. */
+    /** Labels that an earlier release accepted may stay. */
     private static void checkLabels(AdmissionRequest request) {
         if (request.operation() != Operation.CREATE && request.operation() != Operation.UPDATE) {
             return;
@@ -74,7 +74,7 @@ final class PodSecurity implements Plugin {
         }
     }
 
-    /** What is wrong with a new pod or template, by the standard that the namespace's labels have for this mode. */
+    /** Returns the violations of a new pod or template against the namespace's level for this mode. */
     private Optional<String> violation(AdmissionRequest request, String mode) {
         ObjectNode pod = isJudged(request)
                 ? Subject.object(request)
@@ -100,7 +100,7 @@ final class PodSecurity implements Plugin {
         };
     }
 
-    /** All that may change in what a pod runs: nothing else of a container does. */
+    /** Images are the only mutable part of a container. */
     private static List<String> images(JsonNode pod) {
         return containers(pod).stream()
                 .map(each -> each.path("name").asString("") + "="
@@ -122,7 +122,7 @@ final class PodSecurity implements Plugin {
         return violation(request, "warn").stream().toList();
     }
 
-    /** Pods that run already stay, but would not come back. */
+    /** Existing pods keep running, but could not be recreated. */
     private List<String> ofPodsThatAreThere(AdmissionRequest request) {
         PodSecurityLevel level = PodSecurityLevel.of(Subject.object(request), "enforce", settings);
         PodSecurityLevel before = PodSecurityLevel.of(Subject.old(request), "enforce", settings);
@@ -153,7 +153,7 @@ final class PodSecurity implements Plugin {
         return warnings;
     }
 
-    /** All containers of a pod, whatever they are for. */
+    /** Returns the regular, init and ephemeral containers. */
     static List<JsonNode> containers(JsonNode pod) {
         List<JsonNode> containers = new ArrayList<>();
         for (String list : new String[] {"initContainers", "containers", "ephemeralContainers"}) {

@@ -22,8 +22,8 @@ record PodSecurityLevel(String name, int minor) {
     private static final Pattern VERSION = Pattern.compile("v1\\.(0|[1-9][0-9]{0,4})");
 
     /**
-     * What a namespace's labels say for one of the modes, or else the settings. What they say wrongly, which is refused today, means the
-     * strictest level where it is enforced. Without a label for it, whoever writes a template is warned of what its pods are held to.
+     * Returns the level for a mode from the namespace's labels, or else from the settings. An invalid stored label means the strictest
+     * level for enforce. Without a label, warn follows enforce.
      */
     static PodSecurityLevel of(JsonNode namespace, String mode, PodSecuritySettings settings) {
         PodSecurityLevel own = new PodSecurityLevel(name(namespace, mode, settings), minor(namespace, mode, settings));

@@ -103,7 +103,7 @@ public record PodSecuritySettings(
         return levels.getOrDefault(field, "");
     }
 
-    /** Why nobody looks at the pods of such a request, in upstream's word; empty when somebody does. */
+    /** Returns upstream's name of the exemption that applies; empty if none does. */
     String exemption(AdmissionRequest request, String runtimeClass) {
         if (namespaces.contains(request.namespace())) {
             return "namespace";

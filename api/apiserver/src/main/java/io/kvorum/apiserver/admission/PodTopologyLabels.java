@@ -32,7 +32,7 @@ final class PodTopologyLabels implements Plugin {
         }
     }
 
-    /** What somebody has set already stays, as selectors may count on it. */
+    /** Keeps existing labels, because selectors may depend on them. */
     private void label(ObjectNode object, String nodeName) {
         if (nodeName.isEmpty()) {
             return;

@@ -100,7 +100,7 @@ final class Priority implements Plugin {
         }
     }
 
-    /** Of several defaults the lowest. */
+    /** Returns the default class; the lowest if there are several. */
     private Optional<ObjectNode> byDefault() {
         return objects.list(KnownResources.PRIORITY_CLASSES, "").stream()
                 .filter(each -> each.path("globalDefault").asBoolean(false))

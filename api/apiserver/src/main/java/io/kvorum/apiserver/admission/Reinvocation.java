@@ -22,38 +22,38 @@ public final class Reinvocation {
         return isSecondRound;
     }
 
-    /** Whether it is asked in this round. */
+    /** Returns true if it runs in this pass. */
     public boolean isDue(String id) {
         return !isSecondRound || due.contains(id);
     }
 
-    /** It has seen the object as it is now, and wishes to see later changes. */
+    /** Records that it has seen the current object and requests reinvocation. */
     public void saw(String id) {
         seen.add(id);
     }
 
-    /** A webhook or policy has changed the object: whoever saw it before must see it again. */
+    /** Records a mutation: everything that ran before must be reinvoked. */
     public void changed() {
         due.addAll(seen);
         seen.clear();
         isWanted = true;
     }
 
-    /** Keeps what a round of webhooks has made, to know later whether others change it. */
+    /** Remembers the result of a webhook pass, to detect later mutations. */
     public void leave(ObjectNode object) {
         if (isWanted && !isSecondRound) {
             left = object.deepCopy();
         }
     }
 
-    /** In the second round, before the first is asked: what plugins have changed since counts as a change too. */
+    /** Called at the start of the second pass, to detect mutations by built-in plugins. */
     public void resume(ObjectNode object) {
         if (isSecondRound && !object.equals(left)) {
             changed();
         }
     }
 
-    /** @return false when nothing has changed that anybody must see again */
+    /** @return false if nothing needs reinvocation */
     boolean beginSecondRound() {
         boolean begins = isWanted && !isSecondRound;
         isSecondRound |= begins;

@@ -18,11 +18,11 @@ final class ServiceAccountPlugin implements Plugin {
     private static final String VOLUME_PREFIX = "kube-api-access-";
     private static final String MIRROR = "kubernetes.io/config.mirror";
     private static final String NAME_LETTERS = "bcdfghjklmnpqrstvwxz2456789";
-    /** By this odd number the issuer knows a token that nobody asked for in particular. */
+    /** The issuer recognises the default projected token by this lifetime. */
     private static final int TOKEN_SECONDS = 3607;
 
     private static final int READABLE = 0644;
-    /** A new namespace's default account is made a moment after the namespace. */
+    /** The default service account is created shortly after its namespace. */
     private static final int ATTEMPTS = 10;
 
     private static final Duration BETWEEN_ATTEMPTS = Duration.ofMillis(100);

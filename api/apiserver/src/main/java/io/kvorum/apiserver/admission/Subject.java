@@ -11,7 +11,7 @@ import tools.jackson.databind.node.ObjectNode;
 final class Subject {
     private Subject() {}
 
-    /** Whether it is about the resource itself, not one of its subresources, of any version. */
+    /** Returns true for a request on the resource itself, in any version, and not on a subresource. */
     static boolean is(AdmissionRequest request, GroupVersionResource resource) {
         return isPartOf(request, resource) && request.subresource().isEmpty();
     }

@@ -9,7 +9,7 @@ import java.time.Duration;
 
 /** One aggregated API and the connection to its server. Thread-safe. */
 public final class AggregatedApi implements AutoCloseable {
-    /** For documents of discovery, of which clients ask for one after the other. */
+    /** Timeout for discovery documents, which clients request sequentially. */
     static final Duration PATIENCE = Duration.ofSeconds(5);
 
     private final RemoteApi remote;
@@ -37,9 +37,9 @@ public final class AggregatedApi implements AutoCloseable {
     }
 
     /**
-     * Lets the other server answer.
+     * Proxies the request.
      *
-     * @throws ApiException 503 that names the APIService when nobody is there
+     * @throws ApiException 503, naming the APIService, if its server is unavailable
      */
     public void answer(Authorized request, Exchange exchange) throws IOException {
         boolean isDiscovery = !request.request().isResourceRequest();
@@ -50,7 +50,7 @@ public final class AggregatedApi implements AutoCloseable {
         }
     }
 
-    /** Without a time to retry: Go's client library would wait and ask again by itself. */
+    /** Has no Retry-After, because client-go would silently wait and retry. */
     static ApiException unavailable(String apiService, String reason) {
         return ApiException.unavailable("APIService %s is not available: %s".formatted(apiService, reason), 0);
     }

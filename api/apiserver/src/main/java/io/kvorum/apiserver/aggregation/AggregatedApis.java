@@ -47,13 +47,13 @@ public final class AggregatedApis implements AutoCloseable {
     private final ClusterObjects objects;
     private final @Nullable KeyManager frontProxy;
     private final ServiceBackends backends;
-    /** Those of this process, which an APIService with a Service takes over. */
+    /** In-process APIs; an APIService with a Service overrides them. */
     private final Map<GroupVersion, AggregatedApi> own = new ConcurrentHashMap<>();
 
     private volatile Map<GroupVersion, AggregatedApi> apis = Map.of();
     private volatile ClusterObjects.@Nullable Following following;
 
-    /** @param frontProxy the certificate by which other servers believe us who asks; null for none */
+    /** @param frontProxy the front proxy client certificate; null for none */
     public AggregatedApis(
             Catalogue catalogue, ClusterObjects objects, ServiceBackends backends, @Nullable KeyManager frontProxy) {
         this.catalogue = catalogue;
@@ -66,21 +66,21 @@ public final class AggregatedApis implements AutoCloseable {
         following = objects.follow(KnownResources.API_SERVICES, new Keeper());
     }
 
-    /** Lets a part of this process answer for an API, unless an APIService names somebody else. */
+    /** Serves an API in this process, unless an APIService delegates it to a Service. */
     public void serveHere(GroupVersion groupVersion, Endpoint endpoint) {
         own.put(groupVersion, new AggregatedApi(RemoteApi.here(groupVersion), OtherServer.here(endpoint)));
     }
 
-    /** Whether all APIServices that there were at the start are known. */
+    /** Returns true once the initial APIServices are loaded. */
     public boolean isReady() {
         ClusterObjects.Following started = following;
         return started != null && started.isSynced();
     }
 
     /**
-     * The API that the path, or that path's OpenAPI document, belongs to; empty when this server answers.
+     * Returns the API of a path or of its OpenAPI document; empty if this server serves it.
      *
-     * @throws ApiException 503 while nobody can tell: clients would conclude from a 404 that the objects are gone
+     * @throws ApiException 503 while APIServices are loading, because clients would conclude from a 404 that the objects are deleted
      */
     public Optional<AggregatedApi> at(String requested) {
         String path = requested.startsWith(DOCUMENTS) ? requested.substring(DOCUMENTS.length()) : requested;
@@ -105,17 +105,17 @@ public final class AggregatedApis implements AutoCloseable {
         return Optional.of(found);
     }
 
-    /** What discovery shows of them. */
+    /** Returns their discovery entries. */
     public List<RemoteVersion> versions() {
         return documents().map(RemoteDocuments::version).toList();
     }
 
-    /** What the version 2 document of OpenAPI tells of them. */
+    /** Returns their OpenAPI v2 schemas. */
     public List<RemoteSchemas> schemas() {
         return documents().flatMap(each -> each.schemas().stream()).toList();
     }
 
-    /** By path without the leading slash: where their version 3 documents of OpenAPI are. */
+    /** Returns the URLs of their OpenAPI v3 documents, by path without the leading slash. */
     public SortedMap<String, String> openApiV3() {
         SortedMap<String, String> urls = new TreeMap<>();
         documents()
@@ -124,7 +124,7 @@ public final class AggregatedApis implements AutoCloseable {
         return urls;
     }
 
-    /** Of those that are not served here. */
+    /** Returns the documents of the APIs that are not served locally. */
     private Stream<RemoteDocuments> documents() {
         List<GroupVersion> builtIn = catalogue.groupVersions();
         Map<GroupVersion, AggregatedApi> all = new HashMap<>(own);

@@ -17,7 +17,7 @@ import java.util.Map;
  * Thread-safe.
  */
 final class CallerHeaders {
-    /** What we ask on our own account; upstream's name for it. */
+    /** The identity for the aggregator's own requests, with upstream's name. */
     static final Caller AGGREGATOR = new Caller("system:kube-aggregator", "", List.of("system:masters"), Map.of());
 
     private static final String PREFIX = "x-remote-";
@@ -26,7 +26,7 @@ final class CallerHeaders {
 
     private CallerHeaders() {}
 
-    /** The request's headers that go on; what they say themselves about the caller does not. */
+    /** Returns the headers to forward, without any identity headers that the client sent. */
     static Headers of(Exchange exchange, Caller caller) {
         Headers passed = ServiceRelay.passedOn(exchange.requestHeaders());
         List<String> claims = new ArrayList<>();
@@ -51,7 +51,7 @@ final class CallerHeaders {
         return headers;
     }
 
-    /** Two names must not become one on their way. */
+    /** Two different names must not be encoded as the same header value. */
     private static String checked(String value) {
         if (value.chars().anyMatch(sign -> sign < ' ' || sign > '~')) {
             throw ApiException.badRequest(
@@ -60,7 +60,7 @@ final class CallerHeaders {
         return value;
     }
 
-    /** As upstream's servers read it back: each byte that a header's name cannot have, and the percent sign, as hex digits. */
+    /** Percent-encodes {@code %} and every byte that is invalid in a header name, as upstream's servers expect. */
     private static String escaped(String key) {
         StringBuilder escaped = new StringBuilder();
         for (byte each : key.getBytes(StandardCharsets.UTF_8)) {

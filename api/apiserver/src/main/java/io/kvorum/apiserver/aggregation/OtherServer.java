@@ -18,7 +18,7 @@ interface OtherServer {
     /** A completely read response. */
     record Document(int status, String text) {}
 
-    /** @param patience within which the answer must begin; null to leave that to the caller */
+    /** @param patience timeout for the start of the response; null for none */
     void pass(Exchange exchange, Headers headers, @Nullable Duration patience) throws IOException;
 
     Document get(String path, Headers headers, Duration patience) throws IOException;

@@ -36,7 +36,7 @@ record RemoteApi(
                 Tree.number(spec, "versionPriority")));
     }
 
-    /** Of an API that a part of this process serves. */
+    /** Describes an in-process API. */
     static RemoteApi here(GroupVersion api) {
         return new RemoteApi(
                 api.version() + "." + api.group(),

@@ -47,17 +47,17 @@ final class RemoteDocuments implements AutoCloseable {
         thread.start();
     }
 
-    /** Of the API, such as {@code /apis/metrics.k8s.io/v1beta1}. */
+    /** The API's path, such as {@code /apis/metrics.k8s.io/v1beta1}. */
     String path() {
         return groupVersion.path();
     }
 
-    /** Says itself whether it is current; without resources when the server never answered. */
+    /** Returns the discovery entry with its freshness; it has no resources if the server never responded. */
     RemoteVersion version() {
         return version;
     }
 
-    /** Where its version 3 document is, as its server's index says; empty when it has none. */
+    /** Returns the URL of its OpenAPI v3 document; empty if it has none. */
     Optional<String> openApiV3() {
         return openApiV3;
     }

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Records requests according to the audit policy. Thread-safe. */
 public final class Audit implements AutoCloseable {
-    /** Of requests and answers that are being copied for it. */
+    /** Limit for all request and response bodies being copied. */
     private static final int MOST_COPIED_BYTES = 32 << 20;
 
     private final Policy policy;
@@ -33,7 +33,7 @@ public final class Audit implements AutoCloseable {
                 clock);
     }
 
-    /** The request is about to pass the stages; close it when it is answered. */
+    /** Starts recording a request. Close the result after the response. */
     public RecordedRequest begin(RequestInfo request, ObservedExchange exchange) {
         return new RecordedRequest(this, clock, request, exchange);
     }
@@ -52,7 +52,7 @@ public final class Audit implements AutoCloseable {
         }
     }
 
-    /** Writes what is still under way. */
+    /** Flushes pending events. */
     @Override
     public void close() {
         if (log != null) {

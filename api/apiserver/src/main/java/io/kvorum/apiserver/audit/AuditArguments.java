@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
 public final class AuditArguments {
     private static final Logger log = LoggerFactory.getLogger(AuditArguments.class);
     private static final String STANDARD_OUTPUT = "-";
-    /** Of a log whose size is not said. */
+    /** The default maximum size of the log. */
     private static final int MEGABYTES = 100;
 
     private final Policy policy;
@@ -26,7 +26,7 @@ public final class AuditArguments {
     private final Format format;
     private final RotatedFile.Bounds bounds;
 
-    /** @throws OperatorError when they make no sense, or name a policy that does not */
+    /** @throws OperatorError if the arguments or the policy file are invalid */
     public AuditArguments(Arguments arguments) {
         Optional<String> policyFile = arguments.text("audit-policy-file");
         this.policy = policyFile.map(Path::of).map(Policy::read).orElse(Policy.NOTHING);

@@ -31,9 +31,9 @@ final class AuditLog implements AutoCloseable {
     enum Mode {
         /** Until its events are written, or it has waited long enough. */
         BLOCKING,
-        /** The same; it is refused when it could not be recorded before anything was done about it. */
+        /** Also waits, and rejects the request if its first event cannot be recorded. */
         BLOCKING_STRICT,
-        /** For nothing. */
+        /** Does not wait. */
         BATCH
     }
 
@@ -54,14 +54,14 @@ final class AuditLog implements AutoCloseable {
     private final Mode mode;
     private final Format format;
     private final Semaphore room = new Semaphore(MOST_BYTES);
-    /** Bounded by the room. */
+    /** Bounded by the byte limit. */
     private final LinkedBlockingQueue<Entry> waiting = new LinkedBlockingQueue<>();
 
     private final Counter events;
     private final Counter lost;
     private final AtomicLong complained = new AtomicLong(System.nanoTime() - COMPLAINT_PAUSE.toNanos());
     private final Thread writer;
-    /** Whether somebody has waited in vain since the last event was written: then nobody else does. */
+    /** Set when a wait timed out since the last write, so that other requests do not wait. */
     private volatile boolean isStalled;
 
     AuditLog(OutputStream target, Mode mode, Format format, PrometheusRegistry metrics) {
@@ -81,7 +81,7 @@ final class AuditLog implements AutoCloseable {
         this.writer = Thread.ofPlatform().daemon().name("audit-log").start(this::run);
     }
 
-    /** @throws ApiException 500 when the request may not go on without being recorded */
+    /** @throws ApiException 500 in strict mode if the event cannot be recorded */
     void write(Event event, Stage stage) {
         Entry entry = new Entry(Optional.of(event));
         boolean mayWait = mode != Mode.BATCH && !isStalled;
@@ -143,7 +143,7 @@ final class AuditLog implements AutoCloseable {
         }
     }
 
-    /** Writes what waits, if the disk takes it soon. */
+    /** Flushes queued events, with a timeout. */
     @Override
     public void close() {
         waiting.add(new Entry(Optional.empty()));

@@ -56,7 +56,7 @@ enum Format {
                         : groups.stream().map(Format::quoted).collect(Collectors.joining(",")));
     }
 
-    /** With everything escaped that would end the text or the line. */
+    /** Quotes a string, escaping quotes and line breaks. */
     private static String quoted(String text) {
         return JsonMapper.shared().writeValueAsString(text);
     }

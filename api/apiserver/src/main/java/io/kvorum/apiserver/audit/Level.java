@@ -13,7 +13,7 @@ enum Level {
         this.text = text;
     }
 
-    /** As policies and events have it. */
+    /** The name in policies and events. */
     String text() {
         return text;
     }

@@ -152,7 +152,7 @@ record Policy(List<Rule> rules) {
         return resources;
     }
 
-    /** @param caller null for one whom nobody knows */
+    /** @param caller null if unauthenticated */
     Recording of(RequestInfo request, @Nullable Caller caller) {
         return rules.stream()
                 .filter(rule -> rule.matches(request, caller))

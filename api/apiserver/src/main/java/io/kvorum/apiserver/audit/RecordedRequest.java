@@ -28,7 +28,7 @@ public final class RecordedRequest implements AutoCloseable {
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern(
                     "yyyy-MM-dd'T'HH:mm:ss.SSSSSS'Z'", Locale.ROOT)
             .withZone(ZoneOffset.UTC);
-    /** The largest body that the server takes. */
+    /** The maximum request body size. */
     private static final int MOST_OBJECT_BYTES = 3 << 20;
 
     private static final int MOST_STATUS_BYTES = 64 << 10;
@@ -54,7 +54,7 @@ public final class RecordedRequest implements AutoCloseable {
         this.received = clock.instant();
     }
 
-    /** From here on it is clear who asks, and so what is recorded. */
+    /** Sets the authenticated user, which determines the audit level. */
     public void from(Authenticated known) {
         caller = known.caller();
         notes = known.notes();
@@ -70,12 +70,12 @@ public final class RecordedRequest implements AutoCloseable {
         exchange.copyAnswer(answered, status -> status >= 400 || request.verb().startsWith("delete"));
     }
 
-    /** The caller goes on as somebody else. */
+    /** Sets the impersonated user. */
     public void as(Authenticated other) {
         impersonated = other.caller().equals(caller) ? null : other.caller();
     }
 
-    /** The request is about objects of this server's, which are recorded if the policy says so. */
+    /** Marks a request for local objects, whose bodies are recorded if the level requires it. */
     public void withObjects() {
         if (LongRunning.is(request) || !recording.level().has(Level.REQUEST)) {
             return;
@@ -138,7 +138,7 @@ public final class RecordedRequest implements AutoCloseable {
         if (isAnswered) {
             event.set("responseStatus", status());
         }
-        // They keep their place for what is read later.
+        // Placeholders keep the field order for the bodies that are decoded later.
         event.putNull(Event.REQUEST);
         event.putNull(Event.RESPONSE);
         event.put("requestReceivedTimestamp", TIME.format(received));
@@ -171,7 +171,7 @@ public final class RecordedRequest implements AutoCloseable {
         return user;
     }
 
-    /** Where the request came by: what proxies say, and who is connected at last. */
+    /** Returns the source IPs: those in proxy headers, then the peer's. */
     private List<String> sources() {
         List<String> sources = new ArrayList<>();
         exchange.requestHeaders()

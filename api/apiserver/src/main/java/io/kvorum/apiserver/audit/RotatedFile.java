@@ -102,7 +102,7 @@ final class RotatedFile extends OutputStream {
         for (Instant next = clock.instant(); Files.exists(aside); next = next.plusMillis(1)) {
             aside = named(next);
         }
-        // Somebody may have taken it away to make room.
+        // An administrator may have deleted it to free space.
         if (Files.exists(file)) {
             Files.move(file, aside);
         }
@@ -125,7 +125,7 @@ final class RotatedFile extends OutputStream {
         return dot < 0 ? "" : name.substring(dot);
     }
 
-    /** Beside the log, which must not wait for it. */
+    /** Runs in the background, so that logging does not wait. */
     private void tidyAside() {
         Instant now = clock.instant();
         Thread.ofPlatform().daemon().name("audit-log-rotation").start(() -> {
@@ -152,7 +152,7 @@ final class RotatedFile extends OutputStream {
                     plain.add(each.file());
                 }
             }
-            // Last, since it takes room on the disk, which the others have made.
+            // Compress last, because it needs the disk space that the deletions freed.
             if (bounds.isCompressed()) {
                 for (Path each : plain) {
                     compress(each);
@@ -171,7 +171,7 @@ final class RotatedFile extends OutputStream {
         }
     }
 
-    /** When the file of this name was set aside; empty for any other file. */
+    /** Returns the rotation time in a backup's name; empty for any other file. */
     private Optional<Instant> time(String name) {
         String plain = name.endsWith(COMPRESSED) ? name.substring(0, name.length() - COMPRESSED.length()) : name;
         boolean isOurs = plain.startsWith(prefix())

@@ -62,7 +62,7 @@ record Rule(
         }
     }
 
-    /** @param caller null for one whom nobody knows */
+    /** @param caller null if unauthenticated */
     boolean matches(RequestInfo request, @Nullable Caller caller) {
         boolean isByCaller = caller == null
                 ? users.isEmpty() && groups.isEmpty()

@@ -4,7 +4,7 @@ package io.kvorum.apiserver.audit;
 enum Stage {
     /** Before anything is done about it. */
     REQUEST_RECEIVED("RequestReceived"),
-    /** Only of requests that last long, such as watches, and of callers whom nobody knows. */
+    /** Only for long-running requests, such as watches, and for unauthenticated requests. */
     RESPONSE_STARTED("ResponseStarted"),
     RESPONSE_COMPLETE("ResponseComplete"),
     /** Upstream's for a handler that crashes; here such a request completes with 500. */
@@ -16,7 +16,7 @@ enum Stage {
         this.text = text;
     }
 
-    /** As policies and events have it. */
+    /** The name in policies and events. */
     String text() {
         return text;
     }

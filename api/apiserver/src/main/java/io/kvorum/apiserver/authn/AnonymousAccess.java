@@ -4,7 +4,7 @@ import java.util.Set;
 
 /** The paths that accept requests without credentials, as {@code system:anonymous}. */
 public sealed interface AnonymousAccess {
-    /** Nobody, as K3s has it. */
+    /** Anonymous access is disabled, as in K3s. */
     static AnonymousAccess none() {
         return new ToPaths(Set.of());
     }

@@ -9,6 +9,6 @@ public sealed interface Authenticated permits AuthenticatedRequest {
 
     Caller caller();
 
-    /** What this stage and the next ones find out, for the audit. */
+    /** Facts that this and later stages collect for auditing. */
     RequestNotes notes();
 }

@@ -39,15 +39,15 @@ public final class Authenticator implements AutoCloseable {
         this.impersonation = new Impersonation(rule);
     }
 
-    /** @throws ApiException 401 for a caller nobody knows */
+    /** @throws ApiException 401 if authentication fails */
     public Authenticated authenticate(RequestInfo request, Exchange exchange) {
         return new AuthenticatedRequest(request, caller(request, exchange), new RequestNotes());
     }
 
     /**
-     * Lets the caller act as the one whom its headers name, if they do.
+     * Applies the impersonation headers, if any.
      *
-     * @throws ApiException 403 when it may not
+     * @throws ApiException 403 if impersonation is not allowed
      */
     public Authenticated impersonate(Authenticated known, Exchange exchange) {
         Caller other = impersonation.apply(known.caller(), exchange.requestHeaders(), known.request());

@@ -29,7 +29,7 @@ import tools.jackson.databind.node.ObjectNode;
 public final class BearerTokens implements TokenAuthenticator {
     private static final String EXTRA = "authentication.kubernetes.io/";
     private static final String INVALID_SINCE = "kubernetes.io/legacy-token-invalid-since";
-    /** A pod that is being deleted may still say goodbye. */
+    /** A terminating pod may still make its last requests. */
     private static final Duration LEEWAY = Duration.ofSeconds(60);
 
     private final ServiceAccountTokens tokens;

@@ -28,7 +28,7 @@ final class ClientCertificates {
         this.verified = new Remembered<>(clock);
     }
 
-    /** Empty for a chain that no client authority stands behind. */
+    /** Empty for a chain that no client CA signed. */
     Optional<Caller> caller(List<X509Certificate> chain) {
         X509Certificate leaf = chain.getFirst();
         Optional<Caller> known = verified.find(leaf);

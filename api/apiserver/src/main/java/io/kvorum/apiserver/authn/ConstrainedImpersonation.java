@@ -25,9 +25,9 @@ final class ConstrainedImpersonation {
     }
 
     /**
-     * Whether the caller may act as the other in this request.
+     * Returns true if the caller may impersonate the identity for this request.
      *
-     * @param other as the headers name it, without the groups that come by themselves
+     * @param other as in the headers, without implicit groups
      */
     boolean allows(Caller caller, Caller other, RequestInfo request) {
         if (isNode(other)) {
@@ -44,7 +44,7 @@ final class ConstrainedImpersonation {
         };
     }
 
-    /** Nodes and service accounts have groups and extras of their own. */
+    /** The groups and extras of nodes and service accounts are implicit. */
     private static boolean isNameAlone(Caller other) {
         return other.groups().isEmpty()
                 && other.uid().isEmpty()

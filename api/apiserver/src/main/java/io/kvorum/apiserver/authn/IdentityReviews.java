@@ -14,7 +14,7 @@ public final class IdentityReviews {
         this.authenticator = authenticator;
     }
 
-    /** @param review the body; becomes the answer */
+    /** @param review the request body; modified and returned as the response */
     public ObjectNode token(ObjectNode review) {
         String token = review.path("spec").path("token").asString("");
         if (token.isEmpty()) {
@@ -37,7 +37,7 @@ public final class IdentityReviews {
         return review;
     }
 
-    /** @param review the body; becomes the answer */
+    /** @param review the request body; modified and returned as the response */
     public ObjectNode self(Caller caller, ObjectNode review) {
         putUser(review.putObject("status").putObject("userInfo"), caller);
         return review;

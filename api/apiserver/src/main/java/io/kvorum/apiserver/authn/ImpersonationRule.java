@@ -18,6 +18,6 @@ public interface ImpersonationRule {
 
     boolean allows(Caller caller, String verb, Part part);
 
-    /** Whether the caller may make this request, had it the given verb. */
+    /** Returns true if the caller may make this request with the given verb. */
     boolean allows(Caller caller, String verb, RequestInfo request);
 }

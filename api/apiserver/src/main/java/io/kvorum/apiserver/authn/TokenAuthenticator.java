@@ -11,7 +11,7 @@ public interface TokenAuthenticator extends AutoCloseable {
      */
     Optional<TokenAnswer> check(String token, List<String> audiences);
 
-    /** Lets go of what it holds, such as a connection to who made the tokens. */
+    /** Releases resources, such as the connection to the issuer. */
     @Override
     default void close() {}
 }

@@ -22,12 +22,12 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** Handles TokenRequests: issues service account tokens, bound to the object that the request names. Thread-safe. */
 public final class TokenRequests {
-    /** How long a token lasts whose request does not say it. */
+    /** The default token lifetime. */
     public static final long DEFAULT_SECONDS = 3600;
 
     private static final long LEAST_SECONDS = 600;
     private static final long MOST_SECONDS = 1L << 32;
-    /** What pods ask for by default, and by which upstream knows tokens that old clients may never reload. */
+    /** The default lifetime of projected tokens, by which upstream recognises tokens that old clients may never reload. */
     private static final long POD_SECONDS = 3607;
 
     private static final Duration EXTENDED = Duration.ofDays(365);
@@ -53,9 +53,9 @@ public final class TokenRequests {
     }
 
     /**
-     * @param request the body; becomes the answer
-     * @param notes by which the audit tells which token was made
-     * @return the request with its status, which holds the token
+     * @param request the request body; modified and returned as the response
+     * @param notes receives the token's ID for auditing
+     * @return the request with the token in its status
      */
     public ObjectNode issue(ObjectNode serviceAccount, ObjectNode request, RequestNotes notes) {
         ObjectNode spec = request.withObjectProperty("spec");
@@ -92,7 +92,7 @@ public final class TokenRequests {
         ObjectNode spec = request.withObjectProperty("spec").put("expirationSeconds", seconds);
         ArrayNode list = spec.putArray("audiences");
         audiences.forEach(list::add);
-        // Whoever reloads must do so at the time asked for, also when the token would be good for longer.
+        // Report the requested expiry, so that clients reload on time even if the token is valid for longer.
         request.putObject("status")
                 .put("token", issued.token())
                 .put(

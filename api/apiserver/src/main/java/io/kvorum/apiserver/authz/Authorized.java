@@ -10,6 +10,6 @@ public sealed interface Authorized permits AuthorizedRequest {
 
     Caller caller();
 
-    /** What the stages find out, for the audit. */
+    /** Facts that the stages collect for auditing. */
     RequestNotes notes();
 }

@@ -49,7 +49,7 @@ public final class Authorizer implements AutoCloseable {
         nodes.start(objects);
     }
 
-    /** Whether it has seen all rules; before, it refuses too much. */
+    /** Returns true once all rules are loaded. Until then it may reject allowed requests. */
     public boolean isReady() {
         return rbac.isSynced() && nodes.isSynced();
     }
@@ -76,7 +76,7 @@ public final class Authorizer implements AutoCloseable {
         };
     }
 
-    /** A WebSocket begins with GET, but the right to read must not be enough to run a command. */
+    /** A WebSocket starts with GET, but read permission must not be enough to run a command. */
     private static boolean opensSessionByGet(ToResource to) {
         return to.verb().equals("get") && to.group().isEmpty() && SESSIONS.contains(to.qualified());
     }

@@ -37,7 +37,7 @@ public final class Escalation {
         return notCovered(own, wanted).limit(MAX_REPORTED).toList();
     }
 
-    /** As upstream tells the refused. */
+    /** Returns upstream's error message. */
     public static String text(Caller caller, List<PolicyRule> missing) {
         StringBuilder text =
                 new StringBuilder("user \"%s\" (groups=%s) is attempting to grant RBAC permissions not currently held:"

@@ -77,7 +77,7 @@ final class NodeAuthorizer {
                     ? byRules(to)
                     : new Refused("can only list/watch pods with spec.nodeName field selector");
         }
-        // Of a pod that is not there, such as a static pod's mirror, the node may know just that.
+        // A node may learn that a pod, such as a static pod's mirror, does not exist.
         boolean isOfOther = objects.find(KnownResources.PODS, to.namespace(), to.name())
                 .filter(pod -> !pod.path("spec").path("nodeName").asString("").equals(node))
                 .isPresent();

@@ -34,7 +34,7 @@ final class NodeFeed implements ClusterObjects.Listener, AutoCloseable {
                         pod.namespace().equals(namespace) && pod.of(resource).contains(name));
     }
 
-    /** Only pods that have a node count. */
+    /** Only bound pods matter. */
     @Override
     public boolean needs(Bytes json) {
         byte[] pod = json.toByteArray();

@@ -95,7 +95,7 @@ public record PolicyRule(
         return verbs.size() * (targets + nonResourceUrls.size());
     }
 
-    /** The rule split into rules of one verb on one target each. They are made on demand. */
+    /** Lazily splits the rule into rules with one verb and one target each. */
     Stream<PolicyRule> atoms() {
         if (atomCount() == 0) {
             return Stream.empty();

@@ -65,7 +65,7 @@ final class RbacFeed implements AutoCloseable {
             try {
                 policy = build();
             } finally {
-                isStale = false; // an object that cannot be read must not have every request refused
+                isStale = false; // a malformed object must not cause every request to be rejected
             }
         }
         return policy;

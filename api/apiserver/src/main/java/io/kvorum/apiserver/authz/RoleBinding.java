@@ -44,7 +44,7 @@ record RoleBinding(String namespace, String name, List<Subject> subjects, boolea
         return null;
     }
 
-    /** As upstream explains an access: which binding of which role did it. */
+    /** Returns upstream's reason text, which names the binding and the role. */
     String explanation(Caller caller) {
         String binding = namespace.isEmpty()
                 ? "ClusterRoleBinding \"" + name + "\""

@@ -5,7 +5,7 @@ import tools.jackson.databind.JsonNode;
 
 /** The Secrets that a node needs to mount a PersistentVolume. Pure functions. */
 final class VolumeSecrets {
-    /** Drivers name them in different fields; those of the control plane are none of a node's business. */
+    /** The field names vary by driver. Secrets that only the control plane uses are excluded. */
     private static final List<String> REFERENCES =
             List.of("secretRef", "nodeStageSecretRef", "nodePublishSecretRef", "nodeExpandSecretRef");
 

@@ -60,7 +60,7 @@ public final class Bootstrap implements AutoCloseable {
         thread.start();
     }
 
-    /** Whether all objects have been there once since the start. */
+    /** Returns true once all objects have existed since startup. */
     public boolean isDone() {
         return done.getCount() == 0;
     }
@@ -134,7 +134,7 @@ public final class Bootstrap implements AutoCloseable {
         }
     }
 
-    /** The replica's own copy is asked first, which costs the other servers nothing. */
+    /** Reads the local replica first, which puts no load on other servers. */
     private void restoreDeleted() {
         List<Entry> kept = new ArrayList<>(StartObjects.namespaces());
         kept.add(StartObjects.service(identity));
@@ -168,7 +168,7 @@ public final class Bootstrap implements AutoCloseable {
         return isNew;
     }
 
-    /** What only other programs look for: the start does not wait for it, least of all without a quorum. */
+    /** Creates the objects that only other programs need. Startup does not wait for them. */
     private void ensureRest() {
         ensureSame(StartObjects.authentication(identity.authorities()));
         createUnlessThere(StartObjects.serviceRange(registry.serviceRanges()));

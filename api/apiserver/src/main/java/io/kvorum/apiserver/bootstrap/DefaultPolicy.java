@@ -13,7 +13,7 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** The default roles and bindings, and their reconciliation: missing rules and subjects are restored. */
 public final class DefaultPolicy {
-    /** Set to false by an administrator who wants an object left alone. */
+    /** Administrators set it to false to disable reconciliation of an object. */
     static final String AUTO_UPDATE = "rbac.authorization.kubernetes.io/autoupdate";
 
     private static final String NODE_ROLE = "system:node";
@@ -24,7 +24,7 @@ public final class DefaultPolicy {
         return PolicyFile.read();
     }
 
-    /** What every node may do whatever runs on it: the default rules of the role {@code system:node}. */
+    /** Returns the default rules of the role {@code system:node}, which apply to every node. */
     public static List<PolicyRule> nodeRules() {
         return entries().stream()
                 .filter(entry -> entry.resource().equals(KnownResources.CLUSTER_ROLES))

@@ -23,7 +23,7 @@ final class ServiceEndpoints {
                 new Entry(KnownResources.ENDPOINT_SLICES, slice(addresses, port)));
     }
 
-    /** For whoever asks the cluster where its etcd is; there is no Service of that name. */
+    /** Lets clients discover etcd. There is no Service of that name. */
     static Entry ofStore(List<String> addresses) {
         return new Entry(KnownResources.ENDPOINTS, endpoints("kube-system", "etcd", addresses, "client", ETCD_PORT));
     }

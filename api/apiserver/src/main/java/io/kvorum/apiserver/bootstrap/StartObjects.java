@@ -65,7 +65,7 @@ final class StartObjects {
         return new Entry(KnownResources.SERVICES, service);
     }
 
-    /** Where addresses of Services come from; whoever needs more adds another one beside it. */
+    /** Returns the default ServiceCIDR. Users add more ranges as further objects. */
     static Entry serviceRange(List<String> networks) {
         ObjectNode range = object("networking.k8s.io/v1", "ServiceCIDR", "", "kubernetes");
         ArrayNode cidrs = range.putObject("spec").putArray("cidrs");
@@ -73,7 +73,7 @@ final class StartObjects {
         return new Entry(KnownResources.SERVICE_CIDRS, range);
     }
 
-    /** From which other API servers, such as metrics-server, learn whom to believe. */
+    /** Returns the ConfigMap from which extension API servers, such as metrics-server, read the client CAs. */
     static Entry authentication(ClusterIdentity.ClientAuthorities authorities) {
         ObjectNode map = object("v1", "ConfigMap", "kube-system", "extension-apiserver-authentication");
         map.putObject("data")

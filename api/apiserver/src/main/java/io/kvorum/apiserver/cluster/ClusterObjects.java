@@ -23,19 +23,19 @@ public interface ClusterObjects {
 
     /** Receives the objects of one kind, from one thread at a time. */
     interface Listener {
-        /** Whether it needs the changes of an object with this stored JSON. Skipping one saves parsing it. */
+        /** Returns true if it needs changes of the object with this stored JSON. Skipping one saves parsing it. */
         default boolean needs(Bytes json) {
             return true;
         }
 
-        /** All there are: at the start, and again whenever changes may have been missed. Each access decodes the object again. */
+        /** Delivers all objects: initially, and whenever changes may have been missed. Each access decodes the object again. */
         void replaced(List<ObjectNode> all);
 
         void changed(ObjectNode object);
 
         void removed(ObjectNode object);
 
-        /** What it wants to hear of an object; asked of each one before the next is read, since all of them may be much. */
+        /** Reduces an object to the fields that the listener needs. Called before the next object is read, to bound memory. */
         default ObjectNode outline(ObjectNode object) {
             return object;
         }
@@ -43,7 +43,7 @@ public interface ClusterObjects {
 
     /** A running watch on one kind. */
     interface Following extends AutoCloseable {
-        /** Whether the listener has heard of everything there was at the start. */
+        /** Returns true once the listener has received the initial objects. */
         boolean isSynced();
 
         @Override

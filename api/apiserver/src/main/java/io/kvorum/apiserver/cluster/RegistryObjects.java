@@ -35,7 +35,7 @@ public final class RegistryObjects implements ClusterObjects {
         this.parsed = new ParsedObjects(registry);
     }
 
-    /** Reads what is at hand, without asking the other servers: the stages of a request must work without a quorum. */
+    /** Reads the local replica, because the request stages must work without a quorum. */
     @Override
     public Optional<ObjectNode> find(GroupVersionResource resource, String namespace, String name) {
         ResourceType type = type(resource);

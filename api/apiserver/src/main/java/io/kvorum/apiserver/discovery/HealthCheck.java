@@ -13,9 +13,9 @@ import java.util.function.Supplier;
 public record HealthCheck(String name, Need need, Supplier<Optional<String>> failure) {
     /** The capability that a failed check makes unavailable. */
     public enum Need {
-        /** Nothing can be answered. */
+        /** No request can be served. */
         EVERYTHING,
-        /** Nothing can be changed; reads are answered. */
+        /** Writes fail; reads are served. */
         WRITES
     }
 
@@ -23,7 +23,7 @@ public record HealthCheck(String name, Need need, Supplier<Optional<String>> fai
         return new HealthCheck(name, Need.EVERYTHING, failure(otherwise, isWell));
     }
 
-    /** A check that {@code mode=read} leaves out. */
+    /** A check that {@code mode=read} skips. */
     public static HealthCheck ofWrites(String name, String otherwise, Supplier<Boolean> isWell) {
         return new HealthCheck(name, Need.WRITES, failure(otherwise, isWell));
     }

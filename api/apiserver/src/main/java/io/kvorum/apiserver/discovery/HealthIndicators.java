@@ -25,7 +25,7 @@ final class HealthIndicators {
         this.pages = List.copyOf(pages);
     }
 
-    /** Makes every check and tells the results so far. */
+    /** Runs every check and returns the metrics. */
     MetricSnapshots scrape() {
         for (HealthPage page : pages) {
             for (HealthCheck check : page.known()) {

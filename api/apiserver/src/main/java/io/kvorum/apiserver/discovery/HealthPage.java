@@ -14,8 +14,8 @@ final class HealthPage {
 
     /**
      * @param name such as {@code readyz}
-     * @param checks that the page as a whole depends on
-     * @param known checks that may be asked for by their names
+     * @param checks that determine the overall result
+     * @param known checks that can be requested by name
      */
     HealthPage(String name, List<HealthCheck> checks, List<HealthCheck> known) {
         this.name = name;

@@ -60,7 +60,7 @@ final class OpenApiPages {
         return index;
     }
 
-    /** Go clients ask for protobuf and nothing else here. */
+    /** Go clients accept only protobuf here. */
     private void showV2(Exchange exchange) throws IOException {
         String accept = String.join(",", exchange.requestHeaders().all("Accept"));
         if (accept.contains(OpenApiV2.PROTOBUF_ASKED) || accept.contains(OpenApiV2.PROTOBUF_ANSWERED)) {

@@ -144,7 +144,7 @@ public final class ServerPages {
         }
     }
 
-    /** New clients ask for all groups, versions and resources in one document, and keep it by its tag. */
+    /** Newer clients request aggregated discovery, and cache it by ETag. */
     private void discovery(Exchange exchange, ObjectNode plain, boolean isCore) throws IOException {
         exchange.responseHeaders().set("Vary", "Accept");
         Optional<String> aggregated = AggregatedRequest.wantedVersion(exchange);
@@ -237,7 +237,7 @@ public final class ServerPages {
         exchange.respond(200, JSON_TYPE, JSON.writeValueAsBytes(document));
     }
 
-    /** Upstream's answer to a URL that nothing stands behind; clients tell from it that a kind is not served. */
+    /** Upstream's response to an unknown URL, from which clients conclude that a kind is not served. */
     public static void notFound(Exchange exchange) throws IOException {
         text(exchange, 404, "404 page not found\n");
     }

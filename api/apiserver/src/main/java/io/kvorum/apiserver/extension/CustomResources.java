@@ -49,10 +49,10 @@ public final class CustomResources implements AutoCloseable {
     private final WebhookCalls converters;
     private final Patterns patterns = new Patterns();
     private final Map<String, ObjectNode> definitions = new TreeMap<>();
-    /** One place is enough: it says that something has changed, not what. */
+    /** Capacity one: it only signals that something changed. */
     private final BlockingQueue<Boolean> changes = new ArrayBlockingQueue<>(1);
 
-    /** What definitions were compiled to, by their revisions; used by the worker alone. */
+    /** Compiled definitions by revision. Used only by the worker. */
     private Map<String, List<CustomResource>> compiled = Map.of();
 
     private volatile boolean hasAll;
@@ -73,7 +73,7 @@ public final class CustomResources implements AutoCloseable {
         worker.start();
     }
 
-    /** Whether the resources of all definitions that there were at the start are served. */
+    /** Returns true once the resources of all initial definitions are served. */
     public boolean isReady() {
         return isReady;
     }
@@ -149,7 +149,7 @@ public final class CustomResources implements AutoCloseable {
             all = definitions.values().stream().map(Definition::new).toList();
         }
         Map<String, NameAcceptance> names = NameAcceptance.of(all);
-        // before the status says so, too: who reads there that a definition is established makes an object at once
+        // serve before updating the status: a client that sees Established creates objects immediately
         serve(all.stream()
                 .filter(each -> each.is("Established")
                         || (!each.isBeingDeleted()
@@ -245,7 +245,7 @@ public final class CustomResources implements AutoCloseable {
         return true;
     }
 
-    /** Deletes the objects, then lets the definition go. */
+    /** Deletes the objects, then removes the definition's finalizer. */
     private boolean cleanUp(Definition definition) {
         boolean isEmpty = deleteAll(definition.stored());
         if (isEmpty) {

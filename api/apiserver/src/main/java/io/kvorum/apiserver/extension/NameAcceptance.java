@@ -35,7 +35,7 @@ record NameAcceptance(Definition definition, Optional<Conflict> conflict) {
         }
     }
 
-    /** By definition: names once accepted stay so; of new definitions that want the same name the oldest gets it. */
+    /** Results by definition. Accepted names stay accepted; among new definitions with the same name, the oldest wins. */
     static Map<String, NameAcceptance> of(List<Definition> definitions) {
         Map<String, NameAcceptance> acceptances = new HashMap<>();
         Set<Taken> taken = new HashSet<>();
@@ -67,15 +67,15 @@ record NameAcceptance(Definition definition, Optional<Conflict> conflict) {
                 .toList();
     }
 
-    /** Whether the status does not say so yet. */
+    /** Returns true if the status is out of date. */
     boolean isNews() {
         return !status(definition.tree(), Instant.EPOCH).equals(Tree.at(definition.tree(), "status"));
     }
 
-    /** Brings the status up to date, in place; conditions that stay keep their time. */
+    /** Updates the status in place. Unchanged conditions keep their transition time. */
     ObjectNode applyTo(ObjectNode current, Instant now) {
         if (conflict.isPresent() && new Definition(current).is(ACCEPTED)) {
-            return current; // accepted meanwhile, and that stays
+            return current; // accepted meanwhile, which is final
         }
         current.set("status", status(current, now));
         return current;

@@ -20,13 +20,13 @@ import tools.jackson.databind.node.ObjectNode;
  * @param levels by name
  */
 record FlowConfiguration(List<FlowSchema> schemas, Map<String, LevelSettings> levels) {
-    /** What holds until the cluster's own objects are known. */
+    /** The configuration until the cluster's objects are loaded. */
     static final FlowConfiguration STANDARD = of(List.of(), List.of());
 
     /** The FlowSchema and priority level of a request. */
     record Match(FlowSchema schema, LevelSettings level) {}
 
-    /** Schemas whose level does not exist are left out; standard objects that lack act nevertheless, for they come back. */
+    /** Skips schemas whose level does not exist. Missing default objects still apply, because they are recreated. */
     static FlowConfiguration of(Collection<ObjectNode> schemas, Collection<ObjectNode> levels) {
         Map<String, LevelSettings> byName = new LinkedHashMap<>();
         completed(levels, StandardFlowControl.priorityLevels()).stream()
@@ -46,7 +46,7 @@ record FlowConfiguration(List<FlowSchema> schemas, Map<String, LevelSettings> le
                 .toList();
     }
 
-    /** The first schema that matches; the last one matches everybody. */
+    /** Returns the first matching schema; the last one matches every request. */
     Match match(RequestInfo request, Caller caller) {
         FlowSchema found = schemas.getLast();
         for (FlowSchema schema : schemas) {

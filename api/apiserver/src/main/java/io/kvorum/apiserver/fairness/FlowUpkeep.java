@@ -35,12 +35,12 @@ final class FlowUpkeep implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(FlowUpkeep.class);
     private static final Duration EVERY = Duration.ofMinutes(1);
     private static final Duration RETRY = Duration.ofSeconds(5);
-    /** Servers of two releases, which want different specs, do not write as fast as they can. */
+    /** Rate-limits the writes of servers of two releases that want different specs. */
     private static final Duration LEAST_PAUSE = Duration.ofSeconds(1);
 
     private final Registry registry;
     private final InstantSource clock;
-    /** One place is enough: it says that something has changed, not what. */
+    /** Capacity one: it only signals that something changed. */
     private final BlockingQueue<Boolean> changes = new ArrayBlockingQueue<>(1);
 
     private final Thread worker = Thread.ofVirtual().name("flow-control-upkeep").unstarted(this::run);
@@ -54,7 +54,7 @@ final class FlowUpkeep implements AutoCloseable {
         worker.start();
     }
 
-    /** Says that an object has changed. */
+    /** Signals that an object has changed. */
     void wake() {
         changes.offer(true);
     }
@@ -103,13 +103,13 @@ final class FlowUpkeep implements AutoCloseable {
                 registry.update(path(type, wanted), Part.OBJECT, now -> kept(now, wanted), WriteOptions.PLAIN);
             }
         }
-        // What an earlier release made and this one does not know.
+        // Defaults of an earlier release that this release does not have.
         stored.values().stream()
                 .filter(each -> autoUpdate(each).equals("true"))
                 .forEach(each -> registry.delete(path(type, each), DeleteOptions.PLAIN, WriteOptions.PLAIN));
     }
 
-    /** From this server's replica: nothing is asked of the others while there is nothing to do. */
+    /** Reads the local replica, so that an idle loop puts no load on other servers. */
     private Map<String, ObjectNode> stored(ResourceType type) {
         Map<String, ObjectNode> stored = new LinkedHashMap<>();
         registry.list(type, ListOptions.ALL.at("0", "")).items().forEach(item -> {
@@ -145,7 +145,7 @@ final class FlowUpkeep implements AutoCloseable {
         return next;
     }
 
-    /** An object that does not say so is ours until somebody has changed its spec. */
+    /** An object without the annotation is managed until its spec is changed. */
     private static boolean isOurs(ObjectNode object) {
         return StandardFlowControl.isMandatory(Fields.name(object))
                 || switch (autoUpdate(object)) {
@@ -170,7 +170,7 @@ final class FlowUpkeep implements AutoCloseable {
         }
     }
 
-    /** The FlowSchema with a condition that says whether its level is one of these. */
+    /** Returns the FlowSchema with its Dangling condition set for these levels. */
     private ObjectNode told(ObjectNode schema, Set<String> levels) {
         String level = Tree.text(schema, "spec", "priorityLevelConfiguration", "name");
         boolean isMissing = !levels.contains(level);

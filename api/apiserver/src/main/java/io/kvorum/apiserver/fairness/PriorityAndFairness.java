@@ -25,7 +25,7 @@ public final class PriorityAndFairness implements AutoCloseable {
     private final FlowFeed feed;
     private final FlowMetrics metrics;
 
-    /** @param places how many short requests are answered at the same time */
+    /** @param places the server's concurrency limit */
     public PriorityAndFairness(
             int places,
             Duration requestTimeout,
@@ -61,10 +61,10 @@ public final class PriorityAndFairness implements AutoCloseable {
     }
 
     /**
-     * A place for one request, after a wait if need be; close it when it is answered. A watch keeps its place until the objects that
-     * it begins with have gone out; of the other requests that may last for hours none needs one.
+     * Acquires seats for a request, waiting if necessary. Close the result after the response. A watch holds its seats until the initial
+     * events are sent; other long-running requests need none.
      *
-     * @throws ApiException 429 when there is none
+     * @throws ApiException 429 if no seat is available
      */
     public Place enter(RequestInfo request, Caller caller, ObservedExchange exchange) {
         boolean isWatch = request.verb().equals("watch");
@@ -82,7 +82,7 @@ public final class PriorityAndFairness implements AutoCloseable {
         return place;
     }
 
-    /** The uids and not the names, which are nobody's business who may not read the objects. */
+    /** Sends UIDs, not names, because the client may not be allowed to read the objects. */
     private static void tell(ObservedExchange exchange, FlowConfiguration.Match match) {
         if (!match.schema().uid().isEmpty()) {
             exchange.responseHeaders()

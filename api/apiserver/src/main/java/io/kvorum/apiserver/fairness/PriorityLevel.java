@@ -48,7 +48,7 @@ final class PriorityLevel {
     }
 
     /**
-     * Whether a request may begin. One always may, however many seats it wants, so that none waits for ever.
+     * Returns true if a request can start. An idle level admits a request of any width, so that none starves.
      *
      * @param free seats of the server that no level holds
      */
@@ -72,18 +72,18 @@ final class PriorityLevel {
         waiting.release(ticket.flow(), ticket.seats());
     }
 
-    /** Sends one request away; after how many seconds it may come again. */
+    /** Rejects a request and returns its Retry-After in seconds. */
     int refuse(long now) {
         return advice.refuse(Math.max(1, nominal), now);
     }
 
-    /** Whether somebody waits who may begin. */
+    /** Returns true if a queued request can start. */
     boolean isReady(int free) {
         Ticket next = waiting.next();
         return next != null && hasRoom(next.seats(), free);
     }
 
-    /** How much of its share it uses: who uses the least of theirs comes first. */
+    /** Returns the used fraction of its share. The level with the lowest is served first. */
     double use() {
         return nominal == 0 ? inUse : (double) inUse / nominal;
     }

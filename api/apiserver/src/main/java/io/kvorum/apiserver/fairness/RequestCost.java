@@ -31,7 +31,7 @@ final class RequestCost {
         return (int) Math.clamp(Math.ceilDiv(objects, OBJECTS_PER_SEAT), 1, most);
     }
 
-    /** Whether a watch begins with everything there is. */
+    /** Returns true if a watch sends initial events. */
     private static boolean sendsObjects(QueryParameters query) {
         String version = query.first("resourceVersion").orElse("");
         return query.flag("sendInitialEvents") || version.isEmpty() || version.equals("0");

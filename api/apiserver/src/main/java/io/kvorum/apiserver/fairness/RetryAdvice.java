@@ -14,11 +14,11 @@ final class RetryAdvice {
     private long since;
 
     /**
-     * Counts one more who is sent away. Those of one span, which is as long as the advice, are back in the next.
+     * Counts a rejected request. Clients rejected in one interval, whose length is the Retry-After, return in the next.
      *
-     * @param seats that the level has: about as many requests as it answers in a second when they are slow
-     * @param now by {@link System#nanoTime}
-     * @return the advice, in seconds
+     * @param seats of the level: roughly the slow requests that it serves per second
+     * @param now from {@link System#nanoTime}
+     * @return Retry-After in seconds
      */
     int refuse(int seats, long now) {
         long spans = (now - since) / TimeUnit.SECONDS.toNanos(seconds);

@@ -30,7 +30,7 @@ final class Seats {
         this.total = Math.max(1, total);
     }
 
-    /** Takes the levels as they are now; one that has gone stays until its last request has. */
+    /** Applies the current levels. A deleted level stays until its last request finishes. */
     void configure(List<LevelSettings> now) {
         lock.lock();
         try {
@@ -82,9 +82,9 @@ final class Seats {
     }
 
     /**
-     * Lets those begin who waited behind the ticket and want fewer seats.
+     * Dequeues the ticket, and dispatches narrower requests that waited behind it.
      *
-     * @return false when the ticket has got its seats meanwhile
+     * @return false if the ticket got its seats meanwhile
      */
     private boolean stopWaiting(LevelSettings settings, Ticket ticket) {
         lock.lock();
@@ -107,7 +107,7 @@ final class Seats {
         }
     }
 
-    /** Sends a request away that got no seats; after how many seconds it may come again. */
+    /** Rejects a request and returns its Retry-After in seconds. */
     int refuse(LevelSettings settings) {
         lock.lock();
         try {
@@ -117,7 +117,7 @@ final class Seats {
         }
     }
 
-    /** A figure of one level; 0 for one that nobody has used. */
+    /** Returns a statistic of one level; 0 for an unused level. */
     int figure(String levelName, ToIntFunction<PriorityLevel> figure) {
         lock.lock();
         try {
@@ -152,7 +152,7 @@ final class Seats {
         }
     }
 
-    /** Of the levels whose next request may begin, that which uses the least of its share; null for none. */
+    /** Returns the level with the lowest usage among those that can dispatch; null for none. */
     private @Nullable PriorityLevel neediest() {
         PriorityLevel neediest = null;
         for (PriorityLevel level : levels.values()) {

@@ -58,7 +58,7 @@ final class WaitingRequests {
         return wasThere;
     }
 
-    /** The next one, which stays; null when nobody waits. */
+    /** Returns the next ticket without removing it; null if the queue is empty. */
     @Nullable
     Ticket next() {
         Flow fewest = null;

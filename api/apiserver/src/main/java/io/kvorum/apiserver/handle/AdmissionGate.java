@@ -30,7 +30,7 @@ final class AdmissionGate implements Gate {
         this.isDryRun = isDryRun;
     }
 
-    /** Begins a try, which knows nothing of the one before. */
+    /** Starts a write attempt with fresh state. */
     @Override
     public void change(@Nullable ObjectNode object, @Nullable ObjectNode old) {
         call.memory().work().require(RequestCosts.ofTrees(object, old));
@@ -68,7 +68,7 @@ final class AdmissionGate implements Gate {
         call.memory().server().admit(call.info(), bytes, oldBytes);
     }
 
-    /** Asks about what is not stored, such as a binding or the options of an exec. */
+    /** Admits an object that is not stored, such as a binding or the options of an exec. */
     void admit(ObjectNode object) {
         change(object, null);
         check(object, null);

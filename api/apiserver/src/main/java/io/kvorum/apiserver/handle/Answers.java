@@ -119,7 +119,7 @@ final class Answers {
         call.exchange().respond(code, contentType(accepted), bytes);
     }
 
-    /** Where YAML is wanted JSON goes out, which is YAML too. */
+    /** A request for YAML gets JSON, which is valid YAML. */
     private static String contentType(Accepted accepted) {
         return accepted.encoding().mediaType();
     }
@@ -206,7 +206,7 @@ final class Answers {
         }
     }
 
-    /** Says that an answer may be old because this server cannot ask for the present. */
+    /** Warns that the response may be stale, because this server cannot read the latest revision. */
     void staleness(Call call, @Nullable Instant staleSince) {
         if (staleSince != null) {
             long seconds =

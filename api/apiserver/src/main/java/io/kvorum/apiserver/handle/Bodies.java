@@ -70,7 +70,7 @@ final class Bodies {
         return tree;
     }
 
-    /** The body as an object of the resource's kind; warns of what it does not know. */
+    /** Decodes the body as the resource's kind, with warnings for unknown fields. */
     ObjectNode object(Call call) throws IOException {
         return object(call, Target.of(call.type()));
     }
@@ -151,7 +151,7 @@ final class Bodies {
                 preconditions.path("resourceVersion").asString(""));
     }
 
-    /** @param orphans the older way to say it; null when it is not used */
+    /** @param orphans the deprecated {@code orphanDependents}; null if unset */
     private static String propagation(String policy, @Nullable Boolean orphans) {
         if (!List.of("", "Background", "Foreground", "Orphan").contains(policy)) {
             throw deleteOption(
@@ -176,7 +176,7 @@ final class Bodies {
                 "DeleteOptions", "meta.k8s.io", "", List.of(new Cause(reason, message, "propagationPolicy")));
     }
 
-    /** Upstream reads a negative time as a second. At once would be without waiting for the containers' end. */
+    /** Upstream treats a negative grace period as one second. Zero would not wait for the containers to exit. */
     private static long atLeastAMoment(long seconds) {
         return seconds < 0 ? 1 : seconds;
     }

@@ -33,7 +33,7 @@ record Call(
     private static final String TERM_HEADER = "Kvorum-Term";
 
     private static final String ACCOUNT_PREFIX = "system:serviceaccount:";
-    /** Upstream's limit for all together; what clients take as headers is not much more. */
+    /** Upstream's limit for all warnings together; clients accept little more in headers. */
     private static final int MOST_WARNING_CHARS = 4096;
 
     RequestInfo info() {
@@ -122,7 +122,7 @@ record Call(
                 new AdmissionGate(this, Operation.DELETE, deletion.isDryRun(), deletion.sent()));
     }
 
-    /** Who comes to own the fields that change: whom the caller names, else its program. */
+    /** Returns the field manager: the one that the caller names, or else its user agent. */
     FieldManager manager() {
         String name = parameter("fieldManager");
         return new FieldManager(name.isEmpty() ? program() : name, info().subresource());
@@ -137,7 +137,7 @@ record Call(
                 : program.substring(0, Math.min(WriteParameters.MAX_MANAGER_BYTES, program.length()));
     }
 
-    /** The term that the caller leads in, if it says one: its write then fails once that term is over. */
+    /** Returns the caller's leadership term, if it sent one. Its write fails after that term. */
     @Nullable
     Long term() {
         String term = header(TERM_HEADER);
@@ -148,7 +148,7 @@ record Call(
         }
     }
 
-    /** For one try to write. */
+    /** Returns the context for one write attempt. */
     AdmissionContext admissionContext(boolean isDryRun, ObjectNode deletion) {
         return new AdmissionContext(
                 exchange.responseHeaders().first(RequestInfo.ID_HEADER).orElse(""),
@@ -157,14 +157,14 @@ record Call(
                 !isOwnComponent());
     }
 
-    /** Whether nobody would read a warning: the cluster's own programs write what they must. */
+    /** Returns true for the cluster's own components, which do not read warnings. */
     boolean isOwnComponent() {
         String user = request.caller().user();
         boolean isOtherAccount = user.startsWith(ACCOUNT_PREFIX) && !user.startsWith(ACCOUNT_PREFIX + "kube-system:");
         return user.startsWith("system:") && !user.equals("system:admin") && !isOtherAccount;
     }
 
-    /** What the selectors ask for; a name in the URL counts as one. */
+    /** Returns the selection of the label and field selectors, including a name in the URL. */
     Selection selection() {
         String fields = parameter("fieldSelector");
         if (!info().name().isEmpty()) {
@@ -174,7 +174,7 @@ record Call(
         return Selection.parse(kind.selectableFields(), parameter("labelSelector"), fields);
     }
 
-    /** Tells the caller something beside the answer, once; must come before the answer. */
+    /** Adds a warning header once. Call it before the response starts. */
     void warn(String text) {
         String quoted = text.replace("\\", "\\\\")
                 .replace("\"", "\\\"")

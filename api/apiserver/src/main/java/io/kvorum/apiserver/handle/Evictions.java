@@ -37,9 +37,9 @@ final class Evictions {
             new Target(new GroupVersionKind("policy", "v1", "Eviction"), "io.k8s.api.policy.v1.Eviction", true);
 
     private static final Set<String> PHASES_WITHOUT_BUDGET = Set.of("Succeeded", "Failed", "Pending");
-    /** How long the budget's controller may need to look at a budget that was just changed. */
+    /** The time that the disruption controller may need to process a changed budget. */
     private static final int COUNTING_SECONDS = 10;
-    /** Go's client library waits and asks again by itself when told how long, so that its caller would hear nothing. */
+    /** With Retry-After, client-go retries silently and its caller would not see the error. */
     private static final int NO_RETRY = 0;
 
     private static final int MAX_DISRUPTED_PODS = 2000;
@@ -118,7 +118,7 @@ final class Evictions {
         }
     }
 
-    /** A pod that is not ready keeps nobody's service up. */
+    /** A pod that is not ready does not contribute to availability. */
     private static boolean mayIgnore(ObjectNode budget, ObjectNode pod) {
         boolean isReady = false;
         for (JsonNode condition : Tree.list(pod, "status", "conditions")) {

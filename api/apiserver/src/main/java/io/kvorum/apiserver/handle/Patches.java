@@ -169,7 +169,7 @@ final class Patches {
         return configuration;
     }
 
-    /** The change that a configuration of the resource's kind makes; it turns an empty object into the new one. */
+    /** Returns the update that applies a configuration. On an empty object it creates the new one. */
     Update apply(Call call, ObjectNode configuration) {
         Update applying = registry.applying(
                 call.type(),

@@ -30,7 +30,7 @@ public final class ResourceHandler {
     private final Answers answers;
     private final ComponentStatuses components;
 
-    /** @param chance for the length of watches that name none */
+    /** @param chance randomises the timeout of watches that set none */
     public ResourceHandler(
             Registry registry, Admission admission, Delegates delegates, InstantSource clock, RandomGenerator chance) {
         this.registry = registry;
@@ -47,9 +47,9 @@ public final class ResourceHandler {
     }
 
     /**
-     * Answers a request that names a resource.
+     * Handles a resource request.
      *
-     * @throws ApiException while nothing has been sent yet; the caller answers with its Status
+     * @throws ApiException before the response has started; the caller sends its Status
      */
     public void handle(Route.Resource route, Authorized request, Exchange exchange) throws IOException {
         try (Reservations reserved = delegates.memory().reserve(request.caller().user())) {

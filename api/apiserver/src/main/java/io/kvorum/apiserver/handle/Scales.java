@@ -85,7 +85,7 @@ final class Scales {
                 call.type(), registry.update(call.path(), Part.OBJECT, update, call.writing(Operation.UPDATE)));
     }
 
-    /** What is applied to the scale is applied to the object's own field, where its owner is noted. */
+    /** Applies to the object's own replicas field, so that its manager is recorded there. */
     private ObjectNode applied(Call call) throws IOException {
         ObjectNode scale = patches.configuration(call, SCALE);
         ObjectNode configuration = Tree.object();

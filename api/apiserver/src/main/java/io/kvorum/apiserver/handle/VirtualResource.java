@@ -7,8 +7,8 @@ import tools.jackson.databind.node.ObjectNode;
 @FunctionalInterface
 public interface VirtualResource {
     /**
-     * @param question the body, which is the answerer's to change
-     * @return the body of the answer
+     * @param question the request body, which may be modified
+     * @return the response body
      */
     ObjectNode create(Authorized request, ObjectNode question);
 }

@@ -160,7 +160,7 @@ final class Writing {
     void deleteCollection(Call call) throws IOException {
         Bodies.Deletion deletion = deletion(call);
         ObjectList list = registry.list(call.type(), Reading.options(call));
-        // who wants everything deleted means what cannot be read as well, or a namespace would leave it behind
+        // also delete unreadable objects, or a namespace deletion would leave them behind
         List<StoredObject> deleted = registry.delete(
                 call.type(), list, call.selection().isEverything(), deletion.options(), () -> call.deleting(deletion));
         answers.deleted(call, deleted, list);

@@ -105,7 +105,7 @@ public final class BodyCopies {
             return bytes.size();
         }
 
-        /** Makes room for others. */
+        /** Releases the copy's share of the limit. */
         @Override
         public void close() {
             left.addAndGet(bytes.size());

@@ -38,22 +38,22 @@ public final class ObservedExchange implements Exchange {
         uponUpgrade.add(act);
     }
 
-    /** Adds what must happen once the first part of the answer has gone out, which may go on for hours. */
+    /** Registers a callback for the first flush of the response, which may stream for hours. */
     public void whenFlushed(Runnable act) {
         uponFlush.add(act);
     }
 
-    /** Adds what happens as soon as the answer begins. */
+    /** Registers a callback for the start of the response. */
     public void whenAnswered(Runnable act) {
         uponAnswer.add(act);
     }
 
-    /** What the caller sends, and nobody has read yet, goes into this copy too. */
+    /** Copies the unread part of the request body. */
     public void copyBody(BodyCopies.Copy copy) {
         sent = copy;
     }
 
-    /** What the caller gets goes into this copy too, if the answer has such a status. */
+    /** Copies the response body if its status matches. */
     public void copyAnswer(BodyCopies.Copy copy, IntPredicate statuses) {
         answered = copy;
         copiedAnswers = statuses;

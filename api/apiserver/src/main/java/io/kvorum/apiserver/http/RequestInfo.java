@@ -25,7 +25,7 @@ public record RequestInfo(
         String namespace,
         String name,
         boolean hasNamespacePrefix) {
-    /** Of an answer: names the request, in logs and to webhooks. */
+    /** The response header that identifies the request in logs and to webhooks. */
     public static final String ID_HEADER = "Audit-ID";
 
     public boolean isResourceRequest() {

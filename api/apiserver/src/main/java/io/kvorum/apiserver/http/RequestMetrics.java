@@ -48,7 +48,7 @@ public final class RequestMetrics {
         }
     }
 
-    /** @param code the answer's status; 0 when it broke off before there was one */
+    /** @param code the response status; 0 if the request was aborted before it had one */
     public void ended(RequestInfo request, int code, Duration took) {
         String[] labels = labels(request);
         if (LongRunning.is(request)) {
@@ -62,7 +62,7 @@ public final class RequestMetrics {
         total.labelValues(withCode).inc();
     }
 
-    /** What a caller makes up must not become a label: a resource that is not served is counted without its name. */
+    /** Client input must not become a label: an unknown resource is counted without its name. */
     private String[] labels(RequestInfo request) {
         GroupVersionResource resource = request.resource();
         boolean isServed = resource != null

@@ -18,12 +18,12 @@ public final class RequestNotes {
         return Collections.unmodifiableSortedMap(annotations);
     }
 
-    /** Says what a new object is called, which its URL does not. */
+    /** Records the name of a created object, which is not in the URL. */
     public void nameObject(String name) {
         objectName = name;
     }
 
-    /** Empty when nobody has said it. */
+    /** Empty if not recorded. */
     public String objectName() {
         return objectName;
     }

@@ -92,14 +92,14 @@ public final class RequestParser {
         };
     }
 
-    /** Whatever is not plainly false asks for a watch. */
+    /** Any value that is not explicitly false requests a watch. */
     private static boolean isWatch(QueryParameters query) {
         return query.first("watch")
                 .map(value -> !value.equalsIgnoreCase("false") && !value.equals("0"))
                 .orElse(false);
     }
 
-    /** Keeps a trailing slash, which means something to what stands behind a proxy. */
+    /** Keeps a trailing slash, which matters to the proxy's backend. */
     private static String rest(String path, List<String> parts) {
         String joined = String.join("/", parts);
         return path.endsWith("/") ? joined + "/" : joined;

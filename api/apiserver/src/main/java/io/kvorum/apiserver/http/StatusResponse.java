@@ -14,7 +14,7 @@ import java.io.IOException;
 public final class StatusResponse {
     private StatusResponse() {}
 
-    /** In protobuf for clients that prefer it, else JSON, which those take too who accept nothing that is spoken. */
+    /** Sends protobuf to clients that prefer it, and JSON to all others, even if they do not accept it. */
     public static void send(Exchange exchange, ApiStatus status) throws IOException {
         Details details = status.details();
         if (details != null && details.retryAfterSeconds() > 0) {

@@ -32,7 +32,7 @@ public final class TimeLimit {
         }
     }
 
-    /** Starts the clock for the current thread's request; one that may run long gets none. Close it with the answer. */
+    /** Starts the timer for the current thread's request, unless it is long-running. Close it after the response. */
     public Running start(RequestInfo request, Exchange exchange) {
         if (LongRunning.is(request)) {
             return Running.UNLIMITED;
@@ -40,7 +40,7 @@ public final class TimeLimit {
         return new Running(timer, wanted(exchange));
     }
 
-    /** A caller may ask for less than the limit by {@code timeout=10s}. */
+    /** A client can request a shorter timeout, as in {@code timeout=10s}. */
     private Duration wanted(Exchange exchange) {
         return exchange.query()
                 .first("timeout")

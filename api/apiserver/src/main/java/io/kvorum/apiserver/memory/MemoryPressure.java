@@ -40,7 +40,7 @@ final class MemoryPressure {
         return estimatedBytes() > estimateLimitBytes() || isHeapFull();
     }
 
-    /** Only a collection tells live objects from garbage. */
+    /** Only a garbage collection distinguishes live objects from garbage. */
     private boolean isHeapFull() {
         long limit = (long) (heap.limitBytes() * MAX_LIVE_SHARE);
         if (heap.usedBytes() <= limit) {

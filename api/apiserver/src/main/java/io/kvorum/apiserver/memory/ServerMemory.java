@@ -27,7 +27,7 @@ public final class ServerMemory {
     private static final Duration BETWEEN_REPORTS = Duration.ofMinutes(5);
     /** An update may grow an object by so much, as a changed timestamp or field manager does. */
     private static final int TOLERATED_GROWTH_BYTES = 512;
-    /** Up to this size a status may always be written: nodes and pods must go on reporting. */
+    /** A status up to this size is always accepted, because nodes and pods must keep reporting. */
     private static final int TOLERATED_STATUS_BYTES = 64 << 10;
 
     private final Registry registry;
@@ -113,7 +113,7 @@ public final class ServerMemory {
 
     private static boolean addsData(RequestInfo request, int bytes, int oldBytes) {
         if (oldBytes == 0) {
-            // Without its lease a node counts as lost.
+            // A node that cannot renew its lease becomes NotReady.
             return !request.namespace().equals("kube-node-lease");
         }
         boolean isStatus = request.subresource().equals("status") && bytes <= TOLERATED_STATUS_BYTES;

@@ -10,9 +10,9 @@ import java.net.URI;
  */
 record Backend(Kind kind, String host, int port, String pathAndQuery) {
     enum Kind {
-        /** TLS by the cluster's own authority; we show our certificate. */
+        /** TLS verified against the cluster CA, with the server's client certificate. */
         KUBELET,
-        /** TLS by whoever the pod likes; a pod is trusted by its address alone, as upstream does. */
+        /** TLS without verification, as upstream. */
         POD_HTTPS,
         POD_HTTP
     }

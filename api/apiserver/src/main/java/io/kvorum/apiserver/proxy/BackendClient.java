@@ -20,12 +20,12 @@ final class BackendClient {
     private final Duration connectDeadline;
     private volatile @Nullable Made made;
 
-    /** @param tls asked anew for each request; must give the same object until certificates change */
+    /** @param tls called for each request; must return the same object until certificates change */
     BackendClient(Supplier<SSLContext> tls) {
         this(tls, List.of(), CONNECT_DEADLINE);
     }
 
-    /** @param askedFor the server that is meant, where an address says too little; empty to leave that to the address */
+    /** @param askedFor the TLS server name; empty to derive it from the address */
     BackendClient(Supplier<SSLContext> tls, List<SNIServerName> askedFor, Duration connectDeadline) {
         this.tls = tls;
         this.askedFor = List.copyOf(askedFor);
@@ -46,7 +46,7 @@ final class BackendClient {
         }
     }
 
-    /** An earlier one ends by itself with its last connection. */
+    /** A replaced client shuts down after its last connection. */
     HttpClient http() {
         SSLContext context = tls.get();
         Made known = made;

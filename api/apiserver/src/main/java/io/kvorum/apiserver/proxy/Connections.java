@@ -42,7 +42,7 @@ public final class Connections {
     private final ClusterObjects objects;
     private final Relay relay;
 
-    /** @param kubeletTls trusts kubelets and shows our certificate to them; asked anew for each connection */
+    /** @param kubeletTls verifies kubelets and presents the client certificate; called for each connection */
     public Connections(
             ClusterObjects objects,
             ServiceBackends services,
@@ -121,7 +121,7 @@ public final class Connections {
         return query.toString();
     }
 
-    /** Nodes, pods and services: whatever is asked goes on, whatever comes back is the answer. */
+    /** Proxies a request to a node, pod or service. */
     public void proxy(Authorized request, Exchange exchange) throws IOException {
         RequestInfo info = request.request();
         GroupVersionResource resource = Objects.requireNonNull(info.resource(), "a proxy request must name a resource");
@@ -230,7 +230,7 @@ public final class Connections {
         return rawQuery.isEmpty() ? "" : "?" + rawQuery;
     }
 
-    /** The encoded path after {@code /proxy/}, which must reach the backend unchanged. Names may begin with "proxy" too. */
+    /** The encoded path after {@code /proxy/}, which must reach the backend unchanged. Names may also start with "proxy". */
     private static String rawRest(String rawPath, boolean isNamespaced) {
         int segments = isNamespaced ? NAMESPACED_PROXY_SEGMENTS : CLUSTER_PROXY_SEGMENTS;
         String[] parts = SEPARATOR.split(rawPath.replaceFirst("^/+", ""), segments + 1);

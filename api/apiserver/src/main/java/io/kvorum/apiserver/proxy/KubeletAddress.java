@@ -29,7 +29,7 @@ final class KubeletAddress {
 
     private final ClusterObjects objects;
     private final KubeletTunnels tunnels;
-    /** By address: when nobody answered there. Entries of nodes that are gone are few and small. */
+    /** The time of the last failed probe, by address. Entries of deleted nodes are few and small. */
     private final Map<String, Long> silentSince = new ConcurrentHashMap<>();
 
     KubeletAddress(ClusterObjects objects, KubeletTunnels tunnels) {
@@ -37,7 +37,7 @@ final class KubeletAddress {
         this.tunnels = tunnels;
     }
 
-    /** @throws ApiException when there is no such node or it has not told its address */
+    /** @throws ApiException if the node does not exist or reports no address */
     Backend at(String nodeName, String pathAndQuery) {
         JsonNode node = objects.find(KnownResources.NODES, "", nodeName)
                 .orElseThrow(() -> ApiException.notFound(KnownResources.NODES, nodeName));

@@ -4,10 +4,10 @@ import java.util.OptionalInt;
 
 /** Tunnels to kubelets that are unreachable at their node addresses. Thread-safe. */
 public interface KubeletTunnels {
-    /** The port on 127.0.0.1 behind which is the node's kubelet; empty when there is no such way. */
+    /** Returns the port on 127.0.0.1 that forwards to the node's kubelet; empty without a tunnel. */
     OptionalInt port(String node);
 
-    /** Of servers that know none. */
+    /** For servers without tunnels. */
     static KubeletTunnels none() {
         return node -> OptionalInt.empty();
     }

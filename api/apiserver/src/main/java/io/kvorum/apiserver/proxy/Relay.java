@@ -26,7 +26,7 @@ import javax.net.ssl.SSLContext;
 final class Relay {
     private static final int BUFFER_BYTES = 16 * 1024;
     private static final int ERROR_BYTES = 2048;
-    /** Between two delegates on a way only, or a secret that the backend has no business to see. */
+    /** Hop-by-hop headers, and credentials that the backend must not see. */
     private static final List<String> NOT_PASSED_ON = List.of(
             "connection",
             "upgrade",
@@ -47,7 +47,7 @@ final class Relay {
 
     Relay(Supplier<SSLContext> kubeletTls) {
         this.kubelets = new BackendClient(kubeletTls);
-        // nobody vouches for most pods' certificates: upstream's proxy does not check them either
+        // most pods' certificates have no trusted CA; upstream's proxy does not verify them either
         SSLContext podTls = Trust.clientContext(new AnyServerTrust(), null);
         this.pods = new BackendClient(() -> podTls);
     }
@@ -71,7 +71,7 @@ final class Relay {
         return passed;
     }
 
-    /** A container's log; a kubelet's refusal becomes our own. */
+    /** Streams a container's log, and passes on the kubelet's errors. */
     void log(Exchange exchange, Backend backend) throws IOException {
         HttpRequest request = HttpRequest.newBuilder(backend.uri()).build();
         HttpResponse<InputStream> response = send(backend, request);
@@ -197,7 +197,7 @@ final class Relay {
         void between(WebSocket caller, UpgradedConnection kubelet) throws IOException;
     }
 
-    /** Exec and attach for callers who speak {@link SocketSession#PROTOCOL}. */
+    /** Exec and attach for clients that use {@link SocketSession#PROTOCOL}. */
     void session(Exchange exchange, Backend kubelet) throws IOException {
         translate(exchange, kubelet, SocketSession.PROTOCOL, SocketSession.STREAMS, (caller, connection) -> {
             try (SpdyConnection streams = connection.speakSpdy()) {
@@ -206,7 +206,7 @@ final class Relay {
         });
     }
 
-    /** A port-forward for callers who speak {@link SocketTunnel#PROTOCOL}. */
+    /** Port-forward for clients that use {@link SocketTunnel#PROTOCOL}. */
     void tunnel(Exchange exchange, Backend kubelet) throws IOException {
         translate(
                 exchange,

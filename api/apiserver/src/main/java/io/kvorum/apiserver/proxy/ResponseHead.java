@@ -9,7 +9,7 @@ import java.io.InputStream;
 public record ResponseHead(int status, Headers headers) {
     private static final int MAX_BYTES = 64 * 1024;
 
-    /** Takes not one byte more than the head, since what follows may be another protocol. */
+    /** Reads no further than the headers, because another protocol may follow. */
     public static ResponseHead read(InputStream in) throws IOException {
         StringBuilder text = new StringBuilder();
         while (text.length() < MAX_BYTES) {

@@ -120,10 +120,10 @@ public final class ServiceBackends implements AutoCloseable {
     }
 
     /**
-     * Where the Service's ready endpoints listen, at least one, in an order of chance.
+     * Returns the addresses of the Service's ready endpoints in random order, at least one.
      *
-     * @param port the Service's, by number or by name; empty when it has only one
-     * @throws ApiException 404 when there is no such Service, 503 when it has no such port or no ready endpoint
+     * @param port the Service port's number or name; empty if it has only one
+     * @throws ApiException 404 if the Service does not exist, 503 if it has no such port or no ready endpoint
      */
     List<InetSocketAddress> ready(String namespace, String name, String port) {
         JsonNode service = objects.find(KnownResources.SERVICES, namespace, name)

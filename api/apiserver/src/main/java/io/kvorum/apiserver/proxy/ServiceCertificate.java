@@ -35,7 +35,7 @@ final class ServiceCertificate extends X509ExtendedTrustManager {
         }
     }
 
-    /** A star stands for the first label. */
+    /** A wildcard matches the first label. */
     private boolean covers(String name) {
         return name.equalsIgnoreCase(serverName)
                 || (name.startsWith("*.")

@@ -26,7 +26,7 @@ public final class ServicePods {
     private final String name;
     private final int port;
     private final ServiceBackends backends;
-    /** Of pods that there are. */
+    /** Only for existing pods. */
     private final Map<InetSocketAddress, Failure> failures = new ConcurrentHashMap<>();
 
     /** @param port the Service's, not its pods' */
@@ -38,9 +38,9 @@ public final class ServicePods {
     }
 
     /**
-     * Where those that are ready listen, at least one, in the order in which to try them.
+     * Returns the ready pods' addresses in the order to try, at least one.
      *
-     * @throws io.kvorum.apimachinery.status.ApiException 404 or 503 that says why there are none
+     * @throws io.kvorum.apimachinery.status.ApiException 404 or 503 if there are none
      */
     public List<InetSocketAddress> ready() {
         List<InetSocketAddress> ready = backends.ready(namespace, name, Integer.toString(port));
@@ -57,12 +57,12 @@ public final class ServicePods {
         return failure != null && failure.isFresh();
     }
 
-    /** It took no connection, or did not answer in time. */
+    /** Records a failed connection or a timeout. */
     public void failed(InetSocketAddress pod, String reason) {
         failures.put(pod, new Failure(System.nanoTime(), reason));
     }
 
-    /** Why pods did not answer. */
+    /** Returns the causes of the recent failures. */
     String reasons() {
         return failures.values().stream().map(Failure::reason).sorted().collect(Collectors.joining("; "));
     }

@@ -37,7 +37,7 @@ public record ServiceReference(String namespace, String name, int port, Proof pr
         return name + "." + namespace + ".svc";
     }
 
-    /** @throws io.kvorum.pki.PkiException when the authorities are damaged */
+    /** @throws io.kvorum.pki.PkiException if the CA bundle is invalid */
     X509ExtendedTrustManager trust() {
         return switch (proof) {
             case Proof.By by -> new ServiceCertificate(Trust.in(Pem.certificatesIn(by.authorities())), serverName());

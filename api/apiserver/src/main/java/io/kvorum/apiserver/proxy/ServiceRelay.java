@@ -46,8 +46,8 @@ public final class ServiceRelay {
     private final BackendClient client;
 
     /**
-     * @param identity what we show to the Service; null for nothing
-     * @throws io.kvorum.pki.PkiException when the Service's authorities are damaged
+     * @param identity the client certificate; null for none
+     * @throws io.kvorum.pki.PkiException if the Service's CA bundle is invalid
      */
     public ServiceRelay(ServiceReference service, ServiceBackends backends, @Nullable KeyManager identity) {
         this.service = service;
@@ -56,7 +56,7 @@ public final class ServiceRelay {
         this.client = new BackendClient(() -> tls, named(service.serverName()), ServicePods.CONNECT_DEADLINE);
     }
 
-    /** A Service's name may hold what a host's cannot; then the backend is not told whom we want. */
+    /** Omits SNI if the Service's name is not a valid host name. */
     private static List<SNIServerName> named(String name) {
         try {
             return List.of(new SNIHostName(name));
@@ -66,11 +66,11 @@ public final class ServiceRelay {
     }
 
     /**
-     * Passes a request on as it came, upgrades too.
+     * Proxies a request, including upgrades.
      *
-     * @param headers those of the request that go on, and what is added to them
-     * @param patience within which the answer must begin; null to leave that to the caller
-     * @throws UnreachableService before anything was answered
+     * @param headers the headers to send
+     * @param patience timeout for the start of the response; null for none
+     * @throws UnreachableService before the response has started
      */
     public void pass(Exchange exchange, Headers headers, @Nullable Duration patience) throws IOException {
         String path = exchange.rawPath() + (exchange.rawQuery().isEmpty() ? "" : "?" + exchange.rawQuery());
@@ -85,16 +85,16 @@ public final class ServiceRelay {
         }
     }
 
-    /** What goes on of a caller's headers: not what concerns two delegates on a way alone, nor the caller's secrets. */
+    /** Returns the client's headers without hop-by-hop headers and credentials. */
     public static Headers passedOn(Headers asked) {
         return Relay.passedOn(asked);
     }
 
     /**
-     * Asks for a whole document on our own account.
+     * Fetches a document as the API server itself.
      *
-     * @param patience for all of it
-     * @throws UnreachableService when nobody answers in time, or with too much
+     * @param patience timeout for the complete response
+     * @throws UnreachableService on a timeout, or if the response is too large
      */
     public HttpResponse<byte[]> get(String path, Headers headers, Duration patience) throws IOException {
         HttpRequest.Builder request = request(headers, patience);
@@ -156,14 +156,14 @@ public final class ServiceRelay {
         throw new UnreachableService(pods.reasons());
     }
 
-    /** Whether the backend has seen nothing of the request, so that another may be asked. */
+    /** Returns true if the backend received nothing, so that another one can be tried. */
     private static boolean isUnconnected(IOException failure) {
         return failure instanceof ConnectException
                 || failure instanceof HttpConnectTimeoutException
                 || failure instanceof SSLException;
     }
 
-    /** Nobody waits for one that has just failed. */
+    /** Skips pods that have just failed. */
     private List<InetSocketAddress> candidates() throws UnreachableService {
         try {
             return pods.ready().stream()

@@ -60,7 +60,7 @@ final class SocketLog {
     private static void closeWithClient(WebSocket socket, InputStream log) {
         try (log) {
             while (socket.receive() != null) {
-                // The client has nothing to send; receiving answers its pings.
+                // The client sends no data; receiving replies to its pings.
             }
         } catch (IOException _) {
             // The connection is closed, which ends the log as well.

@@ -24,7 +24,7 @@ import tools.jackson.databind.json.JsonMapper;
  */
 final class SocketSession {
     static final String PROTOCOL = "v5.channel.k8s.io";
-    /** What the kubelet's streams carry, in particular the status at the end. */
+    /** The protocol of the kubelet's streams, including the final status. */
     static final String STREAMS = "v4.channel.k8s.io";
 
     private static final int STDIN = 0;
@@ -56,7 +56,7 @@ final class SocketSession {
         }
     }
 
-    /** Returns when the command has ended and the caller knows it, or when the caller has left. */
+    /** Returns when the client has received the command's exit status, or has disconnected. */
     void run(QueryParameters query) throws IOException {
         List<SpdyStream> towardsCaller = new ArrayList<>();
         boolean hasTerminal = query.flag("tty");
@@ -81,7 +81,7 @@ final class SocketSession {
                 }
             }
             caller.sayGoodbye(WebSocket.NORMAL);
-            // To hang up while the caller still sends would take from it what it has not read yet.
+            // Closing while the client still sends would discard the data that it has not read yet.
             listening.join(LAST_WORDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -98,7 +98,7 @@ final class SocketSession {
                 pass(message.payload());
             }
         } catch (IOException _) {
-            // One of the two is gone.
+            // One side has disconnected.
         } finally {
             kubelet.close();
         }
@@ -135,7 +135,7 @@ final class SocketSession {
 
         @Override
         public void end() {
-            // The goodbye ends all channels.
+            // The close frame ends all channels.
         }
     }
 }

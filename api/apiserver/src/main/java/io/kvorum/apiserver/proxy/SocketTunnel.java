@@ -12,7 +12,7 @@ import java.util.Arrays;
 final class SocketTunnel implements Exchange.Duplex {
     /** A port-forward in SPDY, as clients put it into a websocket. */
     static final String PROTOCOL = "SPDY/3.1+portforward.k8s.io";
-    /** The same on the way to the kubelet, without the websocket. */
+    /** The same protocol towards the kubelet, without the WebSocket. */
     static final String STREAMS = "portforward.k8s.io";
 
     private final WebSocket caller;

@@ -19,7 +19,7 @@ import javax.net.ssl.SSLSocket;
 /** A backend connection for a protocol upgrade: sends one request, then copies bytes in both directions. */
 final class UpgradedConnection implements AutoCloseable {
     private static final Duration ANSWER_DEADLINE = Duration.ofSeconds(30);
-    /** What the caller may still say after the backend has said everything. */
+    /** The time that the client may keep sending after the backend has finished. */
     private static final Duration LAST_WORDS = Duration.ofSeconds(10);
 
     private static final int BUFFER_BYTES = 32 * 1024;
@@ -66,7 +66,7 @@ final class UpgradedConnection implements AutoCloseable {
         return secure;
     }
 
-    /** @param headers those that go on, but for the upgrade's own */
+    /** @param headers the headers to forward, without those of the upgrade */
     void request(Exchange exchange, Headers headers) throws IOException {
         StringBuilder head = new StringBuilder();
         head.append(exchange.method())
@@ -84,7 +84,7 @@ final class UpgradedConnection implements AutoCloseable {
         out.flush();
     }
 
-    /** Asks a kubelet for streams of SPDY that carry that protocol. */
+    /** Requests an upgrade to SPDY with this stream protocol. */
     void requestStreams(String protocol) throws IOException {
         StringBuilder head =
                 new StringBuilder("POST ").append(backend.pathAndQuery()).append(" HTTP/1.1\r\n");
@@ -114,7 +114,7 @@ final class UpgradedConnection implements AutoCloseable {
         return head;
     }
 
-    /** The body of a refusal. */
+    /** Reads the body of an error response. */
     byte[] readBody(ResponseHead head) throws IOException {
         boolean isChunked = head.headers()
                 .first("Transfer-Encoding")
@@ -158,7 +158,7 @@ final class UpgradedConnection implements AutoCloseable {
         }
     }
 
-    /** Moves bytes both ways until both sides are done; an end in one direction is passed on by itself. */
+    /** Copies bytes in both directions until both end. A half-close is forwarded. */
     void join(Exchange.Duplex caller) throws IOException {
         Thread fromCaller = Thread.ofVirtual().name("proxy-upstream").start(() -> pumpUpstream(caller));
         try {
@@ -178,7 +178,7 @@ final class UpgradedConnection implements AutoCloseable {
             pump(caller.input(), out);
             socket.shutdownOutput();
         } catch (IOException gone) {
-            // The caller went away without a farewell: the backend must learn of it at once.
+            // The client disconnected abruptly: close the backend connection immediately.
             close();
         }
     }

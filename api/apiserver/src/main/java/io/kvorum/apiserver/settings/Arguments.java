@@ -20,7 +20,7 @@ public record Arguments(Map<String, String> values) {
         values = Map.copyOf(values);
     }
 
-    /** Of those that say something. */
+    /** Returns the names of the arguments that have a value. */
     public Stream<String> names() {
         return values.keySet().stream().filter(name -> text(name).isPresent());
     }
@@ -34,7 +34,7 @@ public record Arguments(Map<String, String> values) {
         return text(name).stream().flatMap(String::lines).toList();
     }
 
-    /** @param words the first one is what it is unless it is said otherwise */
+    /** @param words the allowed values; the first is the default */
     public String oneOf(String name, String... words) {
         String word = text(name).orElse(words[0]);
         if (!List.of(words).contains(word)) {
@@ -58,7 +58,7 @@ public record Arguments(Map<String, String> values) {
         }
     }
 
-    /** 0 unless it is said otherwise. */
+    /** Defaults to 0. */
     public int notNegative(String name) {
         int number = number(name, 0);
         if (number < 0) {

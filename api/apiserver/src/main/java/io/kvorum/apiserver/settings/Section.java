@@ -22,7 +22,7 @@ public record Section(JsonNode node, Place place, Problems problems) {
         return this;
     }
 
-    /** The places of all other fields. */
+    /** Returns the paths of all other fields. */
     public List<Place> beside(String... fields) {
         if (!node.isObject()) {
             wrongType(place, node, "an object");

@@ -5,7 +5,7 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** The representation in which a watcher receives objects. Immutable. */
 public sealed interface EventEncoding {
-    /** How it is written. */
+    /** The wire format. */
     Encoding wire();
 
     /** Whether nothing but the object's metadata is shown. */
@@ -35,7 +35,7 @@ public sealed interface EventEncoding {
     /** Derives the representation of an object. */
     @FunctionalInterface
     interface Form {
-        /** @param isFirst whether it is the first event of a stream, which may tell more than later ones */
+        /** @param isFirst whether it is the first event of a stream, which may contain more than later ones */
         ObjectNode of(ObjectNode object, boolean isFirst);
     }
 }

@@ -10,7 +10,7 @@ import java.io.OutputStream;
 interface EventWriter {
     String contentType();
 
-    /** How many bytes before each event tell its length, which a websocket tells by itself. */
+    /** The size of each event's length prefix, which a WebSocket omits. */
     int lengthBytes();
 
     void event(WatchEvent event, OutputStream out) throws IOException;

@@ -13,7 +13,7 @@ final class ResponseEvents implements EventStream {
     private final EventWriter writer;
     private final OutputStream out;
 
-    /** The response's head goes out with the first flush. */
+    /** The response headers are sent with the first flush. */
     ResponseEvents(Exchange exchange, EventWriter writer) throws IOException {
         this.writer = writer;
         exchange.responseHeaders().set("Content-Type", writer.contentType());

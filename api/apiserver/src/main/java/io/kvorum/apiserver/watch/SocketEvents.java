@@ -35,7 +35,7 @@ final class SocketEvents implements EventStream {
     private void awaitGoodbye() {
         try {
             while (socket.receive() != null) {
-                // Whatever the watcher says is of no interest.
+                // Messages from the client are ignored.
             }
         } catch (IOException _) {
             // It left without a goodbye.
@@ -82,7 +82,7 @@ final class SocketEvents implements EventStream {
         socket.flush();
     }
 
-    /** Says goodbye. The request's thread goes on without the interruption that the watcher's goodbye may have been. */
+    /** Sends a close frame, and clears the interrupt that the client's close may have caused. */
     @Override
     public void close() {
         synchronized (this) {

@@ -82,8 +82,8 @@ public final class WatchResponder {
     }
 
     /**
-     * A watch from a resourceVersion that this server has not seen yet is open and silent until it has. One that asks for initial events
-     * fails soon, as a list does.
+     * A watch from a future resourceVersion stays open without events until this server reaches it. One that requests initial events
+     * times out, as a list does.
      */
     private void awaitWatch(
             ResourceType type,
@@ -131,7 +131,7 @@ public final class WatchResponder {
         private final @Nullable ObjectFormat converter;
         private final EventStream out;
 
-        /** @param converter null when no program has to be asked what the objects look like */
+        /** @param converter null if no conversion webhook is needed */
         Stream(ObjectWatch watch, Terms terms, @Nullable ObjectFormat converter, EventStream out) {
             this.converter = converter;
             this.watch = watch;

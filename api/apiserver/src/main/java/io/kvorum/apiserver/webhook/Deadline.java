@@ -14,7 +14,7 @@ final class Deadline implements AutoCloseable {
     private @Nullable Socket socket;
     private boolean isOver;
 
-    /** @param nanoTime when the call ends */
+    /** @param nanoTime the deadline */
     Deadline(ScheduledExecutorService alarms, long nanoTime) {
         this.alarm = alarms.schedule(this::end, nanoTime - System.nanoTime(), TimeUnit.NANOSECONDS);
     }

@@ -12,10 +12,10 @@ import java.util.List;
 /** Resolves the network addresses of a webhook. Thread-safe. */
 sealed interface Destination {
     /**
-     * In the order in which to try them, at least one.
+     * Returns the targets in the order to try, at least one.
      *
-     * @throws io.kvorum.apimachinery.status.ApiException when a Service has none
-     * @throws IllegalArgumentException when a URL names none
+     * @throws io.kvorum.apimachinery.status.ApiException if a Service has none
+     * @throws IllegalArgumentException if a URL has no host
      */
     List<Target> targets();
 

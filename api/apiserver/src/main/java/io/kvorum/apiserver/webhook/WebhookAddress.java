@@ -51,7 +51,7 @@ public record WebhookAddress(Place place, String authorities) {
                 authorities);
     }
 
-    /** What is called, as errors name it. */
+    /** Returns the URL as error messages show it. */
     String url(Duration timeout) {
         return "%s?timeout=%ds".formatted(place.url(), Math.max(1, timeout.toSeconds()));
     }

@@ -19,7 +19,7 @@ public final class WebhookCalls implements AutoCloseable {
     private final ServiceBackends services;
     private final RandomGenerator chance;
     private final Map<WebhookAddress, WebhookClient> clients = new ConcurrentHashMap<>();
-    /** Its thread begins with the first call. */
+    /** Its thread starts with the first call. */
     private final ScheduledThreadPoolExecutor alarms = new ScheduledThreadPoolExecutor(
             1, Thread.ofPlatform().daemon().name("webhook-deadlines").factory());
 
@@ -33,7 +33,7 @@ public final class WebhookCalls implements AutoCloseable {
         alarms.setRemoveOnCancelPolicy(true);
     }
 
-    /** For one question, whose answer repeats it: a UUID of version 4. */
+    /** Returns a version 4 UUID for a review request. */
     public String newId() {
         long high = (chance.nextLong() & ~0xf000L) | 0x4000L;
         long low = (chance.nextLong() >>> 2) | 0x8000000000000000L;
@@ -41,11 +41,11 @@ public final class WebhookCalls implements AutoCloseable {
     }
 
     /**
-     * Sends the question and reads the answer.
+     * Sends a request and reads the response.
      *
-     * @param timeout for all of it
-     * @throws WebhookFailure when there is no answer in JSON
-     * @throws io.kvorum.apimachinery.status.ApiException when this thread's own request has run out of time
+     * @param timeout for the whole call
+     * @throws WebhookFailure if there is no JSON response
+     * @throws io.kvorum.apimachinery.status.ApiException if the calling thread's own request has timed out
      */
     public ObjectNode ask(WebhookAddress address, ObjectNode question, Duration timeout) {
         byte[] answer = clients.computeIfAbsent(address, each -> new WebhookClient(each, services, alarms))
@@ -62,7 +62,7 @@ public final class WebhookCalls implements AutoCloseable {
         throw new WebhookFailure("the response of %s is not a JSON object".formatted(address.url(timeout)));
     }
 
-    /** Lets go of the connections to all others. */
+    /** Closes the connections to all other webhooks. */
     public void retain(Set<WebhookAddress> used) {
         clients.entrySet().removeIf(each -> {
             boolean isLeft = !used.contains(each.getKey());

@@ -52,14 +52,14 @@ final class WebhookClient implements AutoCloseable {
     private final ScheduledExecutorService alarms;
     private final SSLSocketFactory tls;
     private final Semaphore places = new Semaphore(MOST_CALLS, true);
-    /** The last one used comes first. */
+    /** Most recently used first. */
     private final Deque<WebhookConnection> idle = new ArrayDeque<>();
 
     private boolean isClosed;
 
     /**
-     * @param alarms end calls that take too long
-     * @throws WebhookFailure when the address names authorities that are none
+     * @param alarms enforces call timeouts
+     * @throws WebhookFailure if the CA bundle is invalid
      */
     WebhookClient(WebhookAddress address, ServiceBackends services, ScheduledExecutorService alarms) {
         this.address = address;
@@ -114,7 +114,7 @@ final class WebhookClient implements AutoCloseable {
                 try {
                     return send(kept, request, end);
                 } catch (Stale e) {
-                    // It is asked anew.
+                    // Retry on another connection.
                 }
             }
             return send(connect(targets, deadline, end), request, end);
@@ -143,7 +143,7 @@ final class WebhookClient implements AutoCloseable {
         }
     }
 
-    /** Each in turn until one takes the connection. */
+    /** Tries each target until one accepts the connection. */
     private WebhookConnection connect(List<Target> targets, long deadline, Deadline end) throws IOException {
         IOException refused = new ConnectException("connection refused");
         for (Target target : targets) {
@@ -251,7 +251,7 @@ final class WebhookClient implements AutoCloseable {
         return cause == null ? new WebhookFailure(message) : new WebhookFailure(message, cause);
     }
 
-    /** Calls under way end by themselves. */
+    /** Running calls are not cancelled. */
     @Override
     public synchronized void close() {
         isClosed = true;

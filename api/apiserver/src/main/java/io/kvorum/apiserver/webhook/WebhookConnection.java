@@ -48,7 +48,7 @@ final class WebhookConnection implements Closeable {
         this.in = new BufferedInputStream(secure.getInputStream());
     }
 
-    /** @param plain connected already; closing it ends whatever waits here */
+    /** @param plain a connected socket; closing it cancels any blocked call */
     static WebhookConnection secure(Target target, Socket plain, SSLSocketFactory tls) throws IOException {
         SSLSocket secure = (SSLSocket)
                 tls.createSocket(plain, target.serverName(), target.address().getPort(), true);
@@ -68,9 +68,9 @@ final class WebhookConnection implements Closeable {
     }
 
     /**
-     * @param request the whole of it, head and body
-     * @param mostBytes of an answer
-     * @throws Stale when the same question can be asked again on another connection
+     * @param request headers and body
+     * @param mostBytes maximum response size
+     * @throws Stale if the request can be retried on another connection
      */
     Reply send(byte[] request, int mostBytes) throws IOException {
         ResponseHead head;
@@ -135,7 +135,7 @@ final class WebhookConnection implements Closeable {
             int length = number(line().replaceFirst(";.*", ""), 16);
             if (length == 0) {
                 while (!line().isEmpty()) {
-                    // Trailers say nothing that matters here.
+                    // Trailers are ignored.
                 }
                 return body.toByteArray();
             }

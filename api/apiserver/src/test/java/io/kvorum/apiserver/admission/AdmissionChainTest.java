@@ -57,7 +57,7 @@ class AdmissionChainTest {
     }
 
     @Test
-    void aPodOfNobodyBecomesTheDefaultAccounts() {
+    void podWithoutServiceAccountGetsTheDefault() {
         ObjectNode pod = admitPod("", "");
         assertThat(pod.at("/spec/serviceAccountName").asString()).isEqualTo("default");
         assertThat(pod.at("/spec/imagePullSecrets/0/name").asString()).isEqualTo("pull");
@@ -96,14 +96,14 @@ class AdmissionChainTest {
     }
 
     @Test
-    void anUnknownAccountIsRefused() {
+    void unknownServiceAccountIsRejected() {
         assertThatThrownBy(() -> admitPod("", ",'serviceAccountName':'ghost'"))
                 .hasMessage("pods \"p\" is forbidden: error looking up service account web/ghost: "
                         + "serviceaccount \"ghost\" not found");
     }
 
     @Test
-    void ofAClaimANodeTellsOnlyTheSize() {
+    void nodeUpdatesOnlyTheSizeOfAClaim() {
         String claim =
                 "{'metadata':{'name':'c','namespace':'web'},'status':{'phase':'%s','capacity':{'storage':'%s'}}}";
         ObjectNode old = HeldObjects.json(claim.formatted("Bound", "1Gi"));
@@ -149,7 +149,7 @@ class AdmissionChainTest {
     }
 
     @Test
-    void aPodLearnsTheZoneOfItsNodeWithItsBinding() {
+    void bindingCopiesTheNodesZoneToThePod() {
         objects.put(
                 KnownResources.NODES,
                 "{'metadata':{'name':'h1','labels':{'topology.kubernetes.io/zone':'cellar','disk':'ssd'}}}");
@@ -298,7 +298,7 @@ class AdmissionChainTest {
     }
 
     @Test
-    void aStandardIsEnforcedWhereALabelAsksForIt() {
+    void enforceLabelEnforcesItsLevel() {
         admitPod(",'securityContext':{'privileged':true}", ",'hostNetwork':true");
         objects.put(
                 KnownResources.NAMESPACES,
@@ -349,7 +349,7 @@ class AdmissionChainTest {
     }
 
     @Test
-    void aStandardThatIsOnlyWarnedOfRefusesNothing() {
+    void warnLevelRejectsNothing() {
         objects.put(
                 KnownResources.NAMESPACES,
                 "{'metadata':{'name':'web','labels':{'pod-security.kubernetes.io/warn':'baseline'}}}");
@@ -362,7 +362,7 @@ class AdmissionChainTest {
     }
 
     @Test
-    void whoeverApprovesACertificateMustBeAllowedToForItsSigner() {
+    void approvalRequiresPermissionForTheSigner() {
         GroupVersionResource requests =
                 new GroupVersionResource("certificates.k8s.io", "v1", "certificatesigningrequests");
         ObjectNode asked = HeldObjects.json("{'metadata':{'name':'r'},'spec':{'signerName':'example.com/a'}}");
@@ -422,7 +422,7 @@ class AdmissionChainTest {
     }
 
     @Test
-    void aNamespaceThatGoesAwayTakesNothingNew() {
+    void terminatingNamespaceRejectsNewObjects() {
         objects.put(KnownResources.NAMESPACES, "{'metadata':{'name':'web'},'status':{'phase':'Terminating'}}");
         assertThatThrownBy(() -> admitPod("", "")).isInstanceOfSatisfying(ApiException.class, e -> {
             assertThat(e).hasMessageContaining("because it is being terminated");

@@ -48,7 +48,7 @@ class CertificateSubjectsTest {
     }
 
     @Test
-    void nobodyAsksToBeAnAdministrator() throws Exception {
+    void administratorCertificateCannotBeRequested() throws Exception {
         ask(ANN, "kube-apiserver-client", requestFor("O=dev,CN=eve"));
         String administrator = requestFor("O=system:masters,CN=eve");
         assertThatThrownBy(() -> ask(ANN, "kube-apiserver-client", administrator))
@@ -56,7 +56,7 @@ class CertificateSubjectsTest {
     }
 
     @Test
-    void aNodeAsksForItsOwnCertificatesAlone() throws Exception {
+    void nodeRequestsOnlyItsOwnCertificates() throws Exception {
         String own = requestFor("O=system:nodes,CN=system:node:h1");
         String others = requestFor("O=system:nodes,CN=system:node:h2");
         for (String signer : List.of("kube-apiserver-client-kubelet", "kubelet-serving")) {
@@ -68,7 +68,7 @@ class CertificateSubjectsTest {
     }
 
     @Test
-    void whatIsNoRequestIsRefusedAtOnce() {
+    void malformedRequestIsRejected() {
         assertThatThrownBy(() -> ask(ANN, "kubelet-serving", "eA=="))
                 .hasMessageContaining("spec.request: Invalid value: must be a PEM-encoded PKCS#10 request");
     }

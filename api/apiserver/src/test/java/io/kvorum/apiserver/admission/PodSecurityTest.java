@@ -92,13 +92,13 @@ class PodSecurityTest {
                 "'psa/enforce':'baseline','psa/warn':'privileged'|privileged:latest",
                 "'psa/enforce':'baseline','psa/warn':'restricted'|restricted:latest"
             })
-    void whatIsEnforcedIsWarnedOfUnlessALabelSaysOtherwise(String labels, String level) {
+    void warnLevelDefaultsToTheEnforceLevel(String labels, String level) {
         assertThat(PodSecurityLevel.of(namespace(labels), "warn", PodSecuritySettings.NONE))
                 .hasToString(level);
     }
 
     @Test
-    void theAuditLogHearsOfWhatIsOnlyWatched() {
+    void auditLevelAddsAnAuditAnnotation() {
         objects.put(
                 KnownResources.NAMESPACES, namespace("'psa/audit':'baseline'").toString());
 
@@ -112,7 +112,7 @@ class PodSecurityTest {
     }
 
     @Test
-    void aLabelThatMeansNothingIsRefusedAndEnforcesTheStrictestWhereItStands() {
+    void invalidLabelIsRejectedAndEnforcesRestrictedIfStored() {
         ObjectNode wrong = namespace("'psa/enforce':'strict'");
 
         assertThatThrownBy(() -> check(KnownResources.NAMESPACES, wrong, null))
@@ -126,7 +126,7 @@ class PodSecurityTest {
     }
 
     @Test
-    void whoMakesANamespaceStricterHearsOfPodsThatWouldNotComeBack() {
+    void stricterLevelWarnsAboutExistingPods() {
         for (String name : List.of("a", "b")) {
             objects.put(KnownResources.PODS, pod(name, "'hostNetwork':true").toString());
         }

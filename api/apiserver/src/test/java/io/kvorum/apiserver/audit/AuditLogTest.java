@@ -162,7 +162,7 @@ class AuditLogTest {
     }
 
     @Test
-    void aFileThatSomebodyTookAwayIsMadeAnew() throws IOException {
+    void deletedFileIsRecreated() throws IOException {
         byte[] line = "12345678\n".getBytes(StandardCharsets.UTF_8);
         Path log = folder.resolve("logs/audit.log");
         try (RotatedFile file =

@@ -61,7 +61,7 @@ class PolicyTest {
     }
 
     @Test
-    void whoIsUnknownMatchesRulesForEverybodyAlone() throws Exception {
+    void unauthenticatedRequestMatchesOnlyRulesWithoutUsers() throws Exception {
         Policy policy = policy("""
                 omitStages: [RequestReceived]
                 rules:
@@ -76,7 +76,7 @@ class PolicyTest {
     }
 
     @Test
-    void fieldsThatDoNotExistCountForNothing() throws Exception {
+    void unknownFieldsAreIgnored() throws Exception {
         Policy policy = policy("""
                 rules:
                 - {level: Metadata, verb: [get], resources: [{group: "", resource: [pods]}]}

@@ -18,7 +18,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class AuthenticatorTest {
-    /** Such as those of Secrets, which K3s has made. */
+    /** Such as the legacy Secret tokens that K3s issued. */
     @Test
     void aTokenThatNamesNoAudienceIsForTheApiServerAlone() {
         ServiceAccountTokens tokens = new ServiceAccountTokens(

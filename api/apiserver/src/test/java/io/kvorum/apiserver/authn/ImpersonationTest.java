@@ -69,7 +69,7 @@ class ImpersonationTest {
 
     @ParameterizedTest
     @CsvSource({"carol", "system:serviceaccount:web:robot", "system:node:h1"})
-    void whoMayActAsOthersForSomeRequestsMayNotForAnyOther(String other) {
+    void constrainedImpersonationCoversOnlyItsRequests(String other) {
         assertThat(act(other, "list", "web").user()).isEqualTo(other);
         assertThatThrownBy(() -> act(other, "delete", "web")).hasMessageContaining("cannot impersonate resource");
         assertThatThrownBy(() -> act(other, "list", "shop")).hasMessageContaining("cannot impersonate resource");
@@ -77,12 +77,12 @@ class ImpersonationTest {
 
     @ParameterizedTest
     @CsvSource({"dave", "system:serviceaccount:web:other", "system:serviceaccount:web:robot:x", "system:node:h2"})
-    void whoMayActAsSomeMayNotAsOthers(String other) {
+    void impersonationCoversOnlyThePermittedIdentities(String other) {
         assertThatThrownBy(() -> act(other, "list", "web")).hasMessageContaining("cannot impersonate resource");
     }
 
     @Test
-    void aRightToANameIsNoneToItsGroups() {
+    void permissionForAUserDoesNotCoverGroups() {
         assertThatThrownBy(() -> act("carol", "list", "web", "system:masters"))
                 .hasMessageContaining("cannot impersonate resource");
         assertThat(act("system:node:h1", "list", "web").groups())

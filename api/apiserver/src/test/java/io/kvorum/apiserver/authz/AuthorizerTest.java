@@ -76,7 +76,7 @@ class AuthorizerTest {
         "system:serviceaccount:ci:robot,     delete, apps, deployments, '', web,   d, true",
         "system:serviceaccount:web:robot,    delete, apps, deployments, '', web,   d, false",
     })
-    void rolesAllowWhatTheirRulesSay(
+    void rolesAllowWhatTheirRulesGrant(
             String user,
             String verb,
             String group,
@@ -124,7 +124,7 @@ class AuthorizerTest {
     }
 
     @Test
-    void aBindingOfAMissingRoleIsNamedInTheRefusal() {
+    void denialNamesAMissingRole() {
         objects.put(KnownResources.CLUSTER_ROLE_BINDINGS, """
             {'metadata':{'name':'ghosts'},'roleRef':{'kind':'ClusterRole','name':'ghost'},
              'subjects':[{'kind':'User','name':'dave'}]}\

@@ -49,7 +49,7 @@ final class BootstrapTest {
         }
     }
 
-    /** One of three servers that comes back alone after a power cut must still answer reads. */
+    /** One of three servers that restarts alone after a power failure must still serve reads. */
     @Test
     void aReplicaThatHasTheStartObjectsNeedsNoQuorum() throws Exception {
         try (var store = new QuorumSwitch(
@@ -90,7 +90,7 @@ final class BootstrapTest {
 
     /** As {@code kubectl delete all --all} does; every pod has its address in the environment. */
     @Test
-    void theServiceOfTheApiComesBackAtItsAddressWhenSomebodyDeletesIt() throws Exception {
+    void deletedKubernetesServiceIsRecreatedAtItsAddress() throws Exception {
         var store = EmbeddedStore.open(EngineConfig.in(folder), new SingleMemberLog(), InstantSource.system());
         var registry = new Registry(
                 store, new ServedKinds(KINDS), InstantSource.system(), new Random(7), RegistryConfiguration.STANDARD);

@@ -50,7 +50,7 @@ class DefaultPolicyTest {
         "somebody,                       create, authorization.k8s.io, selfsubjectaccessreviews, '', '', '', true",
         "somebody,                       list,   '',    pods,        '',      web, '', false"
     })
-    void theirOwnRulesLetTheClustersPartsWork(
+    void componentRolesGrantWhatComponentsNeed(
             String user,
             String verb,
             String group,
@@ -67,7 +67,7 @@ class DefaultPolicyTest {
     }
 
     @Test
-    void adminEditAndViewAreMadeOfEachOther() {
+    void adminEditAndViewAreAggregated() {
         HeldObjects objects = new HeldObjects();
         for (String role : List.of("admin", "edit", "view")) {
             objects.put(KnownResources.ROLE_BINDINGS, """
@@ -90,7 +90,7 @@ class DefaultPolicyTest {
     }
 
     @Test
-    void everybodyMayDiscover() {
+    void allUsersCanReadDiscovery() {
         Caller caller = new Caller("x", "", List.of("system:authenticated"), Map.of());
         Authorizer authorizer = authorizer(new HeldObjects());
         assertThat(authorizer.decide(caller, new ToPath("get", "/apis/apps/v1")).isAllowed())
@@ -104,7 +104,7 @@ class DefaultPolicyTest {
     }
 
     @Test
-    void whatWasTakenAwayComesBackAndWhatWasAddedStays() {
+    void removedRulesAreRestoredAndAddedRulesStay() {
         ObjectNode wanted = HeldObjects.json("""
                 {'metadata':{'name':'r','labels':{'a':'b'},'annotations':{}},
                  'rules':[{'verbs':['get','list'],'apiGroups':[''],'resources':['pods']}]}""");

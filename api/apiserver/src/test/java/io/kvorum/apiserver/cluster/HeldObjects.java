@@ -41,7 +41,7 @@ public final class HeldObjects implements ClusterObjects {
                 .map(ObjectNode::deepCopy);
     }
 
-    /** How often somebody has asked for all objects of a kind. */
+    /** Returns the number of list calls. */
     public int lists() {
         return lists;
     }

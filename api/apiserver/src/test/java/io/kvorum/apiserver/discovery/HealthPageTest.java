@@ -32,13 +32,13 @@ final class HealthPageTest {
     }
 
     @Test
-    void aServerThatCannotWriteIsNotReadyAndSaysWhy() throws Exception {
+    void serverThatCannotWriteIsNotReadyAndReportsWhy() throws Exception {
         assertThat(show("").code()).isEqualTo(500);
         assertThat(show("").text()).contains("[-]etcd failed: the store has no quorum", "readyz check failed");
     }
 
     @Test
-    void everyCheckCanBeAskedForOnEveryPage() throws Exception {
+    void everyCheckIsAvailableOnEveryEndpoint() throws Exception {
         assertThat(show(alive, "", "")).isEqualTo(new Shown(200, "ok"));
         assertThat(show(alive, "etcd", "")).isEqualTo(new Shown(500, "internal server error: the store has no quorum"));
         assertThat(show(alive, "ghost", "").code()).isEqualTo(404);

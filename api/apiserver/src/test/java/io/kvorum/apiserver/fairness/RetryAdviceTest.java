@@ -11,7 +11,7 @@ class RetryAdviceTest {
     private final RetryAdvice advice = new RetryAdvice();
     private long now = -5;
 
-    /** So many in each of these seconds; the last advice. */
+    /** Rejects this many requests per second, and returns the last Retry-After. */
     private int refuse(int perSecond, int seconds) {
         int last = 0;
         for (int i = 0; i < perSecond * seconds; i++) {
@@ -22,12 +22,12 @@ class RetryAdviceTest {
     }
 
     @Test
-    void aFewAreToldToComeAgainInASecond() {
+    void lightOverloadRetriesAfterOneSecond() {
         assertThat(refuse(3, 20)).isEqualTo(1);
     }
 
     @Test
-    void whileMoreComeThanALevelCanAnswerTheyAreToldToStayAwayLonger() {
+    void sustainedOverloadIncreasesRetryAfter() {
         assertThat(refuse(50, 3)).isBetween(2, 4);
         assertThat(refuse(50, 100)).isEqualTo(RetryAdvice.MOST_SECONDS);
 

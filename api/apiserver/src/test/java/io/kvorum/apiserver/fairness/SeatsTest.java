@@ -57,7 +57,7 @@ class SeatsTest {
     }
 
     @Test
-    void aRequestWiderThanItsLevelBeginsWhenItIsAlone() throws Exception {
+    void requestWiderThanItsLevelRunsAlone() throws Exception {
         var wide = new Ticket("a", 20);
         assertThat(seats.take(LISTS, wide, Duration.ZERO)).isEqualTo(SEATED);
         assertThat(take(LISTS, "b", 1)).isEqualTo(TIMED_OUT);
@@ -85,7 +85,7 @@ class SeatsTest {
     }
 
     @Test
-    void whoWaitsBehindAWideRequestBeginsWhenThatOneGivesUp() throws Exception {
+    void requestBehindAWideRequestStartsWhenThatOneIsCancelled() throws Exception {
         assertThat(take(LISTS, "a", 4)).isEqualTo(SEATED);
         try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
             Future<Outcome> wide =
@@ -105,7 +105,7 @@ class SeatsTest {
         }
     }
 
-    /** Takes all seats of the level on a thread of its own, and gives them back at once. */
+    /** Acquires all seats of the level on a new thread, and releases them immediately. */
     private void begin(String flow, LinkedBlockingQueue<String> served, int waiting) {
         var ticket = new Ticket(flow, 6);
         Thread.startVirtualThread(() -> {

@@ -92,7 +92,7 @@ class ResourceHandlerTest {
     }
 
     @Test
-    void metadataAloneCanBeAskedFor() {
+    void partialObjectMetadataIsSupported() {
         api.post(CONFIG_MAPS, configMap("a", "1"));
         JsonNode list = api.get(
                         CONFIG_MAPS, "Accept", "application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1")
@@ -112,7 +112,7 @@ class ResourceHandlerTest {
     }
 
     @Test
-    void unknownFieldsAreWarnedOfOrRefused() {
+    void unknownFieldsCauseWarningsOrErrors() {
         String body = "{'metadata':{'name':'a'},'dta':{}}";
         assertThat(api.post(CONFIG_MAPS + "?fieldValidation=Strict", body).code())
                 .isEqualTo(400);
@@ -152,14 +152,14 @@ class ResourceHandlerTest {
     }
 
     @Test
-    void aPatchMakesNothing() {
+    void patchDoesNotCreate() {
         Answer refused =
                 api.send("PATCH", CONFIG_MAPS + "/a", "{'data':{}}", "Content-Type", "application/merge-patch+json");
         assertThat(refused.code()).isEqualTo(404);
     }
 
     @Test
-    void deletesAnswerAsUpstreamDoes() {
+    void deleteResponsesMatchUpstream() {
         api.post(CONFIG_MAPS, configMap("a", "1"));
         Answer gone = api.send("DELETE", CONFIG_MAPS + "/a", "{'kind':'DeleteOptions','apiVersion':'v1'}");
         assertThat(gone.at("/kind").stringValue()).isEqualTo("Status");
@@ -274,7 +274,7 @@ class ResourceHandlerTest {
     }
 
     @Test
-    void aRefusedEvictionNamesNoTimeToRetrySoThatClientsReportIt() {
+    void rejectedEvictionHasNoRetryAfter() {
         api.post(PODS, pod("p"));
         api.send(
                 "PATCH",
@@ -304,7 +304,7 @@ class ResourceHandlerTest {
     }
 
     @Test
-    void delegatesAnswerWhatIsTheirs() {
+    void delegatedResourcesReachTheirHandlers() {
         api.post(PODS, pod("p"));
         assertThat(api.get(PODS + "/p/log").text()).isEqualTo("connected to p");
         api.post("/api/v1/namespaces/default/serviceaccounts", "{'metadata':{'name':'sa'}}");
@@ -354,7 +354,7 @@ class ResourceHandlerTest {
     }
 
     @Test
-    void aBookmarkComesInTheFormThatTheWatcherAskedFor() throws IOException {
+    void bookmarkUsesTheRequestedFormat() throws IOException {
         api.get(CONFIG_MAPS);
         try (LocalCall.Response response = api.open(
                 "GET",
@@ -376,7 +376,7 @@ class ResourceHandlerTest {
     }
 
     @Test
-    void aWatchFromForgottenTimesSaysSoInItsStream() throws IOException {
+    void watchFromCompactedRevisionGetsAnErrorEvent() throws IOException {
         api.post(CONFIG_MAPS, configMap("a", "1"));
         api.get(CONFIG_MAPS);
         Answer answer = api.get(CONFIG_MAPS + "?watch=1&resourceVersion=1");

@@ -12,7 +12,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 class StatusResponseTest {
     @Test
-    void aListThatCannotGoOnTellsTheTokenWithWhichItCan() throws Exception {
+    void expiredListReturnsAContinueToken() throws Exception {
         var expired = new ApiStatus(410, "Expired", "too old", null, "token");
         try (var answer = LocalCall.to(exchange -> StatusResponse.send(exchange, expired), List.of())
                 .send("GET", "/", new Headers(), InputStream.nullInputStream())) {

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(30)
 class HostLookupTest {
     @Test
-    void nobodyWaitsLongerThanHeLikesAndAResolverThatHangsIsAskedOnce() throws Exception {
+    void lookupTimesOutAndAHangingResolverIsCalledOnce() throws Exception {
         var end = new CountDownLatch(1);
         var asked = new AtomicInteger();
         var lookup = new HostLookup(_ -> {

@@ -76,7 +76,7 @@ class WebhookCallsTest {
     }
 
     @Test
-    void aCertificateForAnotherNameIsNotBelieved(@TempDir Path folder) {
+    void certificateForAnotherNameIsNotTrusted(@TempDir Path folder) {
         try (var other = new WebhookProgram(folder, List.of("other.web.svc"), question -> question)) {
             runBehindTheService(other.port());
             assertThatThrownBy(() -> calls.ask(service(other.authorities()), QUESTION, SOON))
@@ -87,7 +87,7 @@ class WebhookCallsTest {
     }
 
     @Test
-    void anAuthorityThatIsNotInTheBundleIsNotBelieved(@TempDir Path folder) {
+    void caOutsideTheBundleIsNotTrusted(@TempDir Path folder) {
         try (var other = new WebhookProgram(folder, List.of("hook.web.svc"), question -> question)) {
             runBehindTheService(program.port());
             assertThatThrownBy(() -> calls.ask(service(other.authorities()), QUESTION, SOON))
@@ -97,7 +97,7 @@ class WebhookCallsTest {
     }
 
     @Test
-    void aPodThatIsGoneIsPassedOverForAnother() throws Exception {
+    void unreachablePodIsSkipped() throws Exception {
         int free;
         try (var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             free = socket.getLocalPort();
@@ -110,7 +110,7 @@ class WebhookCallsTest {
     }
 
     @Test
-    void aPodThatIsNoLongerReadyIsNotAsked() {
+    void podThatIsNoLongerReadyIsNotCalled() {
         runBehindTheService(program.port());
         assertThat(calls.ask(service(program.authorities()), QUESTION, SOON)).isEqualTo(QUESTION);
 
@@ -149,7 +149,7 @@ class WebhookCallsTest {
     }
 
     @Test
-    void aUrlIsAskedAtItsOwnNameAndMustAnswerInJson(@TempDir Path folder) {
+    void urlIsCalledByItsHostNameAndMustReturnJson(@TempDir Path folder) {
         try (var local = new WebhookProgram(folder, List.of("127.0.0.1"), question -> Tree.array())) {
             var address = new WebhookAddress(
                     new AtUrl("https://127.0.0.1:%d/check".formatted(local.port())), local.authorities());
@@ -164,14 +164,14 @@ class WebhookCallsTest {
     }
 
     @Test
-    void aBundleWithoutCertificatesIsSaidToBeOne() {
+    void bundleWithoutCertificatesIsReported() {
         assertThatThrownBy(() -> calls.ask(service("bm90aGluZw=="), QUESTION, SOON))
                 .isInstanceOf(WebhookFailure.class)
                 .hasMessage("its caBundle contains no certificate");
     }
 
     @Test
-    void aUrlWithoutAValidHostIsSaidToBeOne() {
+    void urlWithoutAValidHostIsReported() {
         var address = new WebhookAddress(new AtUrl("https://my_host/check"), program.authorities());
         assertThatThrownBy(() -> calls.ask(address, QUESTION, SOON))
                 .isInstanceOf(WebhookFailure.class)
@@ -179,7 +179,7 @@ class WebhookCallsTest {
     }
 
     @Test
-    void aWebhookThatHasClosedItsConnectionsIsAskedOnANewOne(@TempDir Path folder) {
+    void closedConnectionIsRetriedOnANewOne(@TempDir Path folder) {
         try (var first = new WebhookProgram(folder, List.of("hook.web.svc"), question -> question)) {
             runBehindTheService(first.port());
             assertThat(calls.ask(service(first.authorities()), QUESTION, SOON)).isEqualTo(QUESTION);
@@ -190,7 +190,7 @@ class WebhookCallsTest {
     }
 
     @Test
-    void longAnswersAreReadWhole() {
+    void longResponsesAreReadCompletely() {
         runBehindTheService(program.port());
         ObjectNode question = Tree.object().put("text", "x".repeat(1_500_000));
         assertThat(calls.ask(service(program.authorities()), question, SOON)).isEqualTo(question);

@@ -28,9 +28,9 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** A test webhook server with its own CA. */
 public final class WebhookProgram implements AutoCloseable {
-    /** What it was asked, one after the other. */
+    /** The received requests, in order. */
     public final List<JsonNode> asked = new CopyOnWriteArrayList<>();
-    /** From where: one for each connection. */
+    /** The remote address of each connection. */
     public final Set<String> connections = ConcurrentHashMap.newKeySet();
 
     private final CertificateAuthority authority;
@@ -41,8 +41,8 @@ public final class WebhookProgram implements AutoCloseable {
     private volatile UnaryOperator<JsonNode> answer;
 
     /**
-     * @param names that its certificate is for
-     * @param answer to the whole question
+     * @param names the names in its certificate
+     * @param answer computes the response to a review
      */
     public WebhookProgram(Path folder, List<String> names, UnaryOperator<JsonNode> answer) {
         this.answer = answer;
@@ -64,7 +64,7 @@ public final class WebhookProgram implements AutoCloseable {
         return https;
     }
 
-    /** From now on it begins its answers before it knows their length. */
+    /** Switches to chunked responses. */
     public void stream() {
         isStreaming = true;
     }

@@ -44,7 +44,7 @@ public final class CachedObject {
         return new Revision(revision);
     }
 
-    /** Of the value, wherever that is. */
+    /** Returns the value's size, even if it is evicted. */
     public int length() {
         return length;
     }
@@ -70,7 +70,7 @@ public final class CachedObject {
         return json == null ? null : new StoredObject(key, json, revision());
     }
 
-    /** Empty when only the value in the store can tell. */
+    /** Empty if the decision needs the evicted value. */
     Optional<Boolean> matches(Selection selection, SelectorProjection projector, boolean isNamespaced) {
         if (selection.isEverything()) {
             return Optional.of(true);
@@ -107,7 +107,7 @@ public final class CachedObject {
             Bytes reduced = projector.of(json);
             projection = reduced.length() <= MAX_PROJECTION_BYTES ? reduced : null;
         } catch (JacksonException | UnsupportedOperationException e) {
-            projection = null; // another program stored labels that are no strings
+            projection = null; // another program stored labels that are not strings
         }
         value = null;
     }

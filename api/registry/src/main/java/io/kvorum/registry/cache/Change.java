@@ -82,7 +82,7 @@ final class Change {
         return known;
     }
 
-    /** From now on a message is made anew for each watcher that asks for it. */
+    /** Stops caching encoded messages; each watcher then encodes its own. */
     void dropFrames() {
         frames = null;
         attributes = null;

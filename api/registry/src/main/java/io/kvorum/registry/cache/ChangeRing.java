@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ChangeRing {
     private static final int FIRST_CAPACITY = 64;
-    /** Of so many of the newest changes the messages are kept too; only watchers that lag behind need older ones. */
+    /** The number of newest changes that keep their encoded messages; only lagging watchers need older ones. */
     private static final int WITH_FRAMES = 128;
 
     private final long budgetBytes;
@@ -28,7 +28,7 @@ final class ChangeRing {
         this.since = since;
     }
 
-    /** All changes behind this revision are held. */
+    /** All changes after this revision are held. */
     Revision since() {
         return since;
     }
@@ -58,7 +58,7 @@ final class ChangeRing {
         return bytes;
     }
 
-    /** Drops the oldest changes until the others take no more than this; the newest one stays. */
+    /** Drops the oldest changes until the rest fit; the newest one always stays. */
     void shrinkTo(long mostBytes) {
         while (bytes > mostBytes && next - first > 1) {
             dropOldest();

@@ -15,7 +15,7 @@ final class ObjectIndex {
     private volatile SortedTree<CachedObject> objects = SortedTree.empty();
     private volatile ResourceUsage usage;
     private final AtomicLong cachedBytes = new AtomicLong();
-    /** Eviction goes round the keys, so that it does not pass the evicted ones again and again. */
+    /** Eviction cycles through the keys, so that it does not rescan evicted ones. */
     private Bytes evictionStart = Bytes.EMPTY;
 
     ObjectIndex(String resource, ObjectSource source) {

@@ -44,7 +44,7 @@ public final class ObjectPages extends AbstractList<StoredObject> {
         return entries.size();
     }
 
-    /** Of all values together. */
+    /** Returns the total size of the values. */
     public long bytes() {
         return bytes;
     }

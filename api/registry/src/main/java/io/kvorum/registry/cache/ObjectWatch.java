@@ -88,7 +88,7 @@ public final class ObjectWatch {
         return events;
     }
 
-    /** Everything up to this revision has been handed over: what a bookmark may say. */
+    /** Returns the revision up to which all events are delivered, for bookmarks. */
     public Revision delivered() {
         return delivered;
     }

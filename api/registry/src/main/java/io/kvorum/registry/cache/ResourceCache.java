@@ -101,7 +101,7 @@ final class ResourceCache {
         });
     }
 
-    /** @return false when the cache was reset meanwhile, so that loading must begin again */
+    /** @return false if the cache was reset meanwhile, so that loading must restart */
     boolean loaded(ObjectIndex loaded, Revision at) {
         return locked(() -> {
             if (!objects.equals(loaded)) {
@@ -143,7 +143,7 @@ final class ResourceCache {
         });
     }
 
-    /** Takes the events of whole revisions, in order. */
+    /** Applies the events of whole revisions, in order. */
     void apply(List<Event> events) {
         List<Thread> woken = new ArrayList<>();
         lock.lock();
@@ -221,7 +221,7 @@ final class ResourceCache {
         }
     }
 
-    /** What the recent changes take. */
+    /** Returns the size of the recent changes. */
     long historyBytes() {
         return locked(() -> ring.bytes());
     }
@@ -236,7 +236,7 @@ final class ResourceCache {
         }
     }
 
-    /** History broke: watchers learn that they must list anew, and the next reader loads again. */
+    /** Called after a gap in history: watchers must relist, and the next reader reloads. */
     void reset() {
         lock.lock();
         try {
@@ -259,7 +259,7 @@ final class ResourceCache {
         woken.forEach(LockSupport::unpark);
     }
 
-    /** The server stops: watchers end without being told to list anew. */
+    /** Ends all watches at shutdown, without making them relist. */
     void close() {
         locked(() -> isClosed = true);
         reset();

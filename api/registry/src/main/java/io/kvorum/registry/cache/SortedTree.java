@@ -59,7 +59,7 @@ public final class SortedTree<V> {
         return find(key) == null ? this : new SortedTree<>(remove(root, key));
     }
 
-    /** How many keys are smaller than this one. */
+    /** Returns the number of keys smaller than this one. */
     public int rank(Bytes start) {
         int rank = 0;
         Node<V> node = root;
@@ -74,7 +74,7 @@ public final class SortedTree<V> {
         return rank;
     }
 
-    /** How many keys are smaller than the end of a range; null means "to the last". */
+    /** Returns the number of keys smaller than the end of a range; null means no upper bound. */
     public int rankOfEnd(@Nullable Bytes end) {
         return end == null ? size() : rank(end);
     }

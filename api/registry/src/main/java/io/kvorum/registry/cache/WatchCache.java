@@ -71,7 +71,7 @@ public final class WatchCache implements AutoCloseable {
         this.fields = fields;
     }
 
-    /** Begins to watch the store. */
+    /** Starts watching the store. */
     public void start() {
         upTo = store.status().revision();
         dispatcher = Thread.ofVirtual().name("watch-cache").start(this::dispatch);
@@ -118,7 +118,7 @@ public final class WatchCache implements AutoCloseable {
         return HistoricalList.read(cache(type).source(), new KeyScan(store, range, at), at, selection, limit);
     }
 
-    /** Of the resources that have been read. */
+    /** Returns the usage of the loaded resources. */
     public List<ResourceUsage> usage() {
         return caches.values().stream().map(ResourceCache::usage).toList();
     }
@@ -165,7 +165,7 @@ public final class WatchCache implements AutoCloseable {
         }
     }
 
-    /** A watch that begins with the objects that are there now. */
+    /** Returns a watch that starts with the existing objects. */
     public ObjectWatch watchWithObjects(ResourceType type, KeyRange range, Selection selection) {
         ResourceCache cache = cache(type);
         while (true) {
@@ -210,7 +210,7 @@ public final class WatchCache implements AutoCloseable {
                         1)));
     }
 
-    /** Drops what is held of all other resources; whoever watches them is told to list again. */
+    /** Drops the caches of all other resources; their watchers must relist. */
     public void retain(Set<String> storagePrefixes) {
         caches.forEach((prefix, cache) -> {
             if (!storagePrefixes.contains(prefix.utf8()) && caches.remove(prefix, cache)) {
@@ -219,7 +219,7 @@ public final class WatchCache implements AutoCloseable {
         });
     }
 
-    /** How many objects of the type are held; 0 before it has been read. */
+    /** Returns the number of cached objects of the type; 0 before it is loaded. */
     public int size(ResourceType type) {
         ResourceCache known = caches.get(Key.of(type.storagePrefix()).bytes());
         return known == null ? 0 : (int) known.usage().objects();
@@ -252,7 +252,7 @@ public final class WatchCache implements AutoCloseable {
         cache.loadOnce(LOAD_LIMIT, () -> {
             ObjectIndex index = cache.beginLoading();
             try {
-                // Read after the changes began to be kept, so that none falls between the two.
+                // Read after buffering has started, so that no change is missed.
                 Revision at = later(upTo, store.status().revision());
                 new KeyScan(store, cache.range(), at).forEach(item -> load(item, cache.source(), index));
                 cache.loaded(index, at);
@@ -358,7 +358,7 @@ public final class WatchCache implements AutoCloseable {
         }
     }
 
-    /** The resource with the longest history gives way, so that quiet ones keep theirs. */
+    /** Shrinks the longest history first, so that quiet resources keep theirs. */
     private void keepBudget() {
         long total = 0;
         long most = 0;

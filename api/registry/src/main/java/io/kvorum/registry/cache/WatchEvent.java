@@ -32,7 +32,7 @@ public final class WatchEvent {
         return type;
     }
 
-    /** Of the object's value; known without reading it. */
+    /** Returns the size of the object's value without reading it. */
     public int length() {
         return length;
     }

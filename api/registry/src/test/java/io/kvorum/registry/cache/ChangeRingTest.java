@@ -12,14 +12,14 @@ class ChangeRingTest {
     private final ChangeRing ring = new ChangeRing(Long.MAX_VALUE, Revision.ZERO);
 
     @Test
-    void aMessageIsMadeOnceForAllWatchersThatKeepUp() {
+    void messageIsEncodedOnceForAllCurrentWatchers() {
         Change change = added(1);
 
         assertThat(madeForThreeWatchers(change)).isOne();
     }
 
     @Test
-    void theMessagesOfOldChangesTakeNoMemory() {
+    void messagesOfOldChangesAreReleased() {
         Change old = added(1);
         old.frame("json", () -> Bytes.utf8("kept"));
         for (int revision = 2; revision < 1000; revision++) {

@@ -9,12 +9,12 @@ import java.time.Duration;
 
 /** Counts and times webhooks and policies under upstream's names; any thread. */
 public final class DynamicAdmissionMetrics {
-    /** A program elsewhere may answer with any number. */
+    /** A webhook may return any code. */
     private static final int HIGHEST_CODE = 600;
 
     private final Counter calls;
     private final Histogram callDuration;
-    /** Gauges, for the name of a counter would get {@code _total} at its end. */
+    /** Gauges, because the library appends {@code _total} to the name of a counter. */
     private final Gauge rejections;
 
     private final Gauge failedOpen;
@@ -71,9 +71,9 @@ public final class DynamicAdmissionMetrics {
     }
 
     /**
-     * A webhook has answered.
+     * Records a webhook response.
      *
-     * @param refusal the code of its refusal; 0 for none
+     * @param refusal the code of its denial; 0 for none
      */
     public void answered(String webhook, Sort sort, Operation operation, int refusal, Duration took) {
         called(webhook, sort, operation, refusal == 0 ? 200 : refusal, refusal != 0, took);
@@ -82,7 +82,7 @@ public final class DynamicAdmissionMetrics {
         }
     }
 
-    /** A webhook could not be asked, or gave no answer that makes sense. */
+    /** Records a failed call or an invalid response. */
     public void failed(String webhook, Sort sort, Operation operation, boolean isPassedOver, Duration took) {
         int code = 500;
         called(webhook, sort, operation, code, !isPassedOver, took);
@@ -113,7 +113,7 @@ public final class DynamicAdmissionMetrics {
     }
 
     /**
-     * A validation of a policy is not fulfilled, or has no answer.
+     * Records a policy validation that was false or failed.
      *
      * @param error {@code invalid_error}, {@code compile_error} or {@code out_of_budget}
      * @param action {@code deny}, {@code warn}, {@code audit} or {@code allow}

@@ -14,8 +14,8 @@ public final class FirstRead {
     private final CountDownLatch unread;
 
     /**
-     * @param what is read, such as {@code webhooks}
-     * @param kinds how many kinds of objects that takes
+     * @param what the name for messages, such as {@code webhooks}
+     * @param kinds the number of kinds to wait for
      */
     public FirstRead(String what, int kinds) {
         this.what = what;

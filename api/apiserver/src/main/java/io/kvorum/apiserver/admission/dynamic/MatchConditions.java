@@ -36,9 +36,9 @@ public final class MatchConditions {
     }
 
     /**
-     * Whether all conditions are true. One that is false decides, whatever is wrong with others.
+     * Returns true if all conditions are true. A false condition takes precedence over errors in others.
      *
-     * @throws EvaluationFailed when none is false and one has no answer
+     * @throws EvaluationFailed if none is false and one fails
      */
     public static boolean areMet(List<Condition> conditions, Map<String, ?> values, Budget budget)
             throws EvaluationFailed {

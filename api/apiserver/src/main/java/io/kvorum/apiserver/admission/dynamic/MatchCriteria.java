@@ -56,22 +56,22 @@ public final class MatchCriteria {
         return exceptions;
     }
 
-    /** Whether a rule also means other versions of what it names. */
+    /** Returns true for {@code matchPolicy: Equivalent}. */
     boolean hasEquivalents() {
         return hasEquivalents;
     }
 
-    /** Of the labels of namespaces. */
+    /** The namespace selector. */
     LabelSelector namespaces() {
         return namespaces;
     }
 
-    /** Of the labels of objects. */
+    /** The object selector. */
     LabelSelector objects() {
         return objects;
     }
 
-    /** What is wrong with the selectors, which may have been stored before they were checked; one that cannot be read leaves nothing out. */
+    /** Returns the errors in the selectors, which may have been stored without validation. An invalid selector matches everything. */
     public List<String> problems() {
         return List.copyOf(problems);
     }

@@ -16,7 +16,7 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** Matches one request against webhooks and policies. Lookups happen only after a rule matches, and are cached. Not thread-safe. */
 public final class RequestMatcher {
-    /** Nobody could put right a webhook or policy that refuses everything, if it were asked about itself. */
+    /** Exempt, so that a webhook or policy that rejects everything can still be repaired. */
     private static final String EXEMPT_GROUP = "admissionregistration.k8s.io";
 
     private final AdmissionRequest request;
@@ -31,7 +31,7 @@ public final class RequestMatcher {
         this.objects = objects;
     }
 
-    /** Whether it is nobody's business. */
+    /** Returns true if no webhook or policy applies to the request. */
     public static boolean isExempt(AdmissionRequest request) {
         return request.type().id().group().equals(EXEMPT_GROUP);
     }
@@ -59,7 +59,7 @@ public final class RequestMatcher {
                 .findFirst();
     }
 
-    /** Other ways to name what stands in the same place of the store. */
+    /** Returns the other groups and versions that share the resource's storage. */
     private List<ResourceType> equivalents() {
         if (equivalents == null) {
             ResourceType own = request.type();
@@ -80,7 +80,7 @@ public final class RequestMatcher {
         return object != null && selector.matches(Tree.textMap(object, "metadata", "labels"));
     }
 
-    /** What is in no namespace, and is none, is always meant. */
+    /** A cluster-scoped object other than a Namespace always matches. */
     private boolean isNamespaceMeant(LabelSelector selector) {
         boolean isNamespace = request.type().id().equals(KnownResources.NAMESPACES);
         if (selector.isEverything() || (!isNamespace && request.namespace().isEmpty())) {
@@ -94,9 +94,9 @@ public final class RequestMatcher {
     }
 
     /**
-     * The namespace in which the object is; empty for one that is in none.
+     * Returns the object's namespace; empty for a cluster-scoped object.
      *
-     * @throws ApiException 404 when it is not there
+     * @throws ApiException 404 if it does not exist
      */
     public Optional<ObjectNode> namespace() {
         boolean isNone = request.namespace().isEmpty() || request.type().id().equals(KnownResources.NAMESPACES);

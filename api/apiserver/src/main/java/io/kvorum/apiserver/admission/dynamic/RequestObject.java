@@ -18,8 +18,8 @@ public final class RequestObject {
     private RequestObject() {}
 
     /**
-     * @param asked what the caller wants
-     * @param seen the same in the version in which it is looked at
+     * @param asked the original request
+     * @param seen the request in the version that the webhook or policy expects
      */
     public static ObjectNode of(AdmissionRequest asked, AdmissionRequest seen) {
         ObjectNode request = Tree.object();
@@ -39,7 +39,7 @@ public final class RequestObject {
         return request;
     }
 
-    /** Of the object: a subresource has its own. */
+    /** Returns the kind of the object; a subresource has its own. */
     private static GroupVersionKind kind(AdmissionRequest request) {
         return request.type()
                 .subresource(request.subresource())
@@ -65,7 +65,7 @@ public final class RequestObject {
         });
     }
 
-    /** A patch counts as the update or creation that it comes to. */
+    /** A patch is presented as the resulting update or create. */
     private static void putOptions(ObjectNode request, AdmissionRequest asked) {
         String kind = switch (asked.operation()) {
             case CREATE -> "CreateOptions";

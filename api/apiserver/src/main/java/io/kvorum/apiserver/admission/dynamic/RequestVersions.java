@@ -58,23 +58,23 @@ public final class RequestVersions {
             return versions.in(to, object, asked.type(), kinds);
         } catch (ApiException e) {
             if (asked.operation() == Operation.DELETE) {
-                // What nobody can convert any more must not stay for ever.
+                // An object that can no longer be converted must still be deletable.
                 return object;
             }
             throw e;
         }
     }
 
-    /** A subresource may have a form of its own, such as a Binding, which is the same in all versions. */
+    /** A subresource may have its own kind, such as Binding, which is the same in all versions. */
     private static boolean isWhole(ObjectNode object, ResourceType type) {
         return Tree.text(object, "kind").equals(type.kind());
     }
 
     /**
-     * Puts what somebody has made of the object into the request.
+     * Puts a mutated object into the request.
      *
-     * @param changed as {@link #seenAs} gave it to them, but for their changes
-     * @return whether the request's object is another now
+     * @param changed the mutated result of {@link #seenAs}
+     * @return whether the request's object changed
      */
     public boolean replace(ObjectNode changed, ResourceType seen) {
         ObjectNode object = Objects.requireNonNull(asked.object(), "the request has no object to mutate");

@@ -47,7 +47,7 @@ record Rule(
         return wanted.contains(ALL) || wanted.contains(value);
     }
 
-    /** A resource by itself does not mean its subresources. */
+    /** A resource name does not match its subresources. */
     private static boolean names(String wanted, String resource, String subresource) {
         int slash = wanted.indexOf('/');
         String first = slash < 0 ? wanted : wanted.substring(0, slash);

@@ -28,7 +28,7 @@ public final class AdmissionPolicies implements AutoCloseable {
                         metrics));
     }
 
-    /** For the end of the chain, before the webhooks. */
+    /** Returns the plugins for the end of the chain, before the webhooks. */
     public List<Plugin> plugins() {
         return plugins;
     }
@@ -38,7 +38,7 @@ public final class AdmissionPolicies implements AutoCloseable {
         validating.start(objects);
     }
 
-    /** Whether all policies are known that there were at the start. */
+    /** Returns true once the initial policies are loaded. */
     public boolean isReady() {
         return mutating.firstRead().isDone() && validating.firstRead().isDone();
     }

@@ -84,7 +84,7 @@ final class ConcernedPolicies {
             return request.versions.replace(changed, type);
         }
 
-        /** What the variables of expressions are now. */
+        /** Returns the current values of the CEL variables. */
         Map<String, Object> values() {
             Map<String, Object> values = RequestValues.of(request.asked, seen(), authorizer);
             values.put(
@@ -95,7 +95,7 @@ final class ConcernedPolicies {
             return values;
         }
 
-        /** The policy cannot be asked: its {@code failurePolicy} decides. */
+        /** Applies the {@code failurePolicy} to a policy that cannot be evaluated. */
         void failed(String why) {
             ConcernedPolicies.this.failed(request.asked, policy, binding, why);
         }
@@ -174,7 +174,7 @@ final class ConcernedPolicies {
         GroupVersionResource resource = request.type().id();
         ApiStatus plain =
                 ApiException.forbidden(resource, request.displayName(), text).status();
-        // all that kubectl shows of a refusal as invalid
+        // kubectl shows only the causes of an Invalid error
         List<Cause> causes = List.of(new Cause("", text, ""));
         Details details = new Details(request.displayName(), resource.group(), resource.resource(), "", causes, 0);
         return new ApiException(new ApiStatus(plain.code(), plain.reason(), plain.message(), details));

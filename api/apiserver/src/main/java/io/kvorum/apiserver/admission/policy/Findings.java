@@ -39,7 +39,7 @@ final class Findings {
         this.metrics = metrics;
     }
 
-    /** Does what the binding wants done about it. */
+    /** Applies the binding's validation actions. */
     void add(Finding finding, Concerned concerned) {
         Binding binding = concerned.binding();
         String policy = concerned.policy().name();
@@ -90,7 +90,7 @@ final class Findings {
                 code, finding.reason.isEmpty() ? "Invalid" : finding.reason, plain.message(), plain.details()));
     }
 
-    /** @throws ApiException when the request is refused */
+    /** @throws ApiException if the request is denied */
     void conclude() {
         if (!audited.isEmpty()) {
             context.note(FAILURES, audited.toString());

@@ -40,7 +40,7 @@ final class MutatingPolicies implements Plugin {
         }
     }
 
-    /** A policy is asked again about what others have changed since only if it wishes so. */
+    /** A policy is reinvoked only if its reinvocationPolicy requests it. */
     private void ask(Concerned concerned) {
         Reinvocation again = concerned.request().context().reinvocation();
         String id = "policy/%s/%s"
@@ -89,10 +89,7 @@ final class MutatingPolicies implements Plugin {
         throw ApiException.badRequest("an apply configuration must evaluate to an Object{}");
     }
 
-    /**
-     * Merged as server-side apply does it, but without an owner: the fields count as the caller's. A subresource's own form, such as a
-     * Scale, has no lists to merge.
-     */
+    /** Merges like server-side apply, but the fields belong to the caller. A subresource's kind, such as Scale, has no lists to merge. */
     private ObjectNode applied(ObjectNode configuration, ObjectNode object, ResourceType type) {
         if (!Tree.text(object, "kind").equals(type.kind())) {
             return new MergePatch(configuration).applyTo(object);

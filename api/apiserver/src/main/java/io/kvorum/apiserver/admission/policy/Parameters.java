@@ -22,7 +22,7 @@ final class Parameters {
 
     /**
      * @param namespace of the request; empty for none
-     * @return one entry for each time that the policy is asked, empty when it is asked without parameters
+     * @return one entry per evaluation, which is empty for a policy without parameters
      */
     static List<Optional<ObjectNode>> of(
             Policy policy, Binding binding, String namespace, Kinds kinds, ClusterObjects objects)

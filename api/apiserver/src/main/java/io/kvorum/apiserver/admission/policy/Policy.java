@@ -24,7 +24,7 @@ final class Policy {
                     Tree.text(tree, "metadata", "name"), spec, MatchCriteria.ofPolicy(Tree.at(spec, "matchResources")));
         }
 
-        /** What is done about what a policy finds: {@code Deny}, {@code Warn}, {@code Audit}. */
+        /** The validation actions: {@code Deny}, {@code Warn}, {@code Audit}. */
         List<String> actions() {
             return Tree.texts(spec, "validationActions");
         }
@@ -73,7 +73,7 @@ final class Policy {
         return bindings;
     }
 
-    /** Whether a request goes on when the policy cannot be asked. */
+    /** Returns true for {@code failurePolicy: Ignore}. */
     boolean mayFail() {
         return Tree.text(tree, "spec", "failurePolicy").equals("Ignore");
     }

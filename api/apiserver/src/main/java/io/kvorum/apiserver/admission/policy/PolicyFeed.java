@@ -33,7 +33,7 @@ final class PolicyFeed implements AutoCloseable {
         followings.add(objects.follow(bindingKind, new Keeper(bindings)));
     }
 
-    /** By their names; those without a binding are left out. */
+    /** Returns the bound policies, sorted by name. */
     List<Policy> inForce() {
         return inForce;
     }
@@ -47,7 +47,7 @@ final class PolicyFeed implements AutoCloseable {
         followings.forEach(Following::close);
     }
 
-    /** What stayed as it was keeps what has been compiled of it. */
+    /** Unchanged policies keep their compiled expressions. */
     private void publish() {
         Map<String, List<Binding>> byPolicy = new TreeMap<>();
         for (ObjectNode each : bindings.values()) {

@@ -33,7 +33,7 @@ public final class PolicyTypeChecks implements AutoCloseable {
     private final Registry registry;
     private final ClusterObjects objects;
     private final Map<String, ObjectNode> unchecked = new TreeMap<>();
-    /** One place is enough: it says that something has changed, not what. */
+    /** Capacity one: it only signals that something changed. */
     private final BlockingQueue<Boolean> changes = new ArrayBlockingQueue<>(1);
 
     private final Thread worker = Thread.ofVirtual().name("policy-type-checks").unstarted(this::run);
@@ -106,7 +106,7 @@ public final class PolicyTypeChecks implements AutoCloseable {
         registry.update(path, Part.STATUS, current -> withFindings(current, policy, findings), WriteOptions.PLAIN);
     }
 
-    /** Leaves a policy alone that has changed since, for its turn comes again, or that another server was first to check. */
+    /** Skips a policy that has changed since, because it is checked again, or that another server has already checked. */
     private static ObjectNode withFindings(ObjectNode current, ObjectNode checked, ObjectNode findings) {
         boolean isSame = Tree.at(current, "spec").equals(Tree.at(checked, "spec"));
         if (isSame && !isChecked(current)) {

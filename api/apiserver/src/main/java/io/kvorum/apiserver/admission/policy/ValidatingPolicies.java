@@ -96,7 +96,7 @@ final class ValidatingPolicies implements Plugin {
             }
         }
 
-        /** An expression without an answer counts as a broken validation, unless the policy may fail. */
+        /** An evaluation error fails the validation, unless the failurePolicy is Ignore. */
         private void unanswered(int index, String why, EvaluationFailed failure, long start) {
             Finding finding = new Finding(index, why, "", error(failure), since(start));
             if (concerned.policy().mayFail()) {
@@ -126,7 +126,7 @@ final class ValidatingPolicies implements Plugin {
                         return text;
                     }
                 } catch (EvaluationFailed e) {
-                    // the plain message says enough
+                    // fall back to the static message
                 }
             }
             String plain = Tree.text(validation.rule(), "message").strip();
@@ -136,7 +136,7 @@ final class ValidatingPolicies implements Plugin {
                     : plain;
         }
 
-        /** One that has no answer is no matter for the binding: the policy's {@code failurePolicy} alone decides. */
+        /** An evaluation error is handled by the policy's {@code failurePolicy}, not by the binding's actions. */
         private void note(String key, Expression value) {
             try {
                 Object text = value.evaluate(values, budget);

@@ -56,7 +56,7 @@ public final class AdmissionWebhooks implements AutoCloseable {
         validating.start(objects);
     }
 
-    /** Whether all webhooks are known that there were at the start. */
+    /** Returns true once the initial webhooks are loaded. */
     public boolean isReady() {
         return mutating.firstRead().isDone() && validating.firstRead().isDone();
     }

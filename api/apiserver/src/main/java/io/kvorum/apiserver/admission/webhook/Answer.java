@@ -31,9 +31,9 @@ record Answer(
     private static final int LOWEST_FAILURE = 400;
 
     /**
-     * @param id of the question
+     * @param id the UID of the request
      * @param version of the review that was sent
-     * @throws WebhookFailure when it is no answer to that question
+     * @throws WebhookFailure if the response is invalid for that request
      */
     static Answer read(ObjectNode review, String id, String version, boolean mayPatch) {
         if (!(Tree.at(review, "response") instanceof ObjectNode response)) {
@@ -88,7 +88,7 @@ record Answer(
         return new WebhookFailure(why);
     }
 
-    /** What the caller gets to hear when the answer is no. */
+    /** Returns the error that the client gets for a denial. */
     ApiException refusal(String webhook) {
         String reason = Tree.text(result, "reason");
         String message = Tree.text(result, "message");

@@ -31,7 +31,7 @@ record Outcome(
         return new Outcome(true, refusal, null, List.of(), Map.of());
     }
 
-    /** Though it was to be asked, its configuration says that requests go on without it. */
+    /** The call failed, and the failurePolicy is Ignore. */
     static Outcome passedOver(String noteKey, String webhook) {
         return new Outcome(true, null, null, List.of(), Map.of(noteKey, webhook));
     }
@@ -52,9 +52,9 @@ record Outcome(
     }
 
     /**
-     * Hands on what the webhook says beside yes or no.
+     * Forwards the webhook's warnings and audit annotations.
      *
-     * @throws ApiException when it says no
+     * @throws ApiException if it denied the request
      */
     void conclude(AdmissionContext context) {
         notes.forEach(context::note);

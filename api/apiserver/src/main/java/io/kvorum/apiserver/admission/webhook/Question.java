@@ -27,7 +27,7 @@ record Question(String id, AdmissionRequest asked, AdmissionRequest seen) {
         return review;
     }
 
-    /** What says nothing is left out, as upstream does it. */
+    /** Omits empty fields, as upstream does. */
     private static ObjectNode withoutEmpty(ObjectNode fields) {
         fields.removeIf(each -> each.isString() ? each.asString().isEmpty() : each.isContainer() && each.isEmpty());
         return fields;

@@ -49,7 +49,7 @@ final class Webhook {
         return configuration;
     }
 
-    /** What takes it out of everybody's way. */
+    /** Returns the command that removes the webhook. */
     String removal() {
         return "kubectl delete %s %s"
                 .formatted(resource.resource().substring(0, resource.resource().length() - 1), configuration);
@@ -63,7 +63,7 @@ final class Webhook {
         return conditions;
     }
 
-    /** Whether a request goes on when the webhook cannot be asked. */
+    /** Returns true for {@code failurePolicy: Ignore}. */
     boolean mayFail() {
         return Tree.text(tree, "failurePolicy").equals("Ignore");
     }
@@ -73,7 +73,7 @@ final class Webhook {
         return wanted.compareTo(LONGEST) > 0 ? LONGEST : wanted;
     }
 
-    /** Whether it can be asked about a request that shall change nothing. */
+    /** Returns true if it supports dry-run requests. */
     boolean takesDryRun() {
         return List.of("None", "NoneOnDryRun").contains(Tree.text(tree, "sideEffects"));
     }
@@ -82,7 +82,7 @@ final class Webhook {
         return Tree.text(tree, "reinvocationPolicy").equals("IfNeeded");
     }
 
-    /** The first version of an AdmissionReview that it and this server know. */
+    /** Returns the first AdmissionReview version that both sides support. */
     String reviewVersion() {
         return Tree.texts(tree, "admissionReviewVersions").stream()
                 .filter(KNOWN_REVIEWS::contains)

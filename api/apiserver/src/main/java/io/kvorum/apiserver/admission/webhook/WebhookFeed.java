@@ -31,7 +31,7 @@ final class WebhookFeed implements AutoCloseable {
         following = objects.follow(resource, new Keeper());
     }
 
-    /** By the names of their configurations, and in the order that each gives. */
+    /** Sorted by configuration name, then in declaration order. */
     List<Webhook> webhooks() {
         return webhooks;
     }

@@ -43,7 +43,7 @@ public final class AuthenticationArguments {
     private final AnonymousAccess anonymous;
     private final boolean extendsTokens;
 
-    /** @throws OperatorError when they make no sense, or name a file that does not */
+    /** @throws OperatorError if the arguments or a file that they name are invalid */
     public AuthenticationArguments(Arguments arguments) {
         this.file = arguments.text(FILE).map(Path::of);
         Optional<AuthenticationFile> content = file.map(AuthenticationFile::read);
@@ -113,7 +113,7 @@ public final class AuthenticationArguments {
                 return discovery;
             }
         } catch (IllegalArgumentException e) {
-            // It is refused as any other text that is no such URL.
+            // Rejected like any other invalid URL.
         }
         throw new OperatorError("--kube-apiserver-arg %s must be an https URL, not \"%s\"".formatted(ISSUER, url));
     }
@@ -143,7 +143,7 @@ public final class AuthenticationArguments {
         return algorithms;
     }
 
-    /** Names that only the issuer keeps apart get its URL in front, unless it is said otherwise. */
+    /** By default, names that are unique only per issuer are prefixed with its URL. */
     private static ClaimValue username(Arguments arguments, String url) {
         String claim = arguments.text("oidc-username-claim").orElse("sub");
         String prefix = arguments.text("oidc-username-prefix").orElse(claim.equals("email") ? "" : url + "#");
@@ -163,7 +163,7 @@ public final class AuthenticationArguments {
         return required;
     }
 
-    /** Begins to ask issuers for their keys. */
+    /** Starts fetching the issuers' keys. */
     public AuthenticationConfig config(X509TrustManager clientTrust, List<String> apiAudiences, InstantSource clock) {
         List<TokenAuthenticator> others = new ArrayList<>();
         if (file.isPresent()) {

@@ -168,7 +168,7 @@ public record AuthenticationFile(List<OpenIdIssuer> issuers, Optional<AnonymousA
                 userRules);
     }
 
-    /** An address that nobody has checked could be anybody's; where a claim is named, this is looked at without being asked for. */
+    /** An unverified address could belong to anyone. With a plain claim mapping, this is checked automatically. */
     private static void requireVerifiedEmail(Section jwt, Section mappings) {
         String username = mappings.section("username").text("expression");
         boolean isChecked = username.contains("email_verified")

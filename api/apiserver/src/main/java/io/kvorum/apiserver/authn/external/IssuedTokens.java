@@ -26,7 +26,7 @@ import tools.jackson.databind.node.ObjectNode;
 final class IssuedTokens implements TokenAuthenticator {
     private static final Logger log = LoggerFactory.getLogger(IssuedTokens.class);
     private static final Duration DEADLINE = Duration.ofSeconds(10);
-    /** For {@code nbf}, as upstream has it. */
+    /** Leeway for {@code nbf}, as upstream. */
     private static final Duration LEEWAY = Duration.ofMinutes(5);
 
     private static final Duration LOG_PAUSE = Duration.ofSeconds(10);
@@ -44,12 +44,12 @@ final class IssuedTokens implements TokenAuthenticator {
         this.keys = new IssuerKeys(issuer.url(), known, this::fetch);
     }
 
-    /** Begins to ask the issuer for its keys, and does not wait for them. */
+    /** Starts fetching the issuer's keys in the background. */
     static IssuedTokens of(OpenIdIssuer issuer, InstantSource clock) {
         return of(issuer, Optional.empty(), clock);
     }
 
-    /** @param known the issuer's keys, by which it is believed until it answers */
+    /** @param known the keys to trust until the first fetch succeeds */
     static IssuedTokens of(OpenIdIssuer issuer, Optional<JsonWebKeys> known, InstantSource clock) {
         IssuedTokens tokens = new IssuedTokens(issuer, known, clock);
         tokens.keys.start();
@@ -109,7 +109,7 @@ final class IssuedTokens implements TokenAuthenticator {
         }
     }
 
-    /** Who sets an issuer up learns from it what is missing; who sends wrong tokens again and again does not fill the disk. */
+    /** Rate-limited: helps to set up an issuer, but repeated invalid tokens cannot fill the disk. */
     private void log(TokenRefused refusal) {
         long now = System.nanoTime();
         long before = lastLogged.get();
@@ -145,7 +145,7 @@ final class IssuedTokens implements TokenAuthenticator {
         return Instant.ofEpochSecond(Math.clamp(seconds, 0, Instant.MAX.getEpochSecond()));
     }
 
-    /** An issuer that has just changed its keys is asked for the new ones. */
+    /** Refetches the keys if none matches, because the issuer may have rotated them. */
     private void requireSignature(SignedToken token) throws TokenRefused {
         if (issuer.algorithms().stream().noneMatch(each -> each.name().equals(token.algorithm()))) {
             throw new TokenRefused(

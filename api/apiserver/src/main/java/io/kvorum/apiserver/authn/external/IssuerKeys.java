@@ -17,7 +17,7 @@ final class IssuerKeys implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(IssuerKeys.class);
     private static final Duration EVERY = Duration.ofHours(1);
     private static final Duration RETRY = Duration.ofSeconds(10);
-    /** Tokens with invented keys do not make this server ask more often. */
+    /** Limits the fetches that tokens with unknown key IDs can cause. */
     private static final Duration LEAST_PAUSE = Duration.ofSeconds(1);
 
     private static final Duration PATIENCE = Duration.ofSeconds(5);
@@ -31,7 +31,7 @@ final class IssuerKeys implements AutoCloseable {
     private final String issuer;
     private final Source source;
     private final Thread thread;
-    /** Of the thread's own. */
+    /** Used only by the fetching thread. */
     private boolean isFailing;
 
     private @Nullable JsonWebKeys keys;
@@ -40,7 +40,7 @@ final class IssuerKeys implements AutoCloseable {
     private boolean isAsked;
     private int waiting;
 
-    /** @param known those that hold until the issuer answers */
+    /** @param known the keys to use until the first fetch succeeds */
     IssuerKeys(String issuer, Optional<JsonWebKeys> known, Source source) {
         this.keys = known.orElse(null);
         this.issuer = issuer;
@@ -52,17 +52,17 @@ final class IssuerKeys implements AutoCloseable {
         thread.start();
     }
 
-    /** At once; empty as long as the issuer has never answered. */
+    /** Does not block. Empty until a fetch has succeeded. */
     synchronized Optional<JsonWebKeys> known() {
         return Optional.ofNullable(keys);
     }
 
-    /** Those that the issuer has now; the ones known before when it does not answer soon, or when too many wait already. */
+    /** Refetches the keys. Returns the previous ones after a timeout, or if too many callers are waiting. */
     synchronized Optional<JsonWebKeys> renewed() {
         if (waiting >= MOST_WAITING) {
             return known();
         }
-        // the first keys are as good when they are on their way already
+        // the initial fetch counts even if it has already started
         long wanted = keys == null ? ended + 1 : begun + 1;
         long deadline = System.nanoTime() + PATIENCE.toNanos();
         isAsked = isAsked || wanted > begun;

@@ -89,12 +89,12 @@ final class IssuersOfFile implements TokenAuthenticator {
         }
     }
 
-    /** An issuer that cannot be reached just now goes on being believed. */
+    /** Keeps the keys of an issuer that is temporarily unreachable. */
     private static Optional<JsonWebKeys> keys(OpenIdIssuer issuer, List<IssuedTokens> before) {
         return before.stream().flatMap(each -> each.keysOf(issuer).stream()).findFirst();
     }
 
-    /** Each issuer has a URL of its own, so no token is of two. */
+    /** Issuer URLs are unique, so a token matches at most one. */
     @Override
     public Optional<TokenAnswer> check(String token, List<String> audiences) {
         return issuers.stream()

@@ -29,7 +29,7 @@ final class JsonCalls implements AutoCloseable {
     private final HttpClient http;
     private final Duration deadline;
 
-    /** @param deadline for one question with its whole answer */
+    /** @param deadline for one request, including the response body */
     JsonCalls(SSLContext tls, Duration deadline) {
         this.http = HttpClient.newBuilder()
                 .sslContext(tls)
@@ -54,7 +54,7 @@ final class JsonCalls implements AutoCloseable {
 
     private JsonNode call(HttpRequest.Builder builder) throws IOException, InterruptedException {
         HttpRequest request = builder.header("Accept", "application/json").build();
-        // The client's own time limit ends with the head of an answer.
+        // The client's own timeout covers only the response headers.
         CompletableFuture<HttpResponse<byte[]>> call =
                 http.sendAsync(request, BodyHandlers.limiting(BodyHandlers.ofByteArray(), MOST_BYTES));
         try {
@@ -89,7 +89,7 @@ final class JsonCalls implements AutoCloseable {
         return text.length() > SHOWN_CHARS ? text.substring(0, SHOWN_CHARS) + "..." : text;
     }
 
-    /** Ends calls that are under way. */
+    /** Cancels running calls. */
     @Override
     public void close() {
         http.shutdownNow();

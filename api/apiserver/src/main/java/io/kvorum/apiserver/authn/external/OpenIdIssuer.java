@@ -32,7 +32,7 @@ public record OpenIdIssuer(
         algorithms = Collections.unmodifiableSet(EnumSet.copyOf(algorithms));
     }
 
-    /** Where an issuer describes itself unless it is said otherwise. */
+    /** Returns the issuer's default discovery URL. */
     public static URI discovery(String url) {
         return URI.create((url.endsWith("/") ? url.substring(0, url.length() - 1) : url) + WELL_KNOWN);
     }

@@ -42,7 +42,7 @@ final class TokenWebhook implements TokenAuthenticator {
     private final InstantSource clock;
     private final JsonCalls calls;
     private final Semaphore places = new Semaphore(MOST_CALLS);
-    /** By a digest, so that tokens are not kept. */
+    /** Keyed by digest, so that tokens are not retained. */
     private final Remembered<String, TokenAnswer> answers;
 
     TokenWebhook(Settings settings, InstantSource clock) {

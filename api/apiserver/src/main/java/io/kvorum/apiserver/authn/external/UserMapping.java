@@ -44,10 +44,10 @@ public record UserMapping(
              "extra": {"type": "object", "additionalProperties": {"type": "array", "items": {"type": "string"}}}}}
             """);
 
-    /** What expressions on claims may use. */
+    /** The variables of claim expressions. */
     static final Scope CLAIMS_SCOPE = Scope.EMPTY.with("claims", CLAIMS);
 
-    /** What expressions on the user may use. */
+    /** The variables of user expressions. */
     static final Scope USER_SCOPE = Scope.EMPTY.with("user", USER);
 
     /**
@@ -112,7 +112,7 @@ public record UserMapping(
         }
     }
 
-    /** Of a string or a list of them; empty ones say nothing. */
+    /** Reads a string or a list of strings, skipping empty ones. */
     private static List<String> strings(JsonNode value, String what) throws TokenRefused {
         List<JsonNode> each = value.isArray() ? List.copyOf(value.values()) : List.of(value);
         List<String> strings = new ArrayList<>();

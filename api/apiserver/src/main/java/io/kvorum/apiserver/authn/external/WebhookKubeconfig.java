@@ -64,7 +64,7 @@ record WebhookKubeconfig(URI server, SSLContext tls, String authorization) {
         return new WebhookKubeconfig(server, tls(cluster, user, file), authorization(user, file));
     }
 
-    /** As clients do: the one of this name, or the only one. */
+    /** Returns the entry with this name, or the only entry. */
     private static JsonNode named(JsonNode root, String list, String field, String name) {
         List<JsonNode> all = Tree.list(root, list);
         return all.stream()
@@ -103,7 +103,7 @@ record WebhookKubeconfig(URI server, SSLContext tls, String authorization) {
         }
     }
 
-    /** In the file itself ({@code FIELD-data}, in Base64) or in another one; empty for none. */
+    /** Reads {@code FIELD-data} (Base64) or the file that {@code FIELD} names; empty for neither. */
     private static String material(JsonNode holder, String field, Path beside) throws IOException {
         String data = Tree.text(holder, field + "-data");
         if (!data.isEmpty()) {

@@ -64,7 +64,7 @@ class RequestVersionsTest {
     }
 
     @Test
-    void anObjectIsConvertedOnceToEachVersionWhoeverAsks() {
+    void objectIsConvertedOncePerVersion() {
         AdmissionRequest request = request();
         for (int i = 0; i < 3; i++) {
             RequestVersions versions = new RequestVersions(request, kinds.now());
@@ -76,7 +76,7 @@ class RequestVersionsTest {
     }
 
     @Test
-    void whatIsDeletedIsConvertedOnlyForWhoeverLooksAtIt() {
+    void deletedObjectIsConvertedOnlyOnDemand() {
         AdmissionRequest create = request();
         AdmissionRequest request = new AdmissionRequest(
                 Operation.DELETE,
@@ -96,7 +96,7 @@ class RequestVersionsTest {
     }
 
     @Test
-    void aChangedObjectIsConvertedAnew() {
+    void changedObjectIsConvertedAgain() {
         AdmissionRequest request = request();
         RequestVersions versions = new RequestVersions(request, kinds.now());
         versions.seenAs(type("v1"));
@@ -108,7 +108,7 @@ class RequestVersionsTest {
     }
 
     @Test
-    void whoeverSeesAChangeInTheVersionInWhichItWasMadeNeedsNoConversion() {
+    void mutationNeedsNoConversionInItsOwnVersion() {
         AdmissionRequest request = request();
         RequestVersions versions = new RequestVersions(request, kinds.now());
         ObjectNode changed =

@@ -142,7 +142,7 @@ class PolicyVersionsTest {
 
     @ParameterizedTest
     @CsvSource({"Fail,true", "Ignore,false"})
-    void anObjectThatNobodyCanConvertForAPolicyIsAFailureOfThePolicy(String failurePolicy, boolean isRefused) {
+    void conversionFailureIsAPolicyFailure(String failurePolicy, boolean isRefused) {
         ServedKinds kinds = new ServedKinds(KINDS.now());
         kinds.serve(new Definition(HeldObjects.json("""
                         {'metadata':{'name':'doors.example.com'},'spec':{'group':'example.com','scope':'Namespaced',

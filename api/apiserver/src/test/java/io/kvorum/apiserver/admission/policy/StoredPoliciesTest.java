@@ -114,7 +114,7 @@ class StoredPoliciesTest {
     }
 
     @Test
-    void allThatPoliciesFindIsHeardAndTheFirstRefusalCounts() {
+    void allFailuresAreReportedAndTheFirstDenialWins() {
         objects.put(
                 KnownResources.VALIDATING_POLICIES,
                 POLICY.replace(
@@ -139,7 +139,7 @@ class StoredPoliciesTest {
     }
 
     @Test
-    void aWriteThatNoRuleConcernsLooksNothingUp() {
+    void unmatchedWriteCausesNoLookups() {
         objects.put(
                 KnownResources.VALIDATING_POLICIES,
                 POLICY.formatted("Fail", ",'namespaceSelector':{'matchLabels':{'a':'b'}}"));

@@ -125,7 +125,7 @@ class IssuedTokensTest {
     }
 
     @Test
-    void tokensThatAreNotForThisClusterOrTooOldAreRefusedInUpstreamsWords() throws Exception {
+    void foreignOrExpiredTokensAreRejectedWithUpstreamsMessages() throws Exception {
         TokenAuthenticator tokens = byFlags("oidc-required-claim", "hd=example.com\nlevel=high");
         assertThat(refusal(tokens, issuer.token("other", Instant.now().plusSeconds(60), "'sub':'jane'")))
                 .contains("oidc: verify token: oidc: expected audience");
@@ -154,7 +154,7 @@ class IssuedTokensTest {
     }
 
     @Test
-    void anIssuerThatChangesItsKeyIsBelievedAtOnceAndItsOldKeyNoMore() throws Exception {
+    void rotatedKeyIsTrustedImmediatelyAndTheOldKeyIsNot() throws Exception {
         TokenAuthenticator tokens = byFlags();
         String old = issuer.token("'sub':'jane'");
         known(tokens, old);
@@ -167,7 +167,7 @@ class IssuedTokensTest {
     }
 
     @Test
-    void tokensWithInventedKeysHardlyMakeTheServerAskMoreOften() throws Exception {
+    void unknownKeyIdsCauseFewFetches() throws Exception {
         TokenAuthenticator tokens = byFlags();
         String good = issuer.token("'sub':'jane'");
         known(tokens, good);
@@ -186,7 +186,7 @@ class IssuedTokensTest {
     }
 
     @Test
-    void anIssuerThatIsDownDelaysNobodyAndIsBelievedWhenItIsBack() throws Exception {
+    void unavailableIssuerDelaysNoRequestAndIsTrustedAfterRecovery() throws Exception {
         String token;
         TokenAuthenticator tokens;
         try (var other = new IssuerProgram(Files.createDirectory(folder.resolve("down")))) {
@@ -245,7 +245,7 @@ class IssuedTokensTest {
     }
 
     @Test
-    void aFileThatChangesCountsWithoutARestartUnlessItMakesNoSense() throws Exception {
+    void changedFileIsReloadedUnlessInvalid() throws Exception {
         Path file = file("claimMappings: {username: {claim: sub, prefix: 'a:'}}");
         String first = Files.readString(file);
         TokenAuthenticator tokens = IssuersOfFile.follow(
@@ -261,7 +261,7 @@ class IssuedTokensTest {
     }
 
     @Test
-    void aFileThatChangesWhileAnIssuerIsDownLocksNobodyOut() throws Exception {
+    void reloadDuringIssuerOutageKeepsItsKeys() throws Exception {
         try (var other = new IssuerProgram(Files.createDirectory(folder.resolve("cut-off")))) {
             Path file = file(other, "claimMappings: {username: {claim: sub, prefix: 'a:'}}");
             TokenAuthenticator tokens = IssuersOfFile.follow(
@@ -276,7 +276,7 @@ class IssuedTokensTest {
     }
 
     @Test
-    void aFileThatIsWrongIsRefusedWithEachField() {
+    void invalidFileIsRejectedWithAllFieldErrors() {
         assertThatThrownBy(() -> byFile("""
                 claimMappings:
                   username: {claim: sub}
@@ -294,7 +294,7 @@ class IssuedTokensTest {
     }
 
     @Test
-    void flagsWithoutAValueCountAsNotGiven() {
+    void emptyFlagsAreIgnored() {
         Map<String, String> empty = Map.of("oidc-issuer-url", "", "oidc-client-id", "", "authentication-config", "");
         assertThat(new AuthenticationArguments(new Arguments(empty))
                         .config(new AnyServerTrust(), List.of("api"), InstantSource.system())
@@ -303,7 +303,7 @@ class IssuedTokensTest {
     }
 
     @Test
-    void flagsThatDoNotGoTogetherAreRefused() throws Exception {
+    void conflictingFlagsAreRejected() throws Exception {
         String file =
                 file("claimMappings: {username: {claim: sub, prefix: ''}}").toString();
         assertThatThrownBy(() -> byFlags("authentication-config", file)).hasMessageContaining("mutually exclusive");

@@ -33,7 +33,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 public final class IssuerProgram implements AutoCloseable {
     private static final Base64.Encoder BASE64 = Base64.getUrlEncoder().withoutPadding();
 
-    /** How often its keys were fetched. */
+    /** The number of key fetches. */
     public final AtomicInteger fetched = new AtomicInteger();
 
     private final Path authorities;
