@@ -2,6 +2,7 @@ package io.kvorum.apiserver.proxy;
 
 import io.kvorum.http.Exchange;
 import io.kvorum.http.Headers;
+import io.kvorum.http.RequestHead;
 import io.kvorum.spdy.SpdyConnection;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
@@ -10,7 +11,6 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.InetSocketAddress;
 import java.net.Socket;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Locale;
 import javax.net.ssl.SSLParameters;
@@ -68,42 +68,33 @@ final class UpgradedConnection implements AutoCloseable {
 
     /** @param headers the headers to forward, without those of the upgrade */
     void request(Exchange exchange, Headers headers) throws IOException {
-        StringBuilder head = new StringBuilder();
-        head.append(exchange.method())
-                .append(' ')
-                .append(backend.pathAndQuery())
-                .append(" HTTP/1.1\r\n");
-        line(head, "Host", backend.authority());
-        line(head, "Connection", "Upgrade");
-        exchange.requestHeaders().all("Upgrade").forEach(value -> line(head, "Upgrade", value));
-        headers.forEach((name, value) -> line(head, name, value));
+        RequestHead head = upgradeRequest(exchange.method());
+        exchange.requestHeaders().all("Upgrade").forEach(value -> head.header("Upgrade", value));
+        headers.forEach(head::header);
         if (!exchange.method().equals("GET")) {
-            line(head, "Content-Length", "0");
+            head.header("Content-Length", "0");
         }
-        out.write(head.append("\r\n").toString().getBytes(StandardCharsets.ISO_8859_1));
-        out.flush();
+        head.writeTo(out);
     }
 
     /** Requests an upgrade to SPDY with this stream protocol. */
     void requestStreams(String protocol) throws IOException {
-        StringBuilder head =
-                new StringBuilder("POST ").append(backend.pathAndQuery()).append(" HTTP/1.1\r\n");
-        line(head, "Host", backend.authority());
-        line(head, "Connection", "Upgrade");
-        line(head, "Upgrade", "SPDY/3.1");
-        line(head, "X-Stream-Protocol-Version", protocol);
-        line(head, "Content-Length", "0");
-        out.write(head.append("\r\n").toString().getBytes(StandardCharsets.ISO_8859_1));
-        out.flush();
+        upgradeRequest("POST")
+                .header("Upgrade", "SPDY/3.1")
+                .header("X-Stream-Protocol-Version", protocol)
+                .header("Content-Length", "0")
+                .writeTo(out);
     }
 
-    /** To be called once the backend has agreed to speak it. */
+    private RequestHead upgradeRequest(String method) {
+        return new RequestHead(method, backend.pathAndQuery())
+                .header("Host", backend.authority())
+                .header("Connection", "Upgrade");
+    }
+
+    /** Call it after the backend has accepted the upgrade to SPDY. */
     SpdyConnection speakSpdy() {
         return SpdyConnection.over(in, out, this::close);
-    }
-
-    private static void line(StringBuilder head, String name, String value) {
-        head.append(name).append(": ").append(value).append("\r\n");
     }
 
     ResponseHead readHead() throws IOException {
