@@ -8,7 +8,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>apiserver</artifactId>
-  <description>The Kubernetes API in the order a request travels.</description>
+  <description>The Kubernetes API server, with one package per request stage.</description>
 
   <dependencies>
     <dependency>

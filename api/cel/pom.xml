@@ -8,7 +8,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>cel</artifactId>
-  <description>Rules that users write in the Common Expression Language, compiled and evaluated within bounds.</description>
+  <description>Compiles and evaluates Common Expression Language (CEL) expressions with cost limits.</description>
 
   <dependencies>
     <dependency>

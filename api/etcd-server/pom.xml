@@ -63,7 +63,7 @@
       <groupId>io.grpc</groupId>
       <artifactId>grpc-services</artifactId>
       <exclusions>
-        <!-- Only its load reports want JSON; health and reflection do not. -->
+        <!-- Only its load reports need JSON; health and reflection do not. -->
         <exclusion>
           <groupId>com.google.protobuf</groupId>
           <artifactId>protobuf-java-util</artifactId>

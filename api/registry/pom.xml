@@ -8,7 +8,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>registry</artifactId>
-  <description>Object semantics on the store: names, uid, generation, finalizers, watch cache.</description>
+  <description>Stores Kubernetes objects: names, UIDs, generations, finalizers and the watch cache.</description>
 
   <dependencies>
     <dependency>

@@ -8,7 +8,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>supervisor</artifactId>
-  <description>Joining, tokens, certificates and bootstrap data.</description>
+  <description>The K3s supervisor API: node joins, tokens, certificates and bootstrap data.</description>
 
   <dependencies>
     <dependency>

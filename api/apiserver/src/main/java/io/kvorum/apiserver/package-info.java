@@ -1,4 +1,4 @@
-/** The Kubernetes API in the order a request travels. */
+/** The Kubernetes API server, with one package per request stage. */
 @NullMarked
 package io.kvorum.apiserver;
 

@@ -13,7 +13,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
-/** A compiled expression. Immutable, any thread. */
+/** A compiled expression. Immutable. */
 public final class Expression {
     private static final int CHARACTERS_PER_STEP = 32;
     private static final int ELEMENTS_PER_STEP = 32;

@@ -11,7 +11,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.atomic.LongAdder;
 
-/** Counts calls and their messages, by method. Any thread. */
+/** Counts calls and their messages, by method. Thread-safe. */
 final class CallMetrics extends ServerStreamTracer.Factory {
     /** Methods that are not there are the caller's invention: they share one line, or they would fill the memory. */
     private static final String UNKNOWN = "unknown/unknown";

@@ -26,7 +26,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
 
-/** etcd's Election service. Any thread; a campaign blocks until it is won. */
+/** etcd's Election service. Thread-safe; a campaign blocks until it is won. */
 final class ElectionService extends ElectionGrpc.ElectionImplBase {
     private static final Duration LOOK_UP = Duration.ofMillis(500);
 

@@ -3,7 +3,7 @@ package io.kvorum.etcdserver;
 import io.etcd.jetcd.api.ResponseHeader;
 import io.kvorum.model.Revision;
 
-/** Builds etcd's ResponseHeader: cluster, member, revision and term. Any thread. */
+/** Builds etcd's ResponseHeader: cluster, member, revision and term. Thread-safe. */
 final class Headers {
     private final ServedStore store;
     private final long clusterId;

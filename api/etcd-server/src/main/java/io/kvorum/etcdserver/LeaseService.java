@@ -21,7 +21,7 @@ import io.kvorum.store.StoreException;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
-/** etcd's Lease service. Any thread; calls block. */
+/** etcd's Lease service. Thread-safe; calls block. */
 final class LeaseService extends LeaseGrpc.LeaseImplBase {
     private static final long MOST_SECONDS = 9_000_000_000L;
 

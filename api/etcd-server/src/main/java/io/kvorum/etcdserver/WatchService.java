@@ -6,7 +6,7 @@ import io.etcd.jetcd.api.WatchResponse;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 
-/** etcd's Watch service: many watches on one stream. Any thread. */
+/** etcd's Watch service: many watches on one stream. Thread-safe. */
 final class WatchService extends WatchGrpc.WatchImplBase {
     private final ServedStore store;
     private final Headers headers;

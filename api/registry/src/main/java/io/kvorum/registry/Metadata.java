@@ -10,7 +10,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** An object's {@code metadata}, read and changed in place; one thread. */
+/** An object's {@code metadata}, read and changed in place. Not thread-safe. */
 final class Metadata {
     private final ObjectNode node;
 

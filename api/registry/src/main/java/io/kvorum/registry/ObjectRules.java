@@ -10,7 +10,7 @@ import io.kvorum.kinds.Validation;
 import java.util.List;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Defaulting and validation around a write; any thread. */
+/** Defaulting and validation around a write. Thread-safe. */
 final class ObjectRules {
     private final Validation validation;
 

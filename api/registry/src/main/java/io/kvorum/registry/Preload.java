@@ -12,7 +12,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Loads the watch cache of every resource, also of those that nobody has read. Every server then knows the size of all data, and serves
+ * Loads the watch cache of every resource, also of those that no client has read. Every server then knows the size of all data, and serves
  * cached objects while an external datastore is unavailable. Runs on its own virtual thread.
  */
 final class Preload implements AutoCloseable {

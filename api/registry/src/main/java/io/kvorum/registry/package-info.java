@@ -1,4 +1,4 @@
-/** Object semantics on the store: names, uid, generation, finalizers, watch cache. */
+/** Stores Kubernetes objects: names, UIDs, generations, finalizers and the watch cache. */
 @NullMarked
 package io.kvorum.registry;
 

@@ -1,4 +1,4 @@
-/** Joining, tokens, certificates and bootstrap data. */
+/** The K3s supervisor API: node joins, tokens, certificates and bootstrap data. */
 @NullMarked
 package io.kvorum.supervisor;
 

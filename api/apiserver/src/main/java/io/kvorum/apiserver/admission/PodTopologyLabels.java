@@ -7,7 +7,7 @@ import io.kvorum.apiserver.cluster.KnownResources;
 import java.util.List;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Labels a pod with the zone and region of its node, so that its containers can read them; any thread. */
+/** Labels a pod with the zone and region of its node, so that its containers can read them. Thread-safe. */
 final class PodTopologyLabels implements Plugin {
     private static final List<String> LABELS = List.of("topology.kubernetes.io/zone", "topology.kubernetes.io/region");
 

@@ -12,7 +12,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Gives each pod a service account, that account's pull secrets, and a volume with its token; any thread. */
+/** Gives each pod a service account, that account's pull secrets, and a volume with its token. Thread-safe. */
 final class ServiceAccountPlugin implements Plugin {
     private static final String MOUNT_PATH = "/var/run/secrets/kubernetes.io/serviceaccount";
     private static final String VOLUME_PREFIX = "kube-api-access-";

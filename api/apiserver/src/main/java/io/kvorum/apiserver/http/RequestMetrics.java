@@ -10,7 +10,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 
-/** Counts and times requests under upstream's names; any thread. */
+/** Counts and times requests under upstream's names. Thread-safe. */
 public final class RequestMetrics {
     private static final List<String> VERBS =
             List.of("get", "list", "watch", "create", "update", "patch", "delete", "deletecollection", "connect");

@@ -8,7 +8,7 @@ import java.time.Duration;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/** Interrupts the threads of requests that take too long; any thread. */
+/** Interrupts the threads of requests that take too long. Thread-safe. */
 public final class TimeLimit {
     private enum State {
         RUNNING,

@@ -10,7 +10,7 @@ import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Rewrites the URL attributes of an HTML page as it streams by, holding one start tag at a time. One thread. */
+/** Rewrites the URL attributes of an HTML page as it streams by, holding one start tag at a time. Not thread-safe. */
 final class HtmlLinks extends OutputStream {
     /** A longer tag, which holds inline data, is passed on unchanged. */
     private static final int MAX_TAG_BYTES = 256 * 1024;

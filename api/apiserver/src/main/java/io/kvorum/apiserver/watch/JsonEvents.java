@@ -11,7 +11,7 @@ import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Events as lines of JSON; one thread. */
+/** Events as lines of JSON. Not thread-safe. */
 final class JsonEvents implements EventWriter {
     private static final Bytes ADDED = head("ADDED");
     private static final Bytes MODIFIED = head("MODIFIED");

@@ -25,7 +25,7 @@ public final class WebhookCalls implements AutoCloseable {
 
     /**
      * @param services finds the pods of webhooks in the cluster
-     * @param chance for the ids of questions; any thread
+     * @param chance generates the UIDs of review requests; must be thread-safe
      */
     public WebhookCalls(ServiceBackends services, RandomGenerator chance) {
         this.services = services;

@@ -47,7 +47,7 @@ final class ParkedWatchers {
                     .orElse(null);
         }
 
-        /** The ring position of the first change that may concern it. Any thread. */
+        /** The ring position of the first change that may concern it. Thread-safe. */
         long wokenAt() {
             return wokenAt;
         }

@@ -20,7 +20,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All objects under one prefix of the store and their recent changes. Any thread; the lock is held for memory work only.
+ * All objects under one prefix of the store and their recent changes. Thread-safe; the lock is held for memory work only.
  *
  * <pre>
  *   EMPTY --load() begins--> LOADING (changes are kept aside) --loaded()--> READY --reset()--> EMPTY

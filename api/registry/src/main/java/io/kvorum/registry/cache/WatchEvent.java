@@ -4,7 +4,7 @@ import io.kvorum.model.Bytes;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** A change as one watcher sees it; immutable, any thread. */
+/** A change as one watcher sees it. Immutable. */
 public final class WatchEvent {
     /** The event type, relative to the watcher's selectors. */
     public enum Type {

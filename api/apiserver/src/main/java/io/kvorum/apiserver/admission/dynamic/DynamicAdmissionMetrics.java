@@ -7,7 +7,7 @@ import io.prometheus.metrics.core.metrics.Histogram;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.time.Duration;
 
-/** Counts and times webhooks and policies under upstream's names; any thread. */
+/** Counts and times webhooks and policies under upstream's names. Thread-safe. */
 public final class DynamicAdmissionMetrics {
     /** A webhook may return any code. */
     private static final int HIGHEST_CODE = 600;

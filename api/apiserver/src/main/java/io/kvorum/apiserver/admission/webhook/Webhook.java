@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.util.List;
 import tools.jackson.databind.node.ObjectNode;
 
-/** One webhook of a configuration that has passed validation. Immutable, any thread. */
+/** One webhook of a configuration that has passed validation. Immutable. */
 final class Webhook {
     private static final Duration LONGEST = Duration.ofSeconds(30);
     private static final List<String> KNOWN_REVIEWS = List.of("v1", "v1beta1");
