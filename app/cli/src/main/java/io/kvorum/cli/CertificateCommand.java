@@ -30,7 +30,7 @@ import tools.jackson.databind.node.ObjectNode;
 @Command(
         name = "certificate",
         mixinStandardHelpOptions = true,
-        description = "Check, rotate or trust this node's certificates.",
+        description = "Check this node's certificates, or have them made anew.",
         subcommands = {
             CertificateCommand.Check.class,
             CertificateCommand.Rotate.class,
@@ -51,19 +51,19 @@ final class CertificateCommand implements Runnable {
         @Option(
                 names = {"-d", "--data-dir"},
                 defaultValue = "${env:K3S_DATA_DIR:-/var/lib/rancher/k3s}",
-                description = "Data directory (default: ${DEFAULT-VALUE})")
+                description = "folder that holds the node's state (default: ${DEFAULT-VALUE})")
         private Path dataFolder;
 
         @Option(
                 names = {"-s", "--service"},
                 split = ",",
-                description = "Limit the command to these services, such as etcd or kubelet; repeatable")
+                description = "only these services, such as etcd or kubelet; may be repeated")
         private List<String> services = new ArrayList<>();
 
         CertificateReport report() {
             if (!Files.isDirectory(dataFolder)) {
                 throw new OperatorError(
-                        "directory %s does not exist: no server or agent has run on this host, or --data-dir is missing"
+                        "there is no folder %s: no server or agent has run here, or --data-dir is missing"
                                 .formatted(dataFolder));
             }
             return new CertificateReport(dataFolder);
@@ -82,7 +82,7 @@ final class CertificateCommand implements Runnable {
     @Command(
             name = "check",
             mixinStandardHelpOptions = true,
-            description = "Show when certificates expire. Exits with code 1 if any has expired.")
+            description = "Show when certificates end; exit code 1 when one has.")
     static final class Check implements Callable<Integer> {
         private static final DateTimeFormatter DATE = DateTimeFormatter.ofPattern(
                         "MMM dd, yyyy HH:mm 'UTC'", Locale.ROOT)
@@ -104,7 +104,7 @@ final class CertificateCommand implements Runnable {
         @Option(
                 names = {"-o", "--output"},
                 defaultValue = "text",
-                description = "Output format: text, table, json or yaml (default: text)")
+                description = "text, table, json or yaml (default: text)")
         private Output output = Output.text;
 
         @Override
@@ -210,9 +210,8 @@ final class CertificateCommand implements Runnable {
             name = "rotate",
             mixinStandardHelpOptions = true,
             description = {
-                "Rotate certificates by moving them to a backup directory. A running server issues new ones "
-                        + "within a minute,",
-                "without a restart; a stopped node does so at its next start. The CAs do not change."
+                "Put certificates aside, so that new ones are made: by a running server within a minute",
+                "and without a restart, else at the next start. Authorities stay."
             })
     static final class Rotate implements Callable<Integer> {
         @Spec
@@ -226,7 +225,7 @@ final class CertificateCommand implements Runnable {
             List<Path> files = orWrongUse(spec, () -> choice.report().present(choice.services));
             PrintWriter out = spec.commandLine().getOut();
             if (files.isEmpty()) {
-                throw new OperatorError("no matching certificates in " + choice.dataFolder);
+                throw new OperatorError("there are no such certificates below " + choice.dataFolder);
             }
             long now = InstantSource.system().instant().getEpochSecond();
             for (Path file : files) {
@@ -239,10 +238,10 @@ final class CertificateCommand implements Runnable {
                 if (Files.exists(key)) {
                     Files.move(key, aside.resolve(name + ".key"));
                 }
-                out.println("backed up " + file);
+                out.println("put aside " + file);
             }
-            out.println("new certificates are issued within a minute if this node is running, otherwise at its next "
-                    + "start; update any copies of the admin kubeconfig manually");
+            out.println("new certificates are made within a minute if this node runs, else when it starts;"
+                    + " copies of the admin kubeconfig elsewhere must be renewed by hand");
             out.flush();
             return 0;
         }

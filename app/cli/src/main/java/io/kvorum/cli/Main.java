@@ -15,10 +15,10 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "kvorum",
         versionProvider = VersionLine.class,
-        description = "A highly available Kubernetes distribution for the edge.",
+        description = "A highly available Kubernetes for the edge.",
         footer = {
             "",
-            "When invoked as k3s, kubectl, crictl, ctr or etcdctl, it behaves as that tool;",
+            "Called by the names k3s, kubectl, crictl, ctr or etcdctl, it acts as that tool;",
             "`kvorum kubectl ...`, `kvorum crictl ...` and so on do the same."
         })
 public final class Main implements Runnable {
@@ -37,14 +37,14 @@ public final class Main implements Runnable {
     @Option(
             names = {"-h", "--help"},
             usageHelp = true,
-            description = "Show this help and exit.")
+            description = "Show this and end.")
     private boolean isHelp;
 
     @SuppressWarnings("UnusedVariable") // picocli acts on it
     @Option(
             names = {"-v", "-V", "--version"},
             versionHelp = true,
-            description = "Show the version and exit.")
+            description = "Show the version and end.")
     private boolean isVersion;
 
     public static void main(String[] args) {

@@ -10,12 +10,12 @@ import picocli.CommandLine.Spec;
         name = "etcd-snapshot",
         mixinStandardHelpOptions = true,
         description =
-                "Save, list, verify and delete snapshots. A snapshot contains all cluster state, but no volume data.",
+                "Save, list, verify and delete snapshots, which hold the whole cluster but for the data of volumes.",
         footer = {
             "",
-            "To restore a snapshot, stop all servers and run this on one of them:",
+            "To go back to a snapshot, stop all servers, and run on one of them:",
             "  k3s server --cluster-reset --cluster-reset-restore-path=NAME",
-            "The command prints the next steps when it finishes."
+            "It ends by saying how to go on."
         })
 final class SnapshotCommand implements Runnable {
     /** The commands below it. */

@@ -25,29 +25,27 @@ final class SnapshotSaveCommand implements Callable<Integer> {
     @Mixin
     private SnapshotFlags flags;
 
-    @Option(names = "--name", paramLabel = "NAME", description = "Name prefix of the snapshot (default on-demand).")
+    @Option(names = "--name", paramLabel = "NAME", description = "First part of its name (default on-demand).")
     private @Nullable String name;
 
     @Option(
             names = {"--snapshot-compress", "--etcd-snapshot-compress"},
             arity = "0..1",
             fallbackValue = "true",
-            description = "Compress the snapshot.")
+            description = "Compress it.")
     private @Nullable Boolean isCompressed;
 
     @Option(
             names = {"--snapshot-retention", "--etcd-snapshot-retention"},
             paramLabel = "COUNT",
-            description =
-                    "Number of snapshots with this prefix to keep (default 10, or the server's setting if higher).")
+            description = "How many of this name to keep (default 10, or the server's setting if that is more).")
     private @Nullable Integer retention;
 
     @Option(
             names = "--bundle",
             paramLabel = "FILE",
             description =
-                    "Also write a bundle for restoring on a new host: snapshot, token, configuration and manifests "
-                            + "in one file.")
+                    "Also write all that a bare machine needs into one file: snapshot, token, configuration, manifests.")
     private @Nullable Path bundle;
 
     @Mixin

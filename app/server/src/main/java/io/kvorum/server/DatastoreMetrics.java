@@ -14,13 +14,13 @@ final class DatastoreMetrics {
     static void register(SqlStore store, PrometheusRegistry registry) {
         register(
                 "kvorum_datastore_size_bytes",
-                "Size of the datastore's database on disk, in bytes.",
+                "What the database that holds the cluster takes on its disk.",
                 store,
                 DatabaseStatus::sizeBytes,
                 registry);
         register(
                 "kvorum_datastore_compaction_lag_revisions",
-                "Number of compacted revisions that have not been deleted from the database yet.",
+                "Revisions that are compacted and still lie in the database.",
                 store,
                 DatabaseStatus::compactionLag,
                 registry);
