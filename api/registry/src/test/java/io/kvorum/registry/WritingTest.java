@@ -480,7 +480,7 @@ class WritingTest {
                 () -> cluster.registry.create(cluster.configMaps, "default", configMap("a", "1"), fenced),
                 503,
                 "ServiceUnavailable",
-                "deposed");
+                "no longer the leader");
     }
 
     @Test

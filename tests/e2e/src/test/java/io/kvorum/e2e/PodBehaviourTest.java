@@ -186,7 +186,8 @@ class PodBehaviourTest {
         becomes("noimage", "ErrImageNeverPull");
         becomes("badimage", "InvalidImageName");
         becomes("nosetting", "CreateContainerConfigError");
-        assertThat(server.tryKubectl("logs", "badimage").expectFailure()).contains("invalid image name");
+        assertThat(server.tryKubectl("logs", "badimage").expectFailure())
+                .contains("is waiting to start: InvalidImageName");
     }
 
     @Test

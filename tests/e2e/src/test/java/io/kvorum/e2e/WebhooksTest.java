@@ -119,7 +119,7 @@ class WebhooksTest {
     void aWebhookThatIsSilentOrConfusedIsNamed() {
         operator.feel(Mood.SILENT);
         assertThat(server.tryKubectl("create", "configmap", "silent").err())
-                .contains("failed calling webhook \"label.doors.example\"", "no answer within 2 s");
+                .contains("failed calling webhook \"label.doors.example\"", "no response within 2 s");
         operator.feel(Mood.CONFUSED);
         assertThat(server.tryKubectl("create", "configmap", "confused").err())
                 .contains("failed calling webhook \"label.doors.example\"", "is not JSON");
