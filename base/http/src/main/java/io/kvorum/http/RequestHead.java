@@ -22,9 +22,14 @@ public final class RequestHead {
         return this;
     }
 
-    /** Writes the head in ISO-8859-1, including the empty line that terminates it, and flushes the stream. */
+    /** The head in ISO-8859-1, including the empty line that terminates it. */
+    public byte[] toBytes() {
+        return (lines + "\r\n").getBytes(StandardCharsets.ISO_8859_1);
+    }
+
+    /** Writes the head and flushes the stream. */
     public void writeTo(OutputStream out) throws IOException {
-        out.write((lines + "\r\n").getBytes(StandardCharsets.ISO_8859_1));
+        out.write(toBytes());
         out.flush();
     }
 

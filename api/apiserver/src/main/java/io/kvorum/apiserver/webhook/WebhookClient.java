@@ -6,6 +6,7 @@ import io.kvorum.apiserver.proxy.ServicePods;
 import io.kvorum.apiserver.webhook.WebhookConnection.Reply;
 import io.kvorum.apiserver.webhook.WebhookConnection.Stale;
 import io.kvorum.apiserver.webhook.WebhookConnection.Target;
+import io.kvorum.http.RequestHead;
 import io.kvorum.pki.Pem;
 import io.kvorum.pki.PkiException;
 import io.kvorum.pki.Trust;
@@ -186,21 +187,16 @@ final class WebhookClient implements AutoCloseable {
 
     private byte[] request(byte[] body, Duration timeout) {
         URI uri = URI.create(address.url(timeout));
-        String head = """
-                POST %s?%s HTTP/1.1\r
-                Host: %s\r
-                User-Agent: kube-apiserver\r
-                Accept: application/json\r
-                Content-Type: application/json\r
-                Content-Length: %d\r
-                \r
-                """.formatted(
-                        uri.getRawPath().isEmpty() ? "/" : uri.getRawPath(),
-                        uri.getRawQuery(),
-                        uri.getRawAuthority(),
-                        body.length);
-        var request = new ByteArrayOutputStream(head.length() + body.length);
-        request.writeBytes(head.getBytes(StandardCharsets.ISO_8859_1));
+        String path = uri.getRawPath().isEmpty() ? "/" : uri.getRawPath();
+        byte[] head = new RequestHead("POST", path + "?" + uri.getRawQuery())
+                .header("Host", uri.getRawAuthority())
+                .header("User-Agent", "kube-apiserver")
+                .header("Accept", "application/json")
+                .header("Content-Type", "application/json")
+                .header("Content-Length", String.valueOf(body.length))
+                .toBytes();
+        var request = new ByteArrayOutputStream(head.length + body.length);
+        request.writeBytes(head);
         request.writeBytes(body);
         return request.toByteArray();
     }
