@@ -126,11 +126,7 @@ class ReferencePagesTest {
         String text = Files.readString(page(name));
         String expected = text.substring(0, text.lastIndexOf(TABLE_START) + TABLE_START.length())
                 + rows.collect(Collectors.joining("\n", "", "\n"));
-        if (Boolean.getBoolean("update")) {
-            Files.writeString(page(name), expected);
-        }
-
-        assertThat(page(name)).as("run this test with -Dupdate=true").hasContent(expected);
+        Repository.assertCurrent(page(name), expected);
     }
 
     private static Path page(String name) {

@@ -1,5 +1,7 @@
 package io.kvorum.architecture;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -62,5 +64,13 @@ final class Repository {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    /** Fails unless a generated page has this content. With {@code -Dupdate=true}, writes the content first. */
+    static void assertCurrent(Path page, String content) throws IOException {
+        if (Boolean.getBoolean("update")) {
+            Files.writeString(page, content);
+        }
+        assertThat(page).as("run this test with -Dupdate=true").hasContent(content);
     }
 }

@@ -15,29 +15,29 @@ class WordingTest {
             "(?i)(?<![-\\w/.$={])(anew|doors?|(?<!S3 )folders?|vouch\\w*|believe[sd]?"
                     + "|wish(es|ed)?|rooms?|house|somebody|anybody|everybody|whoever|processors?|node agents?|change[sd]? over|will do)(?![-\\w/=(])");
 
-    private static Stream<String> findings(Pattern pattern, String path, String text) {
-        return pattern.matcher(text).results().map(found -> path + ": " + found.group(1));
+    private static Stream<String> findings(String path, String text) {
+        return NONSTANDARD.matcher(text).results().map(found -> path + ": " + found.group(1));
     }
 
-    private static List<String> findingsIn(String suffix, String... paths) {
+    private static List<String> findingsIn(String... paths) {
         List<TextFile> files = Stream.of(paths)
-                .flatMap(path -> Repository.files(path, suffix).stream())
+                .flatMap(path -> Repository.files(path, "").stream())
                 .toList();
         assertThat(files).hasSizeGreaterThan(paths.length);
         return files.stream()
-                .flatMap(file -> findings(NONSTANDARD, file.path(), file.text()))
+                .flatMap(file -> findings(file.path(), file.text()))
                 .toList();
     }
 
     @Test
     void theGuardFindsWordsButNotFlags() {
-        assertThat(findings(NONSTANDARD, "page", "Open the folder anew. Set --etcd-s3-folder to the S3 folder."))
+        assertThat(findings("page", "Open the folder anew. Set --etcd-s3-folder to the S3 folder."))
                 .containsExactly("page: folder", "page: anew");
     }
 
     @Test
     void scriptsThatUsersRunUseStandardTerms() {
-        assertThat(findingsIn("", "quickstart", "check", "dev", "dist/install", "dist/launcher"))
+        assertThat(findingsIn("quickstart", "check", "dev", "dist/install", "dist/launcher"))
                 .isEmpty();
     }
 }

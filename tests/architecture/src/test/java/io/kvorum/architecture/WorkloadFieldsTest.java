@@ -86,11 +86,8 @@ class WorkloadFieldsTest {
     void thePageIsCurrent() throws IOException {
         StringBuilder page = new StringBuilder(INTRODUCTION);
         effects.forEach((field, effect) -> page.append("| %s` | %s |\n".formatted(field.replace(".", " | `"), effect)));
-        if (Boolean.getBoolean("update")) {
-            Files.writeString(PAGE, page);
-        }
 
-        assertThat(PAGE).as("run this test with -Dupdate=true").hasContent(page.toString());
+        Repository.assertCurrent(PAGE, page.toString());
     }
 
     private void visit(String schemaName) {
