@@ -4,7 +4,7 @@ import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Namespaced;
 import java.util.List;
 
-/** A resource as discovery names it, in one version. */
+/** One version of an API resource, as discovery lists it. */
 public record ApiResource(
         String group, String version, String plural, String kind, boolean namespaced, List<String> verbs) {
     private static final ClassValue<ApiResource> OF_MODELS = new ClassValue<>() {

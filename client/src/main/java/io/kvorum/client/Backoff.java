@@ -2,7 +2,7 @@ package io.kvorum.client;
 
 import java.time.Duration;
 
-/** Doubling waits between two bounds; the first failure waits {@code first}. */
+/** Exponential backoff between two bounds; the delay after the first failure is {@code first}. */
 public record Backoff(Duration first, Duration most) {
     /** What every controller of the field waits after a failure. */
     public static final Backoff CONTROLLER = new Backoff(Duration.ofMillis(5), Duration.ofSeconds(1000));

@@ -18,8 +18,8 @@ import javax.net.ssl.KeyManager;
 import javax.net.ssl.TrustManager;
 
 /**
- * The two ways to the API server: straight into it within this process, or over TLS. Who calls names its program, such as
- * {@code kube-scheduler}: objects name it as the manager of the fields that it writes. Safe from any thread.
+ * Creates API clients that connect in-process or over TLS. The caller supplies its component name, such as {@code kube-scheduler}, which
+ * becomes the field manager of its writes. Thread-safe.
  */
 public final class Clients {
     /** After a 429 or a 5xx response. */

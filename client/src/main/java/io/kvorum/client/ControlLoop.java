@@ -8,7 +8,10 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Workers on virtual threads that carry keys from a queue to a reconciler. {@code start} and {@code close} once each; {@link #enqueue} from any thread. */
+/**
+ * Runs workers on virtual threads that pass keys from a work queue to a reconciler. Call {@code start} and {@code close} once each;
+ * {@link #enqueue} is thread-safe.
+ */
 public final class ControlLoop implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ControlLoop.class);
     private static final Duration POLL = Duration.ofSeconds(30);
@@ -98,6 +101,6 @@ public final class ControlLoop implements AutoCloseable {
                 .addKeyValue("failures", failures);
         boolean isRejected = code >= 400 && code < 500;
         (isRejected ? entry.addKeyValue("reason", ApiErrors.message(failure)) : entry.setCause(failure))
-                .log("reconcile failed and will be tried again");
+                .log("reconcile failed, retrying");
     }
 }

@@ -10,9 +10,9 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
-/** Asks the server which resources it serves, each in its group's preferred version. Safe from any thread. */
+/** Discovers the resources that the API server serves, each in its group's preferred version. Thread-safe. */
 public final class Discovery {
-    /** The resources found, and the group versions whose answer failed. */
+    /** The discovered resources, and the group versions whose discovery failed. */
     public record Found(List<ApiResource> resources, List<String> failed) {
         public Found {
             resources = List.copyOf(resources);

@@ -6,7 +6,7 @@ import io.fabric8.kubernetes.api.model.PodConditionBuilder;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 
-/** The condition that tells a pod's owner that the cluster, not the pod's own failure, ended it. */
+/** The pod condition that marks a pod as terminated by a disruption rather than by its own failure. */
 public record DisruptionTarget(String reason, String message) {
     public static final String TYPE = "DisruptionTarget";
 

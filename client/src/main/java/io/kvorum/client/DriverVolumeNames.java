@@ -2,7 +2,7 @@ package io.kvorum.client;
 
 import io.kvorum.model.Sha256;
 
-/** By these names controllers and nodes tell each other of volumes; those of CSI drivers are upstream's. Pure functions. */
+/** The unique volume names that controllers and kubelets exchange; those of CSI volumes match upstream's. Pure functions. */
 public final class DriverVolumeNames {
     private DriverVolumeNames() {}
 

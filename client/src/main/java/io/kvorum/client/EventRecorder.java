@@ -6,9 +6,9 @@ import java.time.InstantSource;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records core/v1 Events about objects: repeated ones raise a count, many similar ones are combined, and one object gets
- * at most a burst of 25 of each type from a component and then one per 5 minutes.
- * {@link #record} never blocks: when 10,000 wait to be written, further ones are dropped. Any thread.
+ * Records core/v1 Events. Repeated events increment a count, similar ones are aggregated, and each object, component and type is limited
+ * to a burst of 25 and then one event per 5 minutes. {@link #record} never blocks: events are dropped while 10,000 are queued.
+ * Thread-safe.
  */
 public final class EventRecorder implements AutoCloseable {
     public static final String NORMAL = "Normal";

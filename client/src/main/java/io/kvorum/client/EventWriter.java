@@ -26,7 +26,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Writes the events of all components of a program on a thread of its own; when 10,000 wait, further ones are dropped. */
+/** Writes the events of all components of a process on a dedicated thread. Events are dropped while 10,000 are queued. */
 final class EventWriter implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(EventWriter.class);
     /** On a busy server pods are scheduled faster than one thread writes their events. */
@@ -123,7 +123,7 @@ final class EventWriter implements AutoCloseable {
                 return;
             } catch (RuntimeException e) { // an event is not worth more than this attempt
                 if (!closed) {
-                    LOG.atDebug().setCause(e).log("an event could not be written");
+                    LOG.atDebug().setCause(e).log("failed to write an event");
                 }
             }
         }

@@ -7,10 +7,10 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * Names of the disks that Fibre Channel brings, the same on each node: udev's links to a disk end so. Pure functions.
+ * The names of Fibre Channel disks, which are the same on each node and are the suffixes of udev's links. Pure functions.
  *
- * <p>A disk has a name such as {@code fc-0x50060e801049cfd1-lun-1} for each port of its storage, or
- * {@code scsi-3600508b400105e210000900000490000} for each of its identifiers.
+ * <p>A disk has a name such as {@code fc-0x50060e801049cfd1-lun-1} for each target port, or {@code
+ * scsi-3600508b400105e210000900000490000} for each WWID.
  */
 public final class FibreChannelNames {
     private static final Pattern BLANKS = Pattern.compile("\\s+");

@@ -11,8 +11,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One answer's bytes on their way to fabric8: {@link #pump} reads on its own virtual thread, one piece per
- * {@link #consume}; the other methods may be called from any thread.
+ * Delivers one response body to fabric8. {@link #pump} reads on its own virtual thread, one chunk per {@link #consume}; the other
+ * methods are thread-safe.
  */
 final class InProcessBody implements AsyncBody {
     private static final Logger LOG = LoggerFactory.getLogger(InProcessBody.class);
@@ -78,7 +78,7 @@ final class InProcessBody implements AsyncBody {
         try {
             source.close();
         } catch (IOException e) {
-            LOG.atDebug().setCause(e).log("closing a cancelled answer failed");
+            LOG.atDebug().setCause(e).log("failed to close a cancelled response");
         }
     }
 }

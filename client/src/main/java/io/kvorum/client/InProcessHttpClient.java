@@ -28,7 +28,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
-/** fabric8's HTTP client on a local call: one virtual thread per request. Safe from any thread. */
+/** A fabric8 HTTP client that makes in-process calls, with one virtual thread per request. Thread-safe. */
 final class InProcessHttpClient
         extends StandardHttpClient<
                 InProcessHttpClient,
@@ -139,7 +139,7 @@ final class InProcessHttpClient
         return fields;
     }
 
-    /** The status line and headers with the body behind them. */
+    /** The status, headers and body of a response. */
     private static final class Answer extends StandardHttpHeaders implements HttpResponse<AsyncBody> {
         private final int status;
         private final AsyncBody body;

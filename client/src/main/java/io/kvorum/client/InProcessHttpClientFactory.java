@@ -6,7 +6,7 @@ import io.kvorum.http.LocalCall;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
-/** Makes fabric8 HTTP clients that end in a local call. Safe from any thread. */
+/** Creates fabric8 HTTP clients that make in-process calls. Thread-safe. */
 final class InProcessHttpClientFactory implements HttpClient.Factory {
     private final LocalCall call;
 

@@ -64,7 +64,7 @@ final class IndexedObjects<T> {
     synchronized void addIndex(String name, Function<T, List<String>> valuesOf) {
         Index<T> index = new Index<>(valuesOf, new HashMap<>());
         if (indexes.putIfAbsent(name, index) != null) {
-            throw new IllegalArgumentException("the index " + name + " exists already");
+            throw new IllegalArgumentException("the index " + name + " already exists");
         }
         objects.forEach((key, object) -> index.move(key, null, object));
     }

@@ -16,8 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A local, indexed, slightly late copy of the objects of one kind. What it returns is shared: never change it. Add
- * indexes and listeners before {@link Informers#start}; read from any thread. Secrets are held without their data.
+ * An indexed, eventually consistent cache of the objects of one kind. Returned objects are shared and must not be modified. Add indexes
+ * and listeners before {@link Informers#start}; reads are thread-safe. Secrets are cached without their data.
  */
 public final class Informer<T extends HasMetadata> {
     private static final String BY_OWNER = "controller-uid";
@@ -25,7 +25,7 @@ public final class Informer<T extends HasMetadata> {
     private static final String BY_NAMESPACE = "namespace";
     private static final Logger LOG = LoggerFactory.getLogger(Informer.class);
 
-    /** Told about each change on the informer's own thread, one at a time; must not block. */
+    /** Receives each change on the informer's thread, one at a time. Must not block. */
     @FunctionalInterface
     public interface Listener<T> {
         /** {@code before} is null for a new object, {@code after} for a deleted one; never both. */

@@ -12,7 +12,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** One informer per kind and scope, shared by all who ask for it. Ask first, then {@link #start}; safe from any thread. */
+/** Provides one shared informer per kind and scope. Request all informers before calling {@link #start}. Thread-safe. */
 public final class Informers implements AutoCloseable {
     private record Key(Class<?> kind, Scope scope) {}
 

@@ -9,7 +9,7 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Trees of JSON, from text or from fabric8's objects, and these objects as text. Any thread. */
+/** Converts between JSON text, JSON trees and fabric8 objects. Thread-safe. */
 public final class Json {
     private static final JsonMapper MAPPER = JsonMapper.builder().build();
     /** One for the process: what it learns of the model's classes takes megabytes, and the time to learn it. */

@@ -5,7 +5,7 @@ import io.fabric8.kubernetes.api.model.LabelSelectorRequirement;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Whether labels satisfy a selector. Pure functions. */
+/** Matches labels against a selector. Pure functions. */
 public final class LabelSelectors {
     private LabelSelectors() {}
 

@@ -101,7 +101,7 @@ final class ListWatch implements AutoCloseable {
             try {
                 Thread.sleep(BACKOFF.after(failures));
             } catch (InterruptedException e) {
-                LOG.atDebug().addKeyValue("path", source.path()).log("interrupted; the watch ends if it is closed");
+                LOG.atDebug().addKeyValue("path", source.path()).log("watch backoff interrupted");
             }
         }
     }

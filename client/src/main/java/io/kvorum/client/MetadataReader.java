@@ -9,7 +9,7 @@ import tools.jackson.core.JsonToken;
 import tools.jackson.core.ObjectReadContext;
 import tools.jackson.core.json.JsonFactory;
 
-/** Picks {@link ObjectMetadata} out of a list or an object without building trees. One thread per stream. */
+/** Extracts {@link ObjectMetadata} from a list or an object without building trees. One thread per stream. */
 final class MetadataReader {
     private static final JsonFactory JSON = new JsonFactory();
 

@@ -8,8 +8,8 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Follows the metadata of all objects of one resource on a virtual thread of its own: asks for PartialObjectMetadata and
- * is content with whole objects. Tells its listener one change at a time.
+ * Watches the metadata of all objects of one resource on its own virtual thread. It requests PartialObjectMetadata but also accepts full
+ * objects, and notifies its listener of one change at a time.
  */
 public final class MetadataWatch implements AutoCloseable {
     /** Metadata alone, or whole objects from a server that has nothing else. */
@@ -19,7 +19,7 @@ public final class MetadataWatch implements AutoCloseable {
     private static final String WATCH_TYPES =
             "application/json;as=PartialObjectMetadata;g=meta.k8s.io;v=v1,application/json";
 
-    /** Told about changes on the watch's thread. */
+    /** Receives changes on the watch's thread. */
     public interface Listener {
         void present(ApiResource resource, ObjectMetadata object);
 

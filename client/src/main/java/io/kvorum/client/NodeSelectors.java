@@ -10,7 +10,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Whether a node satisfies a node selector, such as that of a volume's affinity. Pure functions. */
+/** Matches a node against a node selector, such as a volume's node affinity. Pure functions. */
 public final class NodeSelectors {
     private NodeSelectors() {}
 

@@ -4,7 +4,7 @@ import io.fabric8.kubernetes.api.model.Node;
 import java.util.List;
 import java.util.Optional;
 
-/** What a node's status says, in the words the control loops ask in. Pure functions. */
+/** Reads a node's status for controllers. Pure functions. */
 public final class NodeState {
     private static final String OUT_OF_SERVICE = "node.kubernetes.io/out-of-service";
 

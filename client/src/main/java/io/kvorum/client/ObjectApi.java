@@ -17,11 +17,12 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /**
- * The few verbs our controllers write with, each against the exact object they looked at: updates carry its
- * resourceVersion, deletions its uid. The result of an update or patch may lack the managed fields. Safe from any thread; a refusal is a {@link KubernetesClientException}.
+ * The write operations of controllers, with preconditions on the object that was read: updates send its resourceVersion, deletions its
+ * UID. The result of an update or patch may lack managed fields. A rejected request throws {@link KubernetesClientException}.
+ * Thread-safe.
  */
 public final class ObjectApi {
-    /** What becomes of the objects that name the deleted one as their owner. */
+    /** The propagation policy of a deletion. */
     public enum Dependents {
         BACKGROUND("Background"),
         FOREGROUND("Foreground"),

@@ -4,7 +4,7 @@ import io.fabric8.kubernetes.api.model.HasMetadata;
 import java.util.Comparator;
 import org.jspecify.annotations.Nullable;
 
-/** Where an object of a known kind lives; the namespace is empty for cluster-scoped ones. */
+/** The namespace and name of an object; the namespace is empty for cluster-scoped objects. */
 public record ObjectKey(String namespace, String name) implements Comparable<ObjectKey> {
     private static final Comparator<ObjectKey> ORDER =
             Comparator.comparing(ObjectKey::namespace).thenComparing(ObjectKey::name);

@@ -3,7 +3,7 @@ package io.kvorum.client;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** The answers still being read by a client and those derived from it, so that closing it ends their threads. Any thread. */
+/** Tracks the open response bodies of a client and its derived clients, so that closing the client stops their threads. Thread-safe. */
 final class OpenBodies {
     private final Set<InProcessBody> bodies = ConcurrentHashMap.newKeySet();
 

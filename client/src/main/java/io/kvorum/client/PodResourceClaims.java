@@ -8,7 +8,7 @@ import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaimConsumerReferenc
 import java.util.List;
 import java.util.Optional;
 
-/** Which ResourceClaims a pod uses: its spec names them, or its status where they are made from templates. Pure functions. */
+/** The ResourceClaims that a pod uses: named in its spec, or in its status if they are created from templates. Pure functions. */
 public final class PodResourceClaims {
     /** Held by claims that have devices, so that these are given back before the claim goes. */
     public static final String FINALIZER = "resource.kubernetes.io/delete-protection";

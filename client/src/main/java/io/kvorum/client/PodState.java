@@ -6,7 +6,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 
-/** What a pod's status says, in the words the control loops ask in. Pure functions. */
+/** Reads a pod's status for controllers. Pure functions. */
 public final class PodState {
     private PodState() {}
 

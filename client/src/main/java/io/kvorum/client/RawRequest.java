@@ -20,9 +20,9 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 
 /**
- * Requests by path that fabric8 makes in another way: its patch reads the object before, which costs time and which not everybody
- * who may patch may do, and it always asks for whole objects. Each gives the answer, or nothing where nothing stands. Safe from any
- * thread.
+ * Sends requests by path, where fabric8's methods are unsuitable: its patch first reads the object, which takes time and needs the
+ * {@code get} permission, and it always requests full objects. Each method returns the response, or empty if the object does not exist.
+ * Thread-safe.
  */
 final class RawRequest {
     private static final Duration ANSWER = Duration.ofSeconds(60);
@@ -99,7 +99,8 @@ final class RawRequest {
     }
 
     private static KubernetesClientException rejected(String what, int code, String body) {
-        return new KubernetesClientException("%s was answered %d: %s".formatted(what, code, body), code, status(body));
+        return new KubernetesClientException(
+                "%s returned status %d: %s".formatted(what, code, body), code, status(body));
     }
 
     private static @Nullable Status status(String body) {

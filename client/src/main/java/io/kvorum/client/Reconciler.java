@@ -1,6 +1,9 @@
 package io.kvorum.client;
 
-/** Brings one object's world in line with what it asks for. Never called twice at once for one key; an exception means back-off. */
+/**
+ * Moves the actual state of one object towards its desired state. Never called concurrently for the same key; an exception causes a
+ * retry with backoff.
+ */
 @FunctionalInterface
 public interface Reconciler {
     Result reconcile(ObjectKey key);

@@ -2,7 +2,7 @@ package io.kvorum.client;
 
 import java.time.Duration;
 
-/** What a reconciler says after it looked at one key: nothing to do until something changes, or look again later. */
+/** The result of reconciling a key: done until the next change, or requeue after a delay. */
 public sealed interface Result {
     Result DONE = new Done();
 

@@ -2,7 +2,7 @@ package io.kvorum.client;
 
 import java.util.Optional;
 
-/** Which objects of a kind an informer holds: all, those of a namespace, those that match one field, or both. */
+/** The objects that an informer caches: all of a kind, or those selected by a namespace, a field, or both. */
 public record Scope(Optional<String> namespace, Optional<Field> field) {
     /** A field selector's one requirement. */
     public record Field(String path, String value) {}

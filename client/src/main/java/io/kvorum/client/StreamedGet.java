@@ -57,7 +57,7 @@ public final class StreamedGet {
         private final int code;
 
         Rejected(String path, int code) {
-            super("GET %s was answered %d".formatted(path, code));
+            super("GET %s returned status %d".formatted(path, code));
             this.code = code;
         }
 

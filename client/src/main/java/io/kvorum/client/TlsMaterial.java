@@ -6,8 +6,8 @@ import javax.net.ssl.KeyManager;
 import javax.net.ssl.TrustManager;
 
 /**
- * Whom a client trusts and what it shows: a key manager with its certificate, a bearer token, or neither. A key manager
- * that looks up its certificate on each handshake, and a token asked for before each request, give live renewal.
+ * The trust and credentials of a client: a key manager with a certificate, a bearer token, or neither. Credentials can be renewed at run
+ * time, because the key manager is called for each handshake and the token is fetched for each request.
  */
 public record TlsMaterial(TrustManager trust, Optional<KeyManager> identity, Optional<Supplier<String>> token) {
     public static TlsMaterial certificate(TrustManager trust, KeyManager identity) {

@@ -4,7 +4,7 @@ import io.fabric8.kubernetes.api.model.Taint;
 import io.fabric8.kubernetes.api.model.Toleration;
 import java.util.List;
 
-/** Whether a pod may stand a node's taint. Pure functions. */
+/** Matches a pod's tolerations against a node's taints. Pure functions. */
 public final class Tolerations {
     private Tolerations() {}
 

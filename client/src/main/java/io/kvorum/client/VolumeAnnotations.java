@@ -3,7 +3,7 @@ package io.kvorum.client;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import java.util.Optional;
 
-/** By these the binder of claims, the scheduler and those who make volumes tell each other what they did. */
+/** The annotations with which the volume binder, the scheduler and provisioners coordinate. */
 public final class VolumeAnnotations {
     /** On a claim: the node that its pod is going to run on. */
     public static final String SELECTED_NODE = "volume.kubernetes.io/selected-node";

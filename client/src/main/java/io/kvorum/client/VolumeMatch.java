@@ -17,7 +17,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Which volume a claim can have, as upstream matches them. Pure functions. */
+/** Matches PersistentVolumes against claims by upstream's rules. Pure functions. */
 public final class VolumeMatch {
     private static final String OLD_CLASS = "volume.beta.kubernetes.io/storage-class";
     private static final String STORAGE = "storage";

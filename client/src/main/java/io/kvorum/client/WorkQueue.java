@@ -15,9 +15,8 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Keys that want work, each at most once: a key added while it is worked on comes back afterwards, a failed one after a
- * growing wait. Bounded by the number of distinct keys, which is the number of objects. Safe from any thread; time is
- * monotonic.
+ * A deduplicating work queue. A key that is added while it is being processed is queued again afterwards, and a failed key is retried
+ * with backoff. Bounded by the number of distinct keys, which is the number of objects. Uses a monotonic clock. Thread-safe.
  */
 public final class WorkQueue<K extends Comparable<K>> implements AutoCloseable {
     private record Delayed<K>(long atNanos, long order, K key) {}

@@ -1,4 +1,4 @@
-/** The Kubernetes client for our own components: informers, work queues. */
+/** The Kubernetes API client of Kvorum's components. */
 @NullMarked
 package io.kvorum.client;
 

@@ -5,7 +5,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 
-/** Waits for a claim to become true. */
+/** Waits until a condition is true. */
 public final class Eventually {
     private static final Duration PATIENCE = Duration.ofMinutes(1);
 

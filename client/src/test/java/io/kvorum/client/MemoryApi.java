@@ -20,9 +20,9 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** A small API server in memory for tests: create, read, list, watch, update, patch, delete, bind; no validation. Any thread. */
+/** An in-memory API server for tests: create, read, list, watch, update, patch, delete and bind, without validation. Thread-safe. */
 public final class MemoryApi implements Endpoint {
-    /** A refusal with its HTTP code. */
+    /** A rejected request with its HTTP status code. */
     private static final class Refused extends RuntimeException {
         private static final long serialVersionUID = 1;
         private final int code;

@@ -11,7 +11,7 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** What the in-memory API knows beside storage: its kinds, discovery documents, selectors and JSON patches. */
+/** The kinds, discovery documents, selectors and JSON patch support of the in-memory API server. */
 final class MemoryApiKinds {
     private static final JsonMapper JSON = JsonMapper.builder().build();
     private static final List<String> VERBS =

@@ -1,10 +1,10 @@
 package io.kvorum.kinds;
 
 /**
- * Where a kind's objects hold IP addresses or networks.
+ * A field that holds IP addresses or CIDRs.
  *
- * @param path dotted, with {@code []} behind each list
- * @param isJudgedByRules whether the kind's rules refuse what is no address at all
+ * @param path dotted, with {@code []} after each list
+ * @param isJudgedByRules whether the kind's own validation rejects values that are not addresses
  * @param isDestination whether traffic is sent there, which rules out unspecified and link-local addresses
  */
 public record AddressField(String path, boolean isNetwork, boolean isJudgedByRules, boolean isDestination) {

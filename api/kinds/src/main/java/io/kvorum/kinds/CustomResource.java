@@ -6,10 +6,10 @@ import java.util.Map;
 import java.util.function.Supplier;
 
 /**
- * One version of a kind that enters and leaves while the server runs, with the same parts as a built-in one.
+ * One version of a kind that is added and removed at run time. It has the same parts as a built-in kind.
  *
- * @param schemas by name, asked for whenever one is needed; all that the type names and no other kind has. The type's own name is that
- *     of the whole object, those of its parts follow it with a dot, and {@code List} stands behind that of its list
+ * @param schemas the schemas that only this kind uses, by name; called whenever one is needed. The object's schema has the type's name,
+ *     nested schemas append a dot and their own name, and the list's schema appends {@code List}
  * @param revision changes whenever the schemas do
  */
 public record CustomResource(

@@ -11,10 +11,9 @@ import java.util.Set;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * What the server does for the objects of one kind beyond what it does for all; the one place that says so. Without state, any
- * thread.
+ * The server behaviour that is specific to one kind. Stateless.
  *
- * <p>How a kind is named, served and stored, and which fields it has, is in the catalogue of types.
+ * <p>The kind's names, verbs, storage location and fields are in the type catalogue.
  */
 public interface Kind extends Strategy {
     /** Of a kind that has nothing of its own. */

@@ -23,10 +23,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/**
- * All kinds at one moment, the built-in ones and those that were added: their types, their schemas, and what the server does for
- * each. Immutable, any thread.
- */
+/** A snapshot of all built-in and custom kinds, with their types, schemas and behaviour. Immutable. */
 public final class Kinds implements Catalogue {
     private static final String LIST = "List";
 

@@ -7,9 +7,9 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * Where an object has what its {@code scale} subresource shows, each a path of fields.
+ * The field paths of the values that an object's {@code scale} subresource exposes.
  *
- * @param selector of labels, as an object or as text; empty for none
+ * @param selector the path of the label selector, which is an object or a string; empty for none
  */
 public record ScalePaths(List<String> wanted, List<String> present, List<String> selector) {
     public static final ScalePaths STANDARD =

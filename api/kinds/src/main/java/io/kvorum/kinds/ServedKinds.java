@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 
-/** The kinds that are served now: one immutable value that is replaced as a whole. Any thread. */
+/** The currently served kinds: an immutable snapshot that is replaced atomically. Thread-safe. */
 public final class ServedKinds implements Catalogue {
     private final List<Consumer<Kinds>> followers = new CopyOnWriteArrayList<>();
     private volatile Kinds now;

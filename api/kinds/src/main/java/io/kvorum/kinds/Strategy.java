@@ -5,7 +5,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.node.ObjectNode;
 
-/** What the server decides in the life of a kind's objects. Without state, any thread. */
+/** The kind-specific steps of creating, updating and deleting an object. Stateless. */
 public interface Strategy {
     /** Fills what the server decides at creation; metadata is complete, a client's status is gone already. */
     default void prepareCreate(ObjectNode object) {}

@@ -1,6 +1,6 @@
 package io.kvorum.kinds;
 
-/** What a kind does otherwise than most, where that is a plain yes. */
+/** A flag for behaviour in which a kind differs from the default. */
 public enum Trait {
     /** Its rules alone validate required fields and enumerations; the schema's are ignored. */
     VALIDATED_BY_RULES,

@@ -16,7 +16,7 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Checks objects that are about to be stored: metadata, schema, and the rules of their kind. Any thread. */
+/** Validates objects before they are stored: metadata, schema, and the rules of their kind. Thread-safe. */
 public final class Validation {
     /** In other groups, and in custom resources, a finalizer may be any qualified name. */
     private static final Set<String> GROUPS_WITH_FINALIZER_DOMAINS = Set.of(

@@ -6,9 +6,9 @@ import java.util.List;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * Between the version of a kind that is served and the one that is stored; any thread.
+ * Converts between the served version and the storage version of a kind. Thread-safe.
  *
- * <p>Versions of one group have the same fields unless their kind says otherwise, so only {@code apiVersion} differs.
+ * <p>By default the versions of a group have the same fields, so only {@code apiVersion} differs.
  */
 public interface VersionConversion {
     /** From what stands in the store, in place or anew. */
@@ -32,7 +32,7 @@ public interface VersionConversion {
         return stored.stream().map(this::served).toList();
     }
 
-    /** Only the name of the version differs. */
+    /** Changes only {@code apiVersion}. */
     record OfApiVersion(ResourceType type) implements VersionConversion {
         @Override
         public ObjectNode served(ObjectNode stored) {

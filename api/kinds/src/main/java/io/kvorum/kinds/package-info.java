@@ -1,4 +1,4 @@
-/** What the server does for each kind of object, and which kinds it serves at this moment. */
+/** The behaviour of each API kind, and the set of currently served kinds. */
 @NullMarked
 package io.kvorum.kinds;
 

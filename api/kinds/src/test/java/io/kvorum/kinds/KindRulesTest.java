@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The rules of kinds that few people write by hand. */
+/** Tests the validation of less common kinds. */
 final class KindRulesTest {
     private static List<String> create(String resource, String json) {
         int slash = resource.lastIndexOf('/');

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Much of a Service has a meaning for some types alone. */
+/** Tests Service validation, in which many fields are valid only for some Service types. */
 final class ServiceRulesTest {
     private static String service(String spec) {
         return "{'metadata':{'name':'a','namespace':'n'},'spec':{%s}}".formatted(spec);

@@ -12,7 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Objects as a request brings them (JSON with single quotes, read strictly, with defaults), and what is wrong with them. */
+/** Decodes test objects like a request body (JSON with single quotes, strict, with defaults) and returns their validation errors. */
 final class Validated {
     static final Kinds KINDS = Samples.KINDS;
     private static final ObjectCodec CODEC = new ObjectCodec(KINDS, Limits.UPSTREAM);

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What upstream's documentation demands of Jobs, DaemonSets and the pods that they make. */
+/** Tests the rules that upstream documents for Jobs, DaemonSets and their pods. */
 final class WorkloadRulesTest {
     private static final String POD = "'restartPolicy':'Never','containers':[{'name':'a','image':'i'}]";
 

@@ -1,4 +1,4 @@
-/** The catalogue of Kubernetes types and what can be done with an object without I/O. */
+/** The catalogue of Kubernetes types, and the operations on objects that need no I/O. */
 @NullMarked
 package io.kvorum.apimachinery;
 

@@ -13,8 +13,8 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.EnumSet;
 
 /**
- * Replaces whole files: a crash or a power cut leaves the old content or the new one, never a part, and the new one once the
- * call has returned. Writers of the same file take turns.
+ * Replaces files atomically and durably: a crash or power loss leaves either the old or the new content, and always the new content once
+ * the call has returned. Writes to the same file are serialized.
  */
 public final class AtomicFile {
     private AtomicFile() {}
@@ -55,7 +55,7 @@ public final class AtomicFile {
     private static Path folderOf(Path file) throws IOException {
         Path folder = file.toAbsolutePath().getParent();
         if (folder == null) {
-            throw new IOException(file + " is no file");
+            throw new IOException(file + " is not a file");
         }
         return folder;
     }

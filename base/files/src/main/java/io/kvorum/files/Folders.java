@@ -11,7 +11,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Makes folders, brings them to stable storage and deletes them. Stateless. */
+/** Creates, syncs and deletes directories. Stateless. */
 public final class Folders {
     private Folders() {}
 

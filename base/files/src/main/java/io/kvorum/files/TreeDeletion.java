@@ -10,8 +10,8 @@ import java.nio.file.SecureDirectoryStream;
 import java.nio.file.attribute.BasicFileAttributeView;
 
 /**
- * Deletes a file or folder with all below it. Every step is relative to an open folder and follows no link, so that a
- * process that still writes there cannot lead it elsewhere. Stateless.
+ * Deletes a file or directory recursively. Every step is relative to an open directory and follows no symbolic link, so a process that
+ * still writes there cannot redirect the deletion. Stateless.
  */
 final class TreeDeletion {
     /** Deeper folders are moved to the top first: a container may nest more than there are open files and stack. */
@@ -34,7 +34,8 @@ final class TreeDeletion {
         }
         try (DirectoryStream<Path> stream = Files.newDirectoryStream(parent)) {
             if (!(stream instanceof SecureDirectoryStream<Path> top)) {
-                throw new IOException("files cannot be deleted relative to an open folder here: " + path);
+                throw new IOException(
+                        "the file system does not support deleting files relative to an open directory: " + path);
             }
             TreeDeletion deletion = new TreeDeletion(top, path.getFileName());
             deletion.delete(top, path.getFileName(), 0);

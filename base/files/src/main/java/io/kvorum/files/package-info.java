@@ -1,4 +1,4 @@
-/** Files and folders that survive a power cut. */
+/** Crash-safe operations on files and directories. */
 @NullMarked
 package io.kvorum.files;
 

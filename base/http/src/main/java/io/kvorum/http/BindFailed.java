@@ -2,7 +2,7 @@ package io.kvorum.http;
 
 import java.net.InetSocketAddress;
 
-/** A door cannot listen where it was told to. */
+/** A listener cannot bind to its configured address. */
 public final class BindFailed extends RuntimeException {
     private final InetSocketAddress address;
 
@@ -27,7 +27,7 @@ public final class BindFailed extends RuntimeException {
                     .formatted(host, address.getPort());
         }
         if (found.contains("denied")) {
-            return "may not listen on port %d (address %s): ports below 1024 need root or CAP_NET_BIND_SERVICE"
+            return "not permitted to listen on port %d (address %s): ports below 1024 require root or CAP_NET_BIND_SERVICE"
                     .formatted(address.getPort(), host);
         }
         return "cannot listen on %s port %d: %s".formatted(host, address.getPort(), found);

@@ -2,12 +2,12 @@ package io.kvorum.http;
 
 import java.io.IOException;
 
-/** A request's body is longer than the door allows; the answer is 413. */
+/** A request body exceeds the listener's limit; the response is 413. */
 public final class BodyTooLarge extends IOException {
     private final long limitBytes;
 
     public BodyTooLarge(long limitBytes) {
-        super("request body is longer than " + limitBytes + " bytes; send less at once");
+        super("request body is longer than " + limitBytes + " bytes; send a smaller request");
         this.limitBytes = limitBytes;
     }
 

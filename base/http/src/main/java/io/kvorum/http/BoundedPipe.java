@@ -11,9 +11,9 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Bytes from one writing to one reading thread through a ring that grows up to a limit. A full ring makes the writer wait,
- * at most for the stall limit; the reader waits for as long as the writer keeps its end open, and the ring takes no memory
- * meanwhile: hundreds of watches wait most of the time.
+ * A pipe from one writer thread to one reader thread, with a ring buffer that grows up to a limit. If the buffer is full, the writer
+ * blocks for at most the stall limit. The reader blocks until the writer writes or closes; the buffer is released meanwhile, because
+ * hundreds of watches are idle most of the time.
  */
 final class BoundedPipe {
     private static final byte[] NOTHING = {};
@@ -196,7 +196,7 @@ final class BoundedPipe {
             long nanosLeft = stallLimit.toNanos();
             while (filled == capacityBytes && !isAbandoned && !isEnded) {
                 if (nanosLeft <= 0) {
-                    throw new IOException("the reader took nothing for " + stallLimit + "; the response is given up");
+                    throw new IOException("the client read nothing for " + stallLimit + "; aborting the response");
                 }
                 try {
                     nanosLeft = changed.awaitNanos(nanosLeft);
@@ -205,7 +205,7 @@ final class BoundedPipe {
                 }
             }
             if (isAbandoned || isEnded) {
-                throw new IOException("the response is closed; nobody reads it any more");
+                throw new IOException("the response is closed");
             }
         }
     }

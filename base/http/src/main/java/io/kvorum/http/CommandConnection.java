@@ -10,8 +10,8 @@ import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLContext;
 
 /**
- * How a command asks the server on its machine: by Java's plain connection, past any proxy. To load the newer HTTP client takes a
- * command longer than its answer. Stateless.
+ * Opens an {@code HttpURLConnection} from a CLI command to the local server, bypassing any proxy. Loading the newer HTTP client would
+ * take longer than the request. Stateless.
  */
 public final class CommandConnection {
     private CommandConnection() {}

@@ -7,8 +7,8 @@ import java.net.Socket;
 import javax.net.ssl.SSLSocketFactory;
 
 /**
- * Java's default for TLS, made when a socket is asked for. A connection asks for the default itself as soon as it is built, also
- * where it gets another one, and to read all public authorities for it takes a command longer than its answer. Any thread.
+ * Creates the default TLS socket factory only when a socket is requested. A new connection loads the default factory even if it is then
+ * given another one, and reading all public CAs for it takes longer than a command's request. Thread-safe.
  */
 final class DeferredSocketFactory extends SSLSocketFactory {
     private static SSLSocketFactory usual() {

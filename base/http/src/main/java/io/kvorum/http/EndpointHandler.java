@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Gives each request of Jetty a virtual thread and an {@link Exchange}. Called by Jetty's threads, never blocks them. */
+/** Runs each Jetty request on a virtual thread with an {@link Exchange}. Called by Jetty's threads, and never blocks them. */
 final class EndpointHandler extends Handler.Abstract.NonBlocking {
     private static final Logger log = LoggerFactory.getLogger(EndpointHandler.class);
 
@@ -50,7 +50,7 @@ final class EndpointHandler extends Handler.Abstract.NonBlocking {
         return true;
     }
 
-    /** A request, which counts as running until its thread has ended and its response has been sent. */
+    /** A request, which is in flight until its thread has finished and its response has been sent. */
     private final class Conversation implements Runnable, Consumer<Throwable> {
         private final Request request;
         private final Response response;
@@ -95,7 +95,7 @@ final class EndpointHandler extends Handler.Abstract.NonBlocking {
         } catch (BodyTooLarge e) {
             exchange.fail(HttpStatus.PAYLOAD_TOO_LARGE_413, e);
         } catch (IOException e) {
-            log.atDebug().setCause(e).addKeyValue("request", exchange).log("request broke off");
+            log.atDebug().setCause(e).addKeyValue("request", exchange).log("request aborted");
             exchange.fail(HttpStatus.INTERNAL_SERVER_ERROR_500, e);
         } catch (RuntimeException | Error e) {
             log.atError().setCause(e).addKeyValue("request", exchange).log("endpoint failed");

@@ -7,8 +7,8 @@ import java.security.cert.X509Certificate;
 import java.util.List;
 
 /**
- * One request and the way to answer it. Used by the one thread that handles the request; implemented by the HTTPS
- * server and by the in-process call.
+ * One request and its response. Used only by the thread that handles the request; implemented by the HTTPS server and by in-process
+ * calls.
  */
 public interface Exchange {
     /** Upper case, such as {@code GET}. */
@@ -57,7 +57,7 @@ public interface Exchange {
      */
     Duplex upgrade() throws IOException;
 
-    /** The raw bytes behind an upgraded connection; half-close by closing {@link #output()}. */
+    /** The byte streams of an upgraded connection; half-close by closing {@link #output()}. */
     interface Duplex extends AutoCloseable {
         InputStream input();
 

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 
-/** HTTP header fields in the order they were added; names are case-insensitive. One thread at a time. */
+/** HTTP header fields in insertion order; names are case-insensitive. Not thread-safe. */
 public final class Headers {
     private record Field(String name, String value) {}
 
@@ -43,7 +43,7 @@ public final class Headers {
 
     public Headers add(String name, String value) {
         if (value.indexOf('\n') >= 0 || value.indexOf('\r') >= 0) {
-            throw new IllegalArgumentException("header " + name + " must not hold a line break");
+            throw new IllegalArgumentException("header " + name + " must not contain a line break");
         }
         fields.add(new Field(name, value));
         return this;

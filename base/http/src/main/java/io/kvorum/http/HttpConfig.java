@@ -5,14 +5,14 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * How a door listens and what it puts up with.
+ * The address and limits of an HTTP listener.
  *
- * @param listen where to listen; port 0 takes any free port
- * @param bodyLimitBytes of one request's body; reading on throws {@link BodyTooLarge}
- * @param headerLimitBytes of one request's line and headers together
- * @param idleTimeout of a connection that neither waits for an answer nor streams one
- * @param maxConnections above it no connection is accepted until another one closes
- * @param compressAboveBytes responses of a known length above it go out gzipped to those who accept that
+ * @param listen the address; port 0 selects any free port
+ * @param bodyLimitBytes of one request body; reading beyond it throws {@link BodyTooLarge}
+ * @param headerLimitBytes of the request line and headers together
+ * @param idleTimeout of a connection that has no request in progress
+ * @param maxConnections at this limit no connection is accepted until another one closes
+ * @param compressAboveBytes responses of a known length above it are gzipped for clients that accept gzip
  */
 public record HttpConfig(
         List<InetSocketAddress> listen,

@@ -5,8 +5,8 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * The HTTPS door: HTTP/1.1 and HTTP/2, each request on a virtual thread of its own, which is interrupted when its
- * caller is seen to have gone. Started once, stopped once; addresses from any thread.
+ * The HTTPS listener, for HTTP/1.1 and HTTP/2. Each request runs on its own virtual thread, which is interrupted when the client
+ * disconnects. Started and stopped once; its addresses can be read from any thread.
  */
 public final class HttpsServer implements AutoCloseable {
     private static final Duration CLOSE_DEADLINE = Duration.ofSeconds(10);

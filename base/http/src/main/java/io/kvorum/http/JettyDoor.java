@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Jetty, set up as one of our doors: the only class that chooses its settings. Started and stopped once. */
+/** Configures and runs a Jetty server; no other class sets Jetty's options. Started and stopped once. */
 final class JettyDoor {
     private static final Logger log = LoggerFactory.getLogger(JettyDoor.class);
     /** A client of the API keeps one connection with a stream per watch: upstream's 250 is small for dashboards. */
@@ -68,7 +68,7 @@ final class JettyDoor {
             server.start();
         } catch (Exception e) {
             closeConnectors();
-            throw new IllegalStateException("the HTTP server did not start: " + e.getMessage(), e);
+            throw new IllegalStateException("failed to start the HTTP server: " + e.getMessage(), e);
         }
     }
 
@@ -93,7 +93,7 @@ final class JettyDoor {
         try {
             server.stop();
         } catch (Exception e) {
-            log.atWarn().setCause(e).log("http server did not stop cleanly");
+            log.atWarn().setCause(e).log("failed to stop the HTTP server");
         }
         return isQuiet;
     }
@@ -180,7 +180,7 @@ final class JettyDoor {
             context.init(new KeyManager[] {tls.keys()}, new TrustManager[] {tls.trust()}, null);
             return context;
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("this JVM has no TLS", e);
+            throw new IllegalStateException("this JVM does not support TLS", e);
         }
     }
 

@@ -20,7 +20,7 @@ import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.util.Callback;
 import org.jspecify.annotations.Nullable;
 
-/** One request of Jetty, used by the virtual thread that answers it. */
+/** One Jetty request, used by the virtual thread that handles it. */
 final class JettyExchange implements Exchange {
     private static final int GZIP_BUFFER_BYTES = 8 * 1024;
 
@@ -155,7 +155,7 @@ final class JettyExchange implements Exchange {
             return;
         }
         if (output == null) {
-            fail(HttpStatus.INTERNAL_SERVER_ERROR_500, new IOException("the endpoint gave no answer"));
+            fail(HttpStatus.INTERNAL_SERVER_ERROR_500, new IOException("the endpoint sent no response"));
         } else {
             output.close();
         }

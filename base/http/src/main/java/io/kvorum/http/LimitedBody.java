@@ -4,7 +4,7 @@ import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 
-/** A request's body that refuses to give more than its door's limit; for the one thread that handles the request. */
+/** A request body that fails when it exceeds the listener's limit. Not thread-safe. */
 final class LimitedBody extends FilterInputStream {
     private final long limitBytes;
     private long readBytes;

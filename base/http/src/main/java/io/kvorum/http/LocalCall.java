@@ -12,12 +12,12 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 
 /**
- * Calls an {@link Endpoint} of this process without sockets, as a caller with a fixed identity; any number of threads.
+ * Calls an {@link Endpoint} in this process without sockets, as a client with a fixed identity. Thread-safe.
  *
- * <p>Each call runs on a virtual thread of its own. The response's body is a ring of up to 512 KiB: a slow reader makes the
- * endpoint wait. Waiting has these ends: for the status, the answer deadline (90 s unless told); for a reader that takes
- * nothing, 60 s, after which the endpoint's write fails; a reader waits for as long as the endpoint runs, or until it is
- * interrupted. Closing the body before its end interrupts the endpoint's thread, and its writes fail from then on.
+ * <p>Each call runs on its own virtual thread. The response body is buffered up to 512 KiB, after which a slow reader blocks the
+ * endpoint. The caller waits for the status for 90 s by default. The endpoint's write fails if the reader reads nothing for 60 s. A
+ * reader waits as long as the endpoint runs, or until it is interrupted. Closing the body early interrupts the endpoint's thread and
+ * fails its later writes.
  */
 public final class LocalCall {
     /** Longer than the API server's own limit of 60 s, so that its answer wins. */
@@ -64,16 +64,16 @@ public final class LocalCall {
         } catch (InterruptedException e) {
             exchange.cancel();
             Thread.currentThread().interrupt();
-            throw new InterruptedIOException("interrupted while waiting for the answer to " + exchange);
+            throw new InterruptedIOException("interrupted while waiting for the response to " + exchange);
         } catch (TimeoutException e) {
             exchange.cancel();
-            throw new IOException("no answer to %s within %s".formatted(exchange, answerDeadline), e);
+            throw new IOException("no response to %s within %s".formatted(exchange, answerDeadline), e);
         } catch (ExecutionException e) {
             throw new IOException("%s failed: %s".formatted(exchange, e.getCause()), e.getCause());
         }
     }
 
-    /** The answer; close the body, also when it is not read to its end. */
+    /** The response. Always close the body, even if it is not fully read. */
     public record Response(int status, Headers headers, InputStream body) implements AutoCloseable {
         @Override
         public void close() throws IOException {

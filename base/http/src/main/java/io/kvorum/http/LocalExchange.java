@@ -67,7 +67,7 @@ final class LocalExchange implements Exchange {
         try {
             endpoint.handle(this);
             pipe.end();
-            finish(new IOException("the endpoint returned without an answer"));
+            finish(new IOException("the endpoint returned without a response"));
         } catch (IOException e) {
             finish(e);
         } catch (RuntimeException | Error e) {
@@ -149,7 +149,7 @@ final class LocalExchange implements Exchange {
 
     @Override
     public Duplex upgrade() {
-        throw new UnsupportedOperationException("an in-process call cannot be upgraded; use the HTTPS door");
+        throw new UnsupportedOperationException("an in-process call cannot be upgraded; use the HTTPS listener");
     }
 
     @Override

@@ -3,7 +3,7 @@ package io.kvorum.http;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 
-/** Decodes the percent escapes of a URL's path, where unlike in a query a plus sign stands for itself; any thread. */
+/** Decodes the percent escapes of a URL path, in which a plus sign is literal, unlike in a query. Thread-safe. */
 final class PercentEncoding {
     private PercentEncoding() {}
 

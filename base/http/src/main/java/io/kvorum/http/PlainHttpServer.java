@@ -4,7 +4,7 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
 
-/** A door without TLS, HTTP/1.1 only, for health and metrics ports; otherwise as {@link HttpsServer}. */
+/** An HTTP/1.1 listener without TLS, for health and metrics ports; otherwise like {@link HttpsServer}. */
 public final class PlainHttpServer implements AutoCloseable {
     private static final Duration CLOSE_DEADLINE = Duration.ofSeconds(2);
 

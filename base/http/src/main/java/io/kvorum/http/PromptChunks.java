@@ -13,8 +13,8 @@ import org.eclipse.jetty.server.internal.HttpConnection;
 import org.eclipse.jetty.util.BufferUtil;
 
 /**
- * HTTP/1.1 that ends each chunk at once. Jetty sends the line end behind a chunk with the next one, and clients that wait for
- * it, such as Python's, would see each event of a watch only when the next one comes.
+ * HTTP/1.1 connections that terminate each chunk immediately. Jetty sends a chunk's trailing CRLF with the next chunk, so clients that
+ * wait for it, such as Python's, would receive each watch event only when the next one is sent.
  */
 final class PromptChunks extends HttpConnectionFactory {
     PromptChunks(HttpConfiguration http) {
@@ -32,7 +32,7 @@ final class PromptChunks extends HttpConnectionFactory {
         return configure(connection, connector, endPoint);
     }
 
-    /** Used by one thread at a time, as Jetty's own. */
+    /** Not thread-safe, like Jetty's generator. */
     private static final class Generator extends HttpGenerator {
         private static final int LINE_END_BYTES = 2;
 

@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** The decoded parameters of a URL's query, in the order they came. */
+/** The decoded query parameters of a URL, in their original order. */
 public final class QueryParameters {
     private record Parameter(String name, String value) {}
 

@@ -17,8 +17,8 @@ import org.eclipse.jetty.util.Blocker;
 import org.eclipse.jetty.util.BufferUtil;
 
 /**
- * The raw bytes of a connection after 101, those sent right behind the request included. One thread reads, one writes,
- * any closes.
+ * The byte streams of a connection after a 101 response, including bytes that the client sent directly after the request. One thread may
+ * read and one may write; any thread may close it.
  */
 final class RawConnection extends AbstractConnection implements Connection.UpgradeTo {
     private static final Duration OPEN_DEADLINE = Duration.ofSeconds(30);
@@ -51,7 +51,7 @@ final class RawConnection extends AbstractConnection implements Connection.Upgra
 
     @Override
     public void onFillable() {
-        throw new IllegalStateException("reads wait for themselves");
+        throw new IllegalStateException("unexpected callback: this connection uses blocking reads");
     }
 
     @Override
@@ -64,7 +64,7 @@ final class RawConnection extends AbstractConnection implements Connection.Upgra
         try {
             if (!opened.await(OPEN_DEADLINE.toSeconds(), TimeUnit.SECONDS)) {
                 close();
-                throw new IOException("the answer 101 could not be sent within " + OPEN_DEADLINE);
+                throw new IOException("failed to send the 101 response within " + OPEN_DEADLINE);
             }
         } catch (InterruptedException e) {
             close();

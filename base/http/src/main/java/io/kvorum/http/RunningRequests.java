@@ -6,7 +6,7 @@ import java.util.Set;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
-/** The threads that answer requests now, and the gate that closes before a stop; any thread. */
+/** Tracks the threads of in-flight requests, and rejects new requests during shutdown. Thread-safe. */
 final class RunningRequests {
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition none = lock.newCondition();

@@ -5,12 +5,12 @@ import javax.net.ssl.X509ExtendedKeyManager;
 import javax.net.ssl.X509TrustManager;
 
 /**
- * Who a door is and whom it believes. Both managers are asked anew for each handshake, so that one that reloads its
- * files takes effect at once.
+ * The TLS identity and trust of a listener. Both managers are called for each handshake, so reloaded certificates take effect
+ * immediately.
  */
 public record Tls(
         X509ExtendedKeyManager keys, X509TrustManager trust, ClientCertificates clientCertificates, TlsRules rules) {
-    /** Whether callers show a certificate. A shown one that the trust manager refuses always fails the handshake. */
+    /** The policy for client certificates. A certificate that the trust manager rejects always fails the handshake. */
     public enum ClientCertificates {
         NONE,
         WANTED,

@@ -1,4 +1,4 @@
-/** One HTTPS door for the API server, the supervisor and the kubelet. */
+/** The HTTP server shared by the API server, the supervisor and the kubelet. */
 @NullMarked
 package io.kvorum.http;
 

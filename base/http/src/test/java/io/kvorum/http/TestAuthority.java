@@ -28,7 +28,7 @@ import org.bouncycastle.cert.jcajce.JcaX509CertificateConverter;
 import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 
-/** A certificate authority for a test and the TLS parts made from it. */
+/** A CA for tests, and the key and trust managers created from it. */
 final class TestAuthority {
     /** A certificate with its key. */
     record Identity(X509Certificate certificate, PrivateKey key) {

@@ -3,7 +3,7 @@ package io.kvorum.model;
 import java.util.Locale;
 import java.util.Optional;
 
-/** Truth values by the words of Go's flags and of YAML. */
+/** Parses booleans as Go flags and YAML spell them. */
 public final class GoBoolean {
     private GoBoolean() {}
 

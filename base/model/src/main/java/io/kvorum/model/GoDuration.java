@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Durations as Go's programs read them, and so K3s's flags: {@code 40s}, {@code 1m30s}, {@code 500ms}. */
+/** Durations in Go's notation, which K3s's flags use: {@code 40s}, {@code 1m30s}, {@code 500ms}. */
 public final class GoDuration {
     private static final Pattern PART = Pattern.compile("([0-9]+\\.?[0-9]*|\\.[0-9]+)(ns|us|µs|μs|ms|s|m|h)");
     private static final Map<String, Long> NANOSECONDS = Map.of(

@@ -1,6 +1,6 @@
 package io.kvorum.model;
 
-/** Checks that are always on. A violated one means that our own code is wrong. */
+/** Assertions that are always enabled. A violation is a bug in Kvorum. */
 public final class Invariant {
     private Invariant() {}
 
@@ -11,7 +11,7 @@ public final class Invariant {
         }
     }
 
-    /** Our own code is wrong; in the apply path this stops the process, since skipping an entry would fork history. */
+    /** A bug in Kvorum. In the apply path it stops the process, because skipping an entry would fork history. */
     public static final class Violated extends IllegalStateException {
         Violated(String message) {
             super(message);

@@ -8,9 +8,9 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * A network, or a single address as a network of its own; immutable, any thread.
+ * An IP network in CIDR notation, or a single address. Immutable.
  *
- * @param bits of an address: 32 or 128
+ * @param bits the length of an address: 32 or 128
  */
 public record IpNetwork(BigInteger address, int prefix, int bits) {
     public static final String NO_ADDRESS = "must be a valid IP address, (e.g. 10.9.8.7 or 2001:db8::ffff)";

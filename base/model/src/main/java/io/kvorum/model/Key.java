@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 public record Key(Bytes bytes) implements Comparable<Key> {
     public Key {
         if (bytes.isEmpty()) {
-            throw new IllegalArgumentException("a key is never empty");
+            throw new IllegalArgumentException("a key must not be empty");
         }
     }
 

@@ -1,6 +1,6 @@
 package io.kvorum.model;
 
-/** Something cannot be done, for a reason that the operator can do something about; the text is one line. */
+/** A failure that the operator can fix. The message is one line. */
 public final class OperatorError extends RuntimeException {
     public OperatorError(String message) {
         super(message);

@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What a program has started, to be closed in reverse order. Any thread. */
+/** The components that a process has started, which are closed in reverse order. Thread-safe. */
 public final class Parts implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Parts.class);
 
@@ -32,7 +32,7 @@ public final class Parts implements AutoCloseable {
                         .addKeyValue("millis", (System.nanoTime() - from) / 1_000_000)
                         .log("stopped");
             } catch (Exception e) {
-                LOG.atWarn().addKeyValue("part", part.name()).setCause(e).log("did not stop cleanly");
+                LOG.atWarn().addKeyValue("part", part.name()).setCause(e).log("failed to stop a component");
             }
         }
     }

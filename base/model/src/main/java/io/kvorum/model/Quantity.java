@@ -6,10 +6,10 @@ import java.math.RoundingMode;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An amount of a resource, such as {@code 100m}, {@code 1Gi} or {@code 1e3}; immutable, any thread. Equality and order
- * look at the amount alone; the format only decides how it is written.
+ * A resource quantity, such as {@code 100m}, {@code 1Gi} or {@code 1e3}. Immutable. Equality and order depend only on the amount, not on
+ * the format.
  *
- * <p>Like upstream it knows nothing smaller than a billionth (rounded away from zero) and nothing larger than 2^63-1.
+ * <p>As in upstream, the precision is 10^-9 (rounded away from zero) and the maximum is 2^63-1.
  */
 public record Quantity(BigDecimal amount, Format format) implements Comparable<Quantity> {
     private static final BigDecimal LARGEST = BigDecimal.valueOf(Long.MAX_VALUE);
@@ -22,7 +22,7 @@ public record Quantity(BigDecimal amount, Format format) implements Comparable<Q
     // Below the constants that its constructor reads.
     public static final Quantity ZERO = new Quantity(BigDecimal.ZERO, Format.DECIMAL_SI);
 
-    /** How it is written. */
+    /** The notation of a quantity. */
     public enum Format {
         /** {@code 1500m}, {@code 5M} */
         DECIMAL_SI,
@@ -42,7 +42,7 @@ public record Quantity(BigDecimal amount, Format format) implements Comparable<Q
         amount = amount.signum() == 0 ? BigDecimal.ZERO : amount.stripTrailingZeros();
     }
 
-    /** The text is no quantity; the message is the one upstream's clients know. */
+    /** The string is not a quantity. The message matches upstream's. */
     public static final class Malformed extends IllegalArgumentException {
         private final String problem;
 

@@ -2,13 +2,13 @@ package io.kvorum.model;
 
 import org.jspecify.annotations.Nullable;
 
-/** A point in the history of the whole store; every committed change makes the next one. Zero is "before everything". */
+/** A revision of the whole store; every committed change increments it. Zero precedes all changes. */
 public record Revision(long value) implements Comparable<Revision> {
     public static final Revision ZERO = new Revision(0);
 
     public Revision {
         if (value < 0) {
-            throw new IllegalArgumentException("a revision is never negative, got " + value);
+            throw new IllegalArgumentException("a revision must not be negative, got " + value);
         }
     }
 

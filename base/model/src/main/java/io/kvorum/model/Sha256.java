@@ -5,7 +5,7 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 
-/** SHA-256, which every Java has; a text counts as its UTF-8. Any thread. */
+/** Computes SHA-256 hashes; strings are hashed as UTF-8. Thread-safe. */
 public final class Sha256 {
     private Sha256() {}
 
@@ -32,7 +32,7 @@ public final class Sha256 {
         try {
             return MessageDigest.getInstance("SHA-256");
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java has SHA-256", e);
+            throw new IllegalStateException("this JVM does not support SHA-256", e);
         }
     }
 }

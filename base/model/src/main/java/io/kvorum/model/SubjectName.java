@@ -11,10 +11,10 @@ import javax.naming.ldap.Rdn;
 import javax.security.auth.x500.X500Principal;
 
 /**
- * Whom a certificate, or a request for one, names to Kubernetes and to etcd. All of them are read here, so that what was checked
- * in the request is what the certificate gives at every door.
+ * The Kubernetes or etcd user in the subject of a certificate or certificate request. All subjects are parsed here, so that every
+ * listener authenticates a certificate as the identity that was checked in its request.
  *
- * @param commonName the user, the last one where there are several; empty when there is none
+ * @param commonName the user; the last one if there are several, empty if there is none
  * @param organizations the user's groups
  */
 public record SubjectName(String commonName, List<String> organizations) {

@@ -6,10 +6,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Which versions and cipher suites of TLS a server speaks, by Java's names, which for the suites are IANA's.
+ * The TLS versions and cipher suites that a server supports, by their Java names (IANA's for the suites).
  *
  * @param versions the newest first
- * @param cipherSuites the best first, those that the library lacks left out; empty for the library's own choice
+ * @param cipherSuites in order of preference; unsupported ones are ignored; empty for the library's default
  */
 public record TlsRules(List<String> versions, List<String> cipherSuites) {
     private static final List<String> VERSIONS = List.of("TLSv1.3", "TLSv1.2");
@@ -51,7 +51,7 @@ public record TlsRules(List<String> versions, List<String> cipherSuites) {
     private static String checked(String suite) {
         if (!SUITE.matcher(suite).matches()) {
             throw new IllegalArgumentException(
-                    "\"%s\" is no cipher suite; they have names such as TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256"
+                    "unknown cipher suite \"%s\"; use a name such as TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256"
                             .formatted(suite));
         }
         // Go's older name

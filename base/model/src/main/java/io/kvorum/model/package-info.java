@@ -1,4 +1,4 @@
-/** Value types that every room shares. The JDK and nothing else. */
+/** Value types that all modules share. Depends only on the JDK. */
 @NullMarked
 package io.kvorum.model;
 

@@ -3,9 +3,8 @@ package io.kvorum.pki;
 import java.security.cert.X509Certificate;
 
 /**
- * Believes any server: for asking for the cluster's authority, which the token's hash then proves, for users who want
- * encryption alone, such as by etcdctl's {@code --insecure-skip-tls-verify}, and for pods, whose certificates nobody vouches
- * for. Any thread.
+ * Accepts any server certificate. Used to download the cluster's CA, which is then verified against the token's hash; for options such
+ * as etcdctl's {@code --insecure-skip-tls-verify}; and for pods, whose certificates no known CA signs. Thread-safe.
  */
 public final class AnyServerTrust extends TrustOfServers {
     @Override

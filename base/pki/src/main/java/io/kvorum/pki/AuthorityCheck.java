@@ -6,7 +6,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/** Judges files that are to take the place of an authority's; pure. */
+/** Validates the certificate and key that are to replace a CA. Pure functions. */
 public final class AuthorityCheck {
     private AuthorityCheck() {}
 
@@ -18,22 +18,23 @@ public final class AuthorityCheck {
     public static Optional<String> problem(
             List<X509Certificate> bundle, KeyPair keys, List<X509Certificate> trusted, Instant now) {
         if (bundle.isEmpty()) {
-            return Optional.of("there is no certificate in it");
+            return Optional.of("no certificate found");
         }
         X509Certificate newcomer = bundle.getFirst();
         if (!newcomer.getPublicKey().equals(keys.getPublic())) {
-            return Optional.of("the key does not belong to the first certificate");
+            return Optional.of("the key does not match the first certificate");
         }
         if (newcomer.getBasicConstraints() < 0) {
-            return Optional.of("the first certificate is no authority's (basicConstraints CA:TRUE is missing)");
+            return Optional.of("the first certificate is not a CA certificate (basicConstraints CA:TRUE is missing)");
         }
         if (newcomer.getNotAfter().toInstant().isBefore(now)) {
             return Optional.of(
-                    "the certificate has ended at " + newcomer.getNotAfter().toInstant());
+                    "the certificate expired at " + newcomer.getNotAfter().toInstant());
         }
         if (!trusted.isEmpty() && !leadsTo(trusted, newcomer, bundle)) {
-            return Optional.of("no authority that the cluster trusts now vouches for it, so that nodes with the present"
-                    + " one would not believe it");
+            return Optional.of(
+                    "the certificate is not signed by a CA that the cluster currently trusts, so existing nodes "
+                            + "would reject it");
         }
         return Optional.empty();
     }

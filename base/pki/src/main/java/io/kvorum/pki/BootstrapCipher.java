@@ -16,8 +16,8 @@ import javax.crypto.spec.PBEKeySpec;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * Hides the cluster's bootstrap data in the store from everybody who lacks the server token, in K3s's format, so that
- * snapshots of either can be restored by the other: {@code <salt>:<base64 of nonce and AES-256-GCM>}. Any thread.
+ * Encrypts the cluster's bootstrap data in the store with the server token. It uses K3s's format, so that K3s and Kvorum can restore
+ * each other's snapshots: {@code <salt>:<base64 of nonce and AES-256-GCM>}. Thread-safe.
  */
 public final class BootstrapCipher {
     private static final int ROUNDS = 4096;

@@ -30,7 +30,7 @@ import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
 import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 
-/** A certificate authority of the cluster, kept in two files beside each other; any thread may use it. */
+/** A CA of the cluster, stored as a certificate file and a key file. Thread-safe. */
 public final class CertificateAuthority {
     /** K3s's figures: ten years for an authority, one for a leaf. */
     private static final Duration AUTHORITY_LIFE = Duration.ofDays(3650);
@@ -56,7 +56,7 @@ public final class CertificateAuthority {
         if (Files.exists(keyFile) != Files.exists(certificateFile)) {
             throw new PkiException(
                     certificateFile,
-                    "and its key must be there both or not at all; restore the missing one from a backup");
+                    "and its key must both exist or both be absent; restore the missing file from a backup");
         }
         if (Files.exists(keyFile)) {
             return open(certificateFile, keyFile, clock);
@@ -79,11 +79,11 @@ public final class CertificateAuthority {
     }
 
     /**
-     * What the files of another authority hold that takes this one's place. This one vouches for it, so that who trusts this
-     * one believes its leaves, and the bundle holds this one, so that who trusts the bundle believes the leaves there are.
+     * The file contents of a CA that replaces this one. The old CA cross-signs the new one, so clients that trust the old CA accept new
+     * leaf certificates. The bundle includes the old CA, so clients that trust the bundle accept existing ones.
      *
-     * @param certificatesPem the new key's certificate as this authority signed it, what vouches for that, and last the
-     *     same as the new key signed itself, which will stand alone one day
+     * @param certificatesPem the cross-signed certificate of the new key, its chain, and finally the self-signed certificate that will
+     *     eventually be the only root
      */
     public record Successor(String certificatesPem, String keyPem) {
         @Override
@@ -124,7 +124,7 @@ public final class CertificateAuthority {
             addAuthorityExtensions(builder, fresh.getPublic());
             return sign(builder, keys);
         } catch (IOException | GeneralSecurityException e) {
-            throw new PkiException("cannot vouch for the authority " + commonName, e);
+            throw new PkiException("cannot cross-sign the CA " + commonName, e);
         }
     }
 
@@ -141,7 +141,7 @@ public final class CertificateAuthority {
             generator.initialize(new ECGenParameterSpec("secp256r1"));
             return generator.generateKeyPair();
         } catch (GeneralSecurityException e) {
-            throw new PkiException("this Java has no P-256", e);
+            throw new PkiException("this JVM does not support P-256", e);
         }
     }
 
@@ -213,7 +213,7 @@ public final class CertificateAuthority {
             content.addExtensions(builder, certificate().getPublicKey());
             return sign(builder, keys);
         } catch (IOException | GeneralSecurityException e) {
-            throw new PkiException("cannot make a certificate for " + content.subject(), e);
+            throw new PkiException("cannot issue a certificate for " + content.subject(), e);
         }
     }
 
@@ -244,7 +244,7 @@ public final class CertificateAuthority {
             addAuthorityExtensions(builder, keys.getPublic());
             return sign(builder, keys);
         } catch (IOException | GeneralSecurityException e) {
-            throw new PkiException("cannot make the authority " + commonName, e);
+            throw new PkiException("cannot create the CA " + commonName, e);
         }
     }
 

@@ -12,7 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** What the certificate files of a node say, service by service as K3s names them. Reads files only; any thread. */
+/** Reports a node's certificates, grouped by K3s's service names. Only reads files. Thread-safe. */
 public final class CertificateReport {
     /** K3s warns when it would renew at its next start. */
     private static final Duration WARN_BEFORE_END = Duration.ofDays(120);
@@ -28,7 +28,7 @@ public final class CertificateReport {
         this.dataFolder = dataFolder;
     }
 
-    /** How a certificate stands. */
+    /** The validity status of a certificate. */
     public enum Standing {
         OK,
         WARNING,
@@ -37,11 +37,11 @@ public final class CertificateReport {
     }
 
     /**
-     * One certificate of a file.
+     * One certificate in a file.
      *
-     * @param folder where the file is
-     * @param file without its folder
-     * @param usages of CertSign, ServerAuth, ClientAuth
+     * @param folder the directory of the file
+     * @param file the name without the directory
+     * @param usages a subset of CertSign, ServerAuth and ClientAuth
      */
     public record Line(
             Path folder,
@@ -109,7 +109,7 @@ public final class CertificateReport {
         for (String service : services.isEmpty() ? List.copyOf(files.keySet()) : services) {
             List<Path> names = files.get(service);
             if (names == null) {
-                throw new IllegalArgumentException("there is no service \"%s\"; there are %s"
+                throw new IllegalArgumentException("unknown service \"%s\"; valid services are %s"
                         .formatted(service, String.join(", ", files.keySet())));
             }
             for (Path name : names) {
@@ -164,7 +164,7 @@ public final class CertificateReport {
                 usages.add("ClientAuth");
             }
         } catch (CertificateParsingException e) {
-            throw new PkiException("the certificate of " + commonName(certificate) + " has damaged usages", e);
+            throw new PkiException("the certificate of " + commonName(certificate) + " has malformed key usages", e);
         }
         return usages;
     }

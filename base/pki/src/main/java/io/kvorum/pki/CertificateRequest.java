@@ -28,7 +28,7 @@ import org.bouncycastle.pkcs.jcajce.JcaPKCS10CertificationRequest;
 import org.bouncycastle.pkcs.jcajce.JcaPKCS10CertificationRequestBuilder;
 import org.jspecify.annotations.Nullable;
 
-/** A PKCS#10 request by which the holder of a key asks for a certificate. Immutable, any thread. */
+/** A PKCS#10 certificate signing request. Immutable. */
 public final class CertificateRequest {
     /** The kinds of subject alternative names that certificates of the cluster may bear. */
     private static final Set<Integer> NAMES = Set.of(
@@ -58,7 +58,7 @@ public final class CertificateRequest {
                     .build(signer)
                     .getEncoded();
         } catch (OperatorCreationException | IOException e) {
-            throw new PkiException("cannot make a certificate request for " + commonName, e);
+            throw new PkiException("cannot create a certificate request for " + commonName, e);
         }
     }
 
@@ -73,7 +73,7 @@ public final class CertificateRequest {
             var parsed = new JcaPKCS10CertificationRequest(parsed(request));
             PublicKey key = parsed.getPublicKey();
             if (!parsed.isSignatureValid(new JcaContentVerifierProviderBuilder().build(key))) {
-                throw new PkiException("the certificate request is not signed by the key it names");
+                throw new PkiException("the signature of the certificate request does not match its public key");
             }
             return new CertificateRequest(parsed.getSubject(), key, names(parsed.getRequestedExtensions()));
         } catch (IOException
@@ -82,7 +82,7 @@ public final class CertificateRequest {
                 | PKCSException
                 | IllegalArgumentException
                 | IllegalStateException e) {
-            throw new PkiException("the body is no certificate request (PKCS#10, DER or PEM)", e);
+            throw new PkiException("the body is not a certificate request (PKCS#10, DER or PEM)", e);
         }
     }
 
@@ -95,7 +95,7 @@ public final class CertificateRequest {
             if (parser.readObject() instanceof PKCS10CertificationRequest found) {
                 return found;
             }
-            throw new IOException("no request in the PEM text");
+            throw new IOException("no certificate request in the PEM data");
         }
     }
 

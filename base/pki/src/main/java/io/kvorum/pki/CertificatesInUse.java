@@ -7,7 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The leaves that a process uses, so that all of them can be renewed while it runs. Any thread. */
+/** Tracks the leaf certificates that a process uses, so that they can be renewed while it runs. Thread-safe. */
 final class CertificatesInUse {
     private final InstantSource clock;
     private final Map<Path, Kept> kept = new LinkedHashMap<>();
@@ -16,7 +16,7 @@ final class CertificatesInUse {
         this.clock = clock;
     }
 
-    /** One leaf in use, with those who show it. */
+    /** One leaf certificate and the key managers that present it. */
     private static final class Kept {
         private final LeafFiles files;
         private CertificateAuthority authority;
@@ -59,7 +59,7 @@ final class CertificatesInUse {
         Kept known = kept.values().stream()
                 .filter(each -> each.identity.certificate().equals(identity.certificate()))
                 .findFirst()
-                .orElseThrow(() -> new IllegalArgumentException("not a leaf of this server: " + identity));
+                .orElseThrow(() -> new IllegalArgumentException("not a leaf certificate of this server: " + identity));
         var manager = new ReloadableKeyManager(known.identity);
         known.shownBy.add(manager);
         return manager;

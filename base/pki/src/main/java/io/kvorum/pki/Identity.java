@@ -4,7 +4,7 @@ import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
 import java.util.List;
 
-/** A private key and the certificate chain that vouches for it, leaf first. */
+/** A private key and its certificate chain, leaf first. */
 public record Identity(PrivateKey key, List<X509Certificate> chain) {
     public Identity {
         chain = List.copyOf(chain);

@@ -12,7 +12,7 @@ import org.bouncycastle.asn1.x509.GeneralName;
 import org.bouncycastle.asn1.x509.KeyPurposeId;
 import org.bouncycastle.asn1.x509.KeyUsage;
 
-/** Kubernetes' own signers of CertificateSigningRequests, with what each of them may sign. Any thread. */
+/** The built-in Kubernetes signers of CertificateSigningRequests, and what each may sign. Thread-safe. */
 public enum KubernetesSigner {
     /** Clients of the API, of any name. */
     API_CLIENT("kubernetes.io/kube-apiserver-client", "client auth"),
@@ -77,7 +77,9 @@ public enum KubernetesSigner {
         }
         boolean areHosts = request.names().stream()
                 .allMatch(name -> name.getTagNo() == GeneralName.dNSName || name.getTagNo() == GeneralName.iPAddress);
-        return areHosts ? Optional.empty() : Optional.of("mail addresses and URIs are not allowed as names");
+        return areHosts
+                ? Optional.empty()
+                : Optional.of("email addresses and URIs are not allowed as subject alternative names");
     }
 
     /** Nodes' keys have to sign; whether they encipher depends on the kind of key. */

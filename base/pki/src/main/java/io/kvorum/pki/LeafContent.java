@@ -21,9 +21,9 @@ import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
 import org.bouncycastle.util.IPAddress;
 
 /**
- * What a leaf certificate says, in the terms of X.509.
+ * The X.509 fields of a leaf certificate.
  *
- * @param keyUsage bits of {@link KeyUsage}; 0 leaves the extension out
+ * @param keyUsage bits of {@link KeyUsage}; 0 omits the extension
  * @param names subject alternative names
  */
 record LeafContent(

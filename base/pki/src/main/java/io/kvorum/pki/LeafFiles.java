@@ -17,7 +17,7 @@ import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A leaf certificate and its key in two files, made when missing and made anew when it no longer fits. */
+/** A leaf certificate and its key in two files. The certificate is issued if it is missing, and reissued if it is no longer suitable. */
 public final class LeafFiles {
     private static final Logger LOG = LoggerFactory.getLogger(LeafFiles.class);
     /** K3s renews leaves that have fewer than 120 days left. */
@@ -76,7 +76,7 @@ public final class LeafFiles {
             LOG.atWarn()
                     .addKeyValue("file", certificateFile)
                     .addKeyValue("why", damaged.getMessage())
-                    .log("certificate on disk cannot be used and is made anew");
+                    .log("certificate on disk is unusable, issuing a new one");
             return Optional.empty();
         }
     }
@@ -107,7 +107,9 @@ public final class LeafFiles {
                 entries.forEach(entry -> names.add(entry.get(1).toString()));
             }
         } catch (CertificateParsingException e) {
-            throw new PkiException("the certificate " + leaf.getSubjectX500Principal() + " has damaged names", e);
+            throw new PkiException(
+                    "the certificate " + leaf.getSubjectX500Principal() + " has malformed subject alternative names",
+                    e);
         }
         return canonical(names);
     }

@@ -4,13 +4,13 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * What a leaf certificate says.
+ * The subject, names and usages of a leaf certificate.
  *
  * @param organizations the groups of a Kubernetes user
- * @param names subject alternative names: DNS names and IP addresses (told apart by their form), and URIs with a scheme
+ * @param names subject alternative names: DNS names, IP addresses (recognized by their syntax), and URIs with a scheme
  */
 public record LeafProfile(String commonName, List<String> organizations, List<String> names, Set<Usage> usages) {
-    /** What the holder may use it for. */
+    /** The permitted usage of a certificate. */
     public enum Usage {
         SERVER,
         CLIENT

@@ -8,7 +8,7 @@ import java.util.HexFormat;
 import java.util.regex.Pattern;
 import org.bouncycastle.crypto.generators.SCrypt;
 
-/** What the cluster keeps of a node's password: {@code $1:<salt>:15:8:1:<scrypt>}, as K3s writes it. Any thread. */
+/** The stored hash of a node password, in K3s's format: {@code $1:<salt>:15:8:1:<scrypt>}. Thread-safe. */
 public final class NodePasswordHash {
     private static final int COST_BITS = 15;
     private static final int BLOCK = 8;

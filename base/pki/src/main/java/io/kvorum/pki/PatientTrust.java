@@ -22,8 +22,8 @@ import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Trust in authorities whose leaves are never too young: a board without a battery wakes up in the past and must still
- * know its peers. The end of a certificate counts. Any thread.
+ * A trust manager that accepts certificates that are not valid yet, because a host without a battery-backed clock boots with a time in
+ * the past and must still authenticate its peers. Expired certificates are rejected. Thread-safe.
  */
 final class PatientTrust extends X509ExtendedTrustManager {
     /** How long one manager, which judges by the moment it was made, is used. */
@@ -55,9 +55,9 @@ final class PatientTrust extends X509ExtendedTrustManager {
                     return trust;
                 }
             }
-            throw new PkiException("this Java has no PKIX trust manager");
+            throw new PkiException("this JVM has no PKIX trust manager");
         } catch (GeneralSecurityException e) {
-            throw new PkiException("cannot set up trust in " + anchors.size() + " authorities", e);
+            throw new PkiException("cannot create a trust manager for " + anchors.size() + " authorities", e);
         }
     }
 

@@ -35,7 +35,7 @@ import org.bouncycastle.openssl.jcajce.JcaPEMWriter;
 import org.bouncycastle.util.io.pem.PemObject;
 import org.jspecify.annotations.Nullable;
 
-/** Keys and certificates as PEM text: SEC1 for EC keys and PKCS#1 for RSA keys, as K3s writes them; PKCS#8 is read too. */
+/** Reads and writes PEM keys and certificates. Keys are written as K3s does, SEC1 for EC and PKCS#1 for RSA; PKCS#8 is also read. */
 public final class Pem {
     private static final String FROM_ELSEWHERE = "; copy it from another server of the cluster, or from a backup";
 
@@ -100,10 +100,10 @@ public final class Pem {
         try {
             certificates = parsed(read(file));
         } catch (IOException | CertificateException e) {
-            throw new PkiException(file, "is damaged; restore it from a backup, or remove it to have it made anew", e);
+            throw new PkiException(file, "is corrupt; restore it from a backup, or remove it to generate a new one", e);
         }
         if (certificates.isEmpty()) {
-            throw new PkiException(file, "holds no certificate" + FROM_ELSEWHERE);
+            throw new PkiException(file, "contains no certificate" + FROM_ELSEWHERE);
         }
         return certificates;
     }
@@ -113,7 +113,7 @@ public final class Pem {
         try {
             return parsed(text);
         } catch (IOException | CertificateException e) {
-            throw new PkiException("the text holds a damaged certificate", e);
+            throw new PkiException("the PEM data contains a malformed certificate", e);
         }
     }
 
@@ -143,10 +143,10 @@ public final class Pem {
         try {
             pairs = parsedKeyPairs(read(file));
         } catch (IOException | IllegalArgumentException e) {
-            throw new PkiException(file, "is damaged; restore it from a backup", e);
+            throw new PkiException(file, "is corrupt; restore it from a backup", e);
         }
         if (pairs.isEmpty()) {
-            throw new PkiException(file, "holds no private key" + FROM_ELSEWHERE);
+            throw new PkiException(file, "contains no private key" + FROM_ELSEWHERE);
         }
         return pairs;
     }
@@ -162,10 +162,10 @@ public final class Pem {
         try {
             pairs = parsedKeyPairs(text);
         } catch (IOException | IllegalArgumentException e) {
-            throw new PkiException("the text holds a damaged private key", e);
+            throw new PkiException("the PEM data contains a malformed private key", e);
         }
         if (pairs.isEmpty()) {
-            throw new PkiException("the text holds no private key");
+            throw new PkiException("the PEM data contains no private key");
         }
         return pairs;
     }
@@ -191,10 +191,10 @@ public final class Pem {
                 case SubjectPublicKeyInfo key -> new JcaPEMKeyConverter().getPublicKey(key);
                 case X509CertificateHolder certificate ->
                     new JcaPEMKeyConverter().getPublicKey(certificate.getSubjectPublicKeyInfo());
-                case null, default -> throw new PkiException(file, "holds no public key in PEM form");
+                case null, default -> throw new PkiException(file, "contains no PEM-encoded public key");
             };
         } catch (IOException | IllegalArgumentException e) {
-            throw new PkiException(file, "holds no public key that can be used", e);
+            throw new PkiException(file, "contains no usable public key", e);
         }
     }
 
@@ -207,10 +207,10 @@ public final class Pem {
             return switch (parser.readObject()) {
                 case PrivateKeyInfo key -> new JcaPEMKeyConverter().getPrivateKey(key);
                 case PEMKeyPair pair -> new JcaPEMKeyConverter().getPrivateKey(pair.getPrivateKeyInfo());
-                case null, default -> throw new PkiException(file, "holds no private key in PEM form");
+                case null, default -> throw new PkiException(file, "contains no PEM-encoded private key");
             };
         } catch (IOException | IllegalArgumentException e) {
-            throw new PkiException(file, "holds no private key that can be used", e);
+            throw new PkiException(file, "contains no usable private key", e);
         }
     }
 

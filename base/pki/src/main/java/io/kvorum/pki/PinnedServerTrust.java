@@ -7,9 +7,8 @@ import java.util.List;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
- * Trust of one who joins: the server's certificate must come from the cluster's own authority and speak for its API. By
- * which address or load balancer it was reached does not matter, since nobody outside the cluster has such a certificate.
- * Any thread.
+ * The trust manager of a joining node: the server's certificate must be an API server certificate signed by the cluster's CA. The host
+ * name is not verified, so any address or load balancer works; only the cluster's servers have such a certificate. Thread-safe.
  */
 public final class PinnedServerTrust extends TrustOfServers {
     private static final String API_NAME = "kubernetes.default";
@@ -26,7 +25,7 @@ public final class PinnedServerTrust extends TrustOfServers {
         Collection<List<?>> names = chain[0].getSubjectAlternativeNames();
         if (names == null || names.stream().noneMatch(name -> API_NAME.equals(name.get(1)))) {
             throw new CertificateException("the certificate of " + chain[0].getSubjectX500Principal()
-                    + " is of this cluster but not of an API server");
+                    + " belongs to this cluster but is not an API server certificate");
         }
     }
 

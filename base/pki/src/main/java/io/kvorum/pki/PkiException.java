@@ -2,7 +2,7 @@ package io.kvorum.pki;
 
 import java.nio.file.Path;
 
-/** Keys or certificates are not as they must be; the text says which file and what to do. */
+/** An invalid key or certificate. The message names the file and the remedy. */
 public final class PkiException extends RuntimeException {
     public PkiException(Path file, String problem) {
         super(file + ": " + problem);

@@ -8,7 +8,7 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedKeyManager;
 import org.jspecify.annotations.Nullable;
 
-/** Shows one identity in TLS handshakes, which can be exchanged while connections go on; any thread. */
+/** A key manager whose identity can be replaced without closing connections. Thread-safe. */
 public final class ReloadableKeyManager extends X509ExtendedKeyManager {
     private static final String ALIAS = "identity";
 

@@ -3,14 +3,14 @@ package io.kvorum.pki;
 import java.security.PrivateKey;
 import java.security.PublicKey;
 
-/** By what a secret is closed that leaves the machine. Immutable; its text shows no secret. */
+/** The passphrase or key that encrypts a secret before it leaves the host. Immutable; {@code toString} hides the secret. */
 public sealed interface Seal {
-    /** Whoever knows the words can open it. */
+    /** A passphrase, which both encrypts and decrypts. */
     record Passphrase(String words) implements Seal {
         /** @throws PkiException when it is too short to be one */
         public Passphrase {
             if (words.length() < 8) {
-                throw new PkiException("a passphrase has at least 8 characters; better a few words");
+                throw new PkiException("the passphrase must have at least 8 characters; several words are recommended");
             }
         }
 
@@ -20,7 +20,7 @@ public sealed interface Seal {
         }
     }
 
-    /** For the holder of the private key: RSA, X25519, or an elliptic curve of NIST. */
+    /** The recipient's public key: RSA, X25519, or a NIST curve. */
     record Recipient(PublicKey key) implements Seal {
         @Override
         public String toString() {
@@ -28,7 +28,7 @@ public sealed interface Seal {
         }
     }
 
-    /** The private key that opens what was closed for its holder. */
+    /** The private key that decrypts what was encrypted with its public key. */
     record Holder(PrivateKey key) implements Seal {
         @Override
         public String toString() {

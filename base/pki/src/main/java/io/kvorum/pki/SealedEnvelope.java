@@ -20,15 +20,16 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * A secret that may lie about: AES-256-GCM under a key made of a passphrase by scrypt, or handed to a public key (RSA-OAEP,
- * else the DHKEM of RFC 9180). One JSON document, whose head is protected with the content:
+ * Encrypts a secret for untrusted storage with AES-256-GCM. The key is derived from a passphrase with scrypt, or
+ * encapsulated for a public key (RSA-OAEP, or else the DHKEM of RFC 9180). The result is one JSON document, whose head
+ * is authenticated with the content:
  *
  * <pre>
  *  {"head": {"by": "scrypt", "salt": ..., "cost": 16, "nonce": ...}, "content": ...}
  *  {"head": {"by": "RSA" | "DHKEM", "key": ..., "nonce": ...}, "content": ...}
  * </pre>
  *
- * Stateless; any thread.
+ * Stateless.
  */
 public final class SealedEnvelope {
     private static final int NONCE_BYTES = 12;
@@ -54,8 +55,7 @@ public final class SealedEnvelope {
             SecretKey key = switch (seal) {
                 case Seal.Passphrase passphrase -> fresh(passphrase, head);
                 case Seal.Recipient recipient -> handed(recipient, head);
-                case Seal.Holder _ ->
-                    throw new PkiException("a secret is closed with the public key, not the private one");
+                case Seal.Holder _ -> throw new PkiException("encryption requires the public key, not the private key");
             };
             byte[] nonce = random(NONCE_BYTES);
             put(head, "nonce", nonce);
@@ -64,7 +64,7 @@ public final class SealedEnvelope {
             put(envelope, "content", crypt(Cipher.ENCRYPT_MODE, key, head, nonce, content));
             return envelope.toString();
         } catch (GeneralSecurityException e) {
-            throw new PkiException("the secret cannot be sealed: " + e.getMessage(), e);
+            throw new PkiException("cannot encrypt the secret: " + e.getMessage(), e);
         }
     }
 
@@ -102,7 +102,7 @@ public final class SealedEnvelope {
         try {
             JsonNode document = JsonMapper.shared().readTree(envelope);
             if (!(document.path("head") instanceof ObjectNode head)) {
-                throw new PkiException("this is no sealed envelope");
+                throw new PkiException("the data is not an encrypted envelope");
             }
             Optional<SecretKey> key = key(head, seal);
             return key.isEmpty()
@@ -110,7 +110,7 @@ public final class SealedEnvelope {
                     : Optional.of(crypt(
                             Cipher.DECRYPT_MODE, key.get(), head, bytes(head, "nonce"), bytes(document, "content")));
         } catch (JacksonException | IllegalArgumentException e) {
-            throw new PkiException("this is no sealed envelope", e);
+            throw new PkiException("the data is not an encrypted envelope", e);
         } catch (GeneralSecurityException e) {
             return Optional.empty();
         }
@@ -140,8 +140,8 @@ public final class SealedEnvelope {
             case Seal.Passphrase _, Seal.Holder _, Seal.Recipient _ ->
                 throw new PkiException(
                         by.equals("scrypt")
-                                ? "it is closed by a passphrase"
-                                : "it is closed for the holder of a private key (%s)".formatted(by));
+                                ? "it is encrypted with a passphrase"
+                                : "it is encrypted with a public key (%s) and requires the private key".formatted(by));
         };
     }
 

@@ -16,7 +16,9 @@ public final class SecretFile {
             String mode = PosixFilePermissions.toString(Files.getPosixFilePermissions(file));
             if (!mode.endsWith("------")) {
                 throw new PkiException(
-                        file, "holds a secret but others may read it (mode %s); run chmod 600 on it".formatted(mode));
+                        file,
+                        "contains a secret but is readable by other users (mode %s); run chmod 600 on it"
+                                .formatted(mode));
             }
         } catch (IOException e) {
             throw new UncheckedIOException("cannot read the mode of " + file, e);

@@ -15,16 +15,16 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 
 /**
- * All authorities and certificates of a server, in the files where K3s keeps them. Opening makes what is missing and
- * renews what is about to end; one server process at a time.
+ * All CAs and certificates of a server, in K3s's file layout. Opening it creates missing ones and renews those that expire soon. Only
+ * one server process may use it at a time.
  */
 public final class ServerCertificates {
     /**
-     * Whom the serving certificates speak for.
+     * The subject alternative names of the serving certificates.
      *
-     * @param apiNames every DNS name and address the API may be reached by
-     * @param etcdNames every name and address of this member
-     * @param memberUri names this member of the replicated log, such as {@code kvorum://member/1a2b}
+     * @param apiNames all DNS names and addresses of the API server
+     * @param etcdNames all names and addresses of this member
+     * @param memberUri identifies this member of the replicated log, such as {@code kvorum://member/1a2b}
      */
     public record Names(String nodeName, List<String> apiNames, List<String> etcdNames, String memberUri) {
         public Names {
@@ -76,10 +76,10 @@ public final class ServerCertificates {
         } catch (ExecutionException e) {
             throw e.getCause() instanceof RuntimeException reason
                     ? reason
-                    : new PkiException("the key of service accounts cannot be made", e);
+                    : new PkiException("cannot generate the service account key", e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new PkiException("interrupted while the key of service accounts was made", e);
+            throw new PkiException("interrupted while generating the service account key", e);
         }
     }
 
@@ -102,7 +102,7 @@ public final class ServerCertificates {
             AtomicFile.write(file, Pem.encode(keys.getPrivate()), "rw-------");
             return List.of(keys);
         } catch (NoSuchAlgorithmException e) {
-            throw new PkiException("this Java has no RSA", e);
+            throw new PkiException("this JVM does not support RSA", e);
         }
     }
 

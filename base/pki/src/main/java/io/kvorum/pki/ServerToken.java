@@ -14,10 +14,10 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a node shows to join: {@code K10<hash of the CA>::<user>:<password>}, or {@code K10<hash>::<id>.<secret>} with a
- * bootstrap token, or what stands behind the colons alone.
+ * The token with which a node joins: {@code K10<hash of the CA>::<user>:<password>}, {@code K10<hash>::<id>.<secret>} for a bootstrap
+ * token, or the short form, which is only the part after {@code ::}.
  *
- * @param caHash 64 hex digits; null in the short form, which trusts whatever server answers
+ * @param caHash 64 hex digits; null in the short form, which trusts any server
  * @param user {@code server} or {@code node}; empty for a bootstrap token
  * @param password for a bootstrap token the whole {@code <id>.<secret>}
  */
@@ -39,8 +39,9 @@ public record ServerToken(@Nullable String caHash, String user, String password)
             return new ServerToken(bootstrap.group(1), "", bootstrap.group(2));
         }
         if (stripped.startsWith("K10")) {
-            throw new PkiException("the token begins with K10 but is not K10<64 hex digits>::<user>:<password>; "
-                    + "copy it whole from server/token of a running server");
+            throw new PkiException(
+                    "the token starts with K10 but is not K10<64 hex digits>::<user>:<password>; copy the complete "
+                            + "token from server/token of a running server");
         }
         if (stripped.isBlank() || stripped.contains("::")) {
             throw new PkiException("the token is neither a password nor K10<64 hex digits>::<user>:<password>");

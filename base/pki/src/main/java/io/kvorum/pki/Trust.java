@@ -10,7 +10,7 @@ import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 
-/** Trust in the given authorities and no others. */
+/** Creates TLS settings that trust only the given CAs. */
 public final class Trust {
     private Trust() {}
 

@@ -6,7 +6,7 @@ import java.security.cert.X509Certificate;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedTrustManager;
 
-/** What a client that joins believes of servers; by which address they were reached does not matter. Any thread. */
+/** The base of trust managers that verify only servers and ignore the host name. Thread-safe. */
 abstract class TrustOfServers extends X509ExtendedTrustManager {
     @Override
     public final void checkServerTrusted(X509Certificate[] chain, String authType, Socket socket)
@@ -22,7 +22,7 @@ abstract class TrustOfServers extends X509ExtendedTrustManager {
 
     @Override
     public final void checkClientTrusted(X509Certificate[] chain, String authType) throws CertificateException {
-        throw new CertificateException("this trust is for servers alone");
+        throw new CertificateException("this trust manager verifies only server certificates");
     }
 
     @Override

@@ -11,7 +11,7 @@ import org.bouncycastle.crypto.macs.Poly1305;
 import org.bouncycastle.crypto.params.KeyParameter;
 import org.bouncycastle.crypto.params.ParametersWithIV;
 
-/** Encrypts values in the formats of Kubernetes' providers, without their prefix. Immutable, any thread. */
+/** Encrypts values in the formats of Kubernetes' encryption providers, without their prefix. Immutable. */
 public sealed interface ValueCipher {
     /** The random numbers must be hard to guess, such as SecureRandom. */
     byte[] encrypt(byte[] plain, RandomGenerator random);
@@ -28,7 +28,7 @@ public sealed interface ValueCipher {
     static ValueCipher secretBox(byte[] key) {
         if (key.length != SecretBox.KEY_BYTES) {
             throw new PkiException(
-                    "a key of secretbox has %d bytes, not %d".formatted(SecretBox.KEY_BYTES, key.length));
+                    "a secretbox key must have %d bytes, not %d".formatted(SecretBox.KEY_BYTES, key.length));
         }
         return new SecretBox(key.clone());
     }
@@ -56,7 +56,7 @@ public sealed interface ValueCipher {
         @Override
         public byte[] decrypt(byte[] encrypted) {
             if (encrypted.length < 2 * BLOCK_BYTES) {
-                throw new PkiException("an encrypted value is cut off");
+                throw new PkiException("an encrypted value is truncated");
             }
             return run(Cipher.DECRYPT_MODE, Arrays.copyOf(encrypted, BLOCK_BYTES), encrypted, BLOCK_BYTES);
         }
@@ -67,7 +67,7 @@ public sealed interface ValueCipher {
                 cipher.init(mode, new SecretKeySpec(key, "AES"), new IvParameterSpec(vector));
                 return cipher.doFinal(input, from, input.length - from);
             } catch (GeneralSecurityException e) {
-                throw new PkiException("a value cannot be encrypted or decrypted by this key", e);
+                throw new PkiException("a value cannot be encrypted or decrypted with this key", e);
             }
         }
     }
@@ -99,13 +99,13 @@ public sealed interface ValueCipher {
         @Override
         public byte[] decrypt(byte[] encrypted) {
             if (encrypted.length < NONCE_BYTES + MARK_BYTES) {
-                throw new PkiException("an encrypted value is cut off");
+                throw new PkiException("an encrypted value is truncated");
             }
             XSalsa20Engine stream = stream(Arrays.copyOf(encrypted, NONCE_BYTES));
             byte[] mark = mark(markKey(stream), encrypted);
             byte[] shown = Arrays.copyOfRange(encrypted, NONCE_BYTES, NONCE_BYTES + MARK_BYTES);
             if (!java.security.MessageDigest.isEqual(mark, shown)) {
-                throw new PkiException("an encrypted value is of another key, or was changed");
+                throw new PkiException("a value was encrypted with another key or was modified");
             }
             int length = encrypted.length - NONCE_BYTES - MARK_BYTES;
             byte[] plain = new byte[length];

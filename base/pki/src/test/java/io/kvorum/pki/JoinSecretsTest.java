@@ -83,7 +83,7 @@ class JoinSecretsTest {
                 .isInstanceOf(CertificateException.class);
         Identity kubelet = ours.issue(LeafProfile.server("h1", List.of("h1")));
         assertThatThrownBy(() -> trust.checkServerTrusted(chain(kubelet), "ECDHE_ECDSA"))
-                .hasMessageContaining("not of an API server");
+                .hasMessageContaining("not an API server certificate");
     }
 
     private static X509Certificate[] chain(Identity identity) {

@@ -99,7 +99,7 @@ final class SuccessorTest {
         assertThat(AuthorityCheck.problem(next.chain(), Pem.keyPairIn(successor.keyPem()), present.chain(), NOW))
                 .isEmpty();
         assertThat(AuthorityCheck.problem(stranger.chain(), strangersKeys, present.chain(), NOW))
-                .hasValueSatisfying(problem -> assertThat(problem).contains("vouches"));
+                .hasValueSatisfying(problem -> assertThat(problem).contains("not signed by a CA"));
         assertThat(AuthorityCheck.problem(stranger.chain(), strangersKeys, List.of(), NOW))
                 .isEmpty();
     }
@@ -112,10 +112,10 @@ final class SuccessorTest {
         assertThat(AuthorityCheck.problem(leaf.chain(), leafKeys, List.of(), NOW))
                 .hasValueSatisfying(problem -> assertThat(problem).contains("CA:TRUE"));
         assertThat(AuthorityCheck.problem(next.chain(), leafKeys, List.of(), NOW))
-                .hasValueSatisfying(problem -> assertThat(problem).contains("key does not belong"));
+                .hasValueSatisfying(problem -> assertThat(problem).contains("key does not match"));
         assertThat(AuthorityCheck.problem(
                         next.chain(), Pem.keyPairIn(successor.keyPem()), List.of(), NOW.plusSeconds(400_000_000)))
-                .hasValueSatisfying(problem -> assertThat(problem).contains("ended"));
+                .hasValueSatisfying(problem -> assertThat(problem).contains("expired"));
         assertThat(AuthorityCheck.problem(List.of(), leafKeys, List.of(), NOW)).isPresent();
     }
 }

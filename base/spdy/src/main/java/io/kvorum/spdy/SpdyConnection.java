@@ -27,9 +27,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * A client's side of SPDY/3.1 as the container runtime's streaming server speaks it: no flow control, no priorities. Any
- * thread may open streams and send on them; what arrives is handed to the streams' sinks by one thread. Unlike a
- * websocket it can end one direction, which is how a command learns that its input is over.
+ * The client side of SPDY/3.1 as the container runtime's streaming server uses it, without flow control or priorities. Any thread may
+ * open streams and send; one thread delivers received data to the streams' sinks. Unlike a WebSocket, a stream can be half-closed, which
+ * signals the end of a command's input.
  */
 public final class SpdyConnection implements AutoCloseable {
     private static final int WAITING_FRAMES = 64;

@@ -7,7 +7,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** One stream of a connection: sent on by one thread, read by its sink, awaited by any. */
+/** One SPDY stream. One thread sends, its sink receives, and any thread may wait for it. */
 public final class SpdyStream {
     private final SpdyConnection connection;
     private final int id;

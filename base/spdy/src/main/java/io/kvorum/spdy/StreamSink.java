@@ -2,7 +2,7 @@ package io.kvorum.spdy;
 
 import java.io.IOException;
 
-/** Where the bytes that arrive on a stream go; called by the connection's one reading thread. */
+/** Receives the data of a stream. Called by the connection's reader thread. */
 public interface StreamSink {
     void accept(byte[] bytes) throws IOException;
 

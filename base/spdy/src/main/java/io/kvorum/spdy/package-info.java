@@ -1,4 +1,4 @@
-/** SPDY/3.1 as kubelets and container runtimes speak it for exec, attach and port-forward. */
+/** SPDY/3.1 as kubelets and container runtimes use it for exec, attach and port-forward. */
 @NullMarked
 package io.kvorum.spdy;
 

@@ -26,8 +26,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 
 /**
- * A runtime's streaming server for one connection: gives back its input in capitals and, when that ends, ends the command
- * with the exit code it was made with. Pings once, as some servers do.
+ * A fake CRI streaming server for one connection. It echoes its input in upper case, then reports the configured exit code. It sends one
+ * ping, as some servers do.
  */
 public final class StreamingServer implements AutoCloseable {
     private final ServerSocket door;

@@ -15,8 +15,8 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One connection in a tunnel, of which a socket is this side's end. Two threads of its own move the bytes; the tunnel's reader
- * brings those of the other side, and never waits here: who sends too fast is asked to pause, and cut off if he does not.
+ * One connection in a tunnel, whose local end is a socket. Two threads copy its data. The tunnel's reader delivers the peer's data and
+ * never blocks here: a peer that sends too fast receives a pause message, and the connection is closed if it ignores that.
  */
 final class Carried {
     private static final int BUFFER_BYTES = 16 * 1024;
@@ -29,7 +29,7 @@ final class Carried {
     /** Among what was received: that it is all. */
     private static final byte[] NOTHING_MORE = new byte[0];
 
-    /** Gives this side's end; may take a while. */
+    /** Opens the local socket; may block. */
     interface Opening {
         Socket open() throws IOException;
     }
@@ -120,7 +120,7 @@ final class Carried {
         received.add(bytes);
         int waiting = receivedBytes.addAndGet(bytes.length);
         if (waiting > TOO_MANY_BYTES) {
-            sendEnd("%d bytes wait and more came in spite of a pause".formatted(waiting), true);
+            sendEnd("the peer ignored a pause; %d bytes are queued".formatted(waiting), true);
         } else if (waiting > MANY_BYTES && askedToPause.compareAndSet(false, true)) {
             tunnel.sendAside(new Message(Message.PAUSE, id, NOTHING_MORE));
         }

@@ -10,8 +10,8 @@ import java.util.Collection;
 import java.util.List;
 
 /**
- * What the two ends of a tunnel say to each other: three numbers in zigzag varints (the message's own, the connection's, the
- * kind's), a fourth for some kinds that nobody reads any more, and a body. The body is not copied.
+ * A tunnel message: three zigzag varints (message ID, connection ID, type), an obsolete fourth one for some types, and a body. The body
+ * is not copied.
  */
 final class Message {
     static final int DATA = 1;
@@ -66,7 +66,7 @@ final class Message {
 
     List<Long> listed() throws IOException {
         if (body.length % Long.BYTES != 0) {
-            throw new IOException("a list of connections that is cut off");
+            throw new IOException("truncated connection list");
         }
         ByteBuffer in = ByteBuffer.wrap(body).order(ByteOrder.LITTLE_ENDIAN);
         List<Long> listed = new ArrayList<>();
@@ -118,7 +118,7 @@ final class Message {
         long value = 0;
         for (int shift = 0; shift <= MAX_VARINT_BITS; shift += 7) {
             if (!in.hasRemaining()) {
-                throw new IOException("a message that is cut off");
+                throw new IOException("truncated message");
             }
             byte next = in.get();
             value |= (long) (next & 0x7f) << shift;
@@ -126,6 +126,6 @@ final class Message {
                 return (value >>> 1) ^ -(value & 1);
             }
         }
-        throw new IOException("a number of more than 64 bits");
+        throw new IOException("varint exceeds 64 bits");
     }
 }

@@ -19,8 +19,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Many connections over one. Whoever opened the wire dials for the other side what it is asked to; the other side carries its
- * sockets through. The thread that calls {@link #serve} reads; any thread may call the rest.
+ * Multiplexes connections over one WebSocket. The side that opened the WebSocket dials addresses at the request of the other side, which
+ * forwards its sockets through the tunnel. The thread that calls {@link #serve} reads; the other methods are thread-safe.
  */
 public final class Tunnel implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Tunnel.class);
@@ -36,7 +36,7 @@ public final class Tunnel implements AutoCloseable {
 
     private static final byte[] NOTHING = new byte[0];
 
-    /** Connects to what the other side asks for. */
+    /** Connects to the address that the peer requests. */
     public interface Dialler {
         /**
          * @param address such as {@code 127.0.0.1:10250}
@@ -81,7 +81,7 @@ public final class Tunnel implements AutoCloseable {
             read(new DataInputStream(wire.in()));
         } catch (IOException e) {
             if (!isClosed) {
-                LOG.atDebug().addKeyValue("reason", e.getMessage()).log("a tunnel ended");
+                LOG.atDebug().addKeyValue("reason", e.getMessage()).log("tunnel closed");
             }
         } finally {
             close();
@@ -104,14 +104,14 @@ public final class Tunnel implements AutoCloseable {
                 case Frame.BINARY, Frame.CONTINUATION -> {
                     message.writeBytes(frame.payload());
                     if (message.size() > Frame.MAX_BYTES) {
-                        throw new IOException("a message of more than %d bytes".formatted(Frame.MAX_BYTES));
+                        throw new IOException("received a message of more than %d bytes".formatted(Frame.MAX_BYTES));
                     }
                     if (frame.isLast()) {
                         receive(Message.decode(message.toByteArray()));
                         message.reset();
                     }
                 }
-                default -> throw new IOException("a frame of kind " + frame.kind());
+                default -> throw new IOException("unexpected frame type " + frame.kind());
             }
         }
     }
@@ -155,7 +155,7 @@ public final class Tunnel implements AutoCloseable {
     private void dial(Message message) throws IOException {
         String[] words = message.text().split("/", 2);
         if (!wire.isOpener() || words.length < 2) {
-            throw new IOException("asked to connect to \"%s\"".formatted(message.text()));
+            throw new IOException("unexpected request to connect to \"%s\"".formatted(message.text()));
         }
         add(message.connection(), () -> dialler.dial(words[0], words[1]));
     }
@@ -245,7 +245,7 @@ public final class Tunnel implements AutoCloseable {
             while (!isClosed) {
                 TimeUnit.NANOSECONDS.sleep(PING.toNanos());
                 if (System.nanoTime() - heardAt > SILENCE.toNanos()) {
-                    LOG.atInfo().addKeyValue("silentFor", SILENCE).log("a tunnel is silent and is given up");
+                    LOG.atInfo().addKeyValue("silentFor", SILENCE).log("tunnel timed out, closing it");
                     close();
                 } else if (wire.isOpener()) {
                     putAside(new Frame(Frame.PING, true, NOTHING));

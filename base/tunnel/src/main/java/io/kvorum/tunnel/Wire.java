@@ -5,9 +5,9 @@ import java.io.InputStream;
 import java.io.OutputStream;
 
 /**
- * A connection on which both sides have agreed to speak websocket.
+ * A connection that has completed the WebSocket handshake.
  *
  * @param isOpener whether this side opened it
- * @param closing ends it, whoever reads or writes
+ * @param closing closes it, even during a read or write
  */
 public record Wire(InputStream in, OutputStream out, boolean isOpener, Closeable closing) {}

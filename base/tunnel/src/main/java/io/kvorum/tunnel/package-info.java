@@ -1,4 +1,4 @@
-/** Connections from servers to nodes over a websocket that the node opened, in the format of K3s's agents. */
+/** Tunnels connections from servers to nodes over a WebSocket that the node opens, with the protocol of K3s agents. */
 @NullMarked
 package io.kvorum.tunnel;
 

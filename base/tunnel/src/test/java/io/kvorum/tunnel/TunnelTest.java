@@ -20,7 +20,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** A server and a node on loopback, and what stands behind the node's firewall. */
+/** Tests a server and a node on loopback, with a service behind the node's firewall. */
 @Timeout(30)
 class TunnelTest {
     private static final int MANY = 8 << 20;

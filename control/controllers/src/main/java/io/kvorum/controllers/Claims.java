@@ -11,8 +11,8 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * Settles which objects belong to an owner: adopts matching ones without a controller, releases its own that no longer
- * match. One thread per owner.
+ * Adopts objects that match an owner's selector and have no controller, and releases owned objects that no longer match. One thread per
+ * owner.
  */
 public final class Claims {
     private final ObjectApi api;

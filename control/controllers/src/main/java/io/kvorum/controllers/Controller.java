@@ -1,6 +1,6 @@
 package io.kvorum.controllers;
 
-/** One controller: built before the informers start, started after their first lists, closed once. */
+/** A controller. It is created before the informers start, started after they have synced, and closed once. */
 public interface Controller extends AutoCloseable {
     void start();
 

@@ -12,9 +12,9 @@ import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 
 /**
- * What a controller has asked for and not yet seen in its informer, per key, so that a late copy does not make it ask
- * twice. An informer that lost its watch never tells of a pod that came and went meanwhile: after five minutes
- * expectations are given up, and the controller looks again. Any thread.
+ * Tracks, per key, the creations and deletions that a controller has requested but not yet observed, so that a stale cache does not
+ * cause duplicate requests. Expectations expire after five minutes and the key is reconciled again, because an informer that lost its
+ * watch never reports a pod that was created and deleted meanwhile. Thread-safe.
  */
 public final class Expectations {
     private static final Duration PATIENCE = Duration.ofMinutes(5);

@@ -11,9 +11,9 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * Deletes objects of one kind when their time has come, unless it has changed by then. Any thread.
+ * Deletes objects of one kind when they expire, unless they have changed since. Thread-safe.
  *
- * @param end when an object is to go; empty while it stays
+ * @param end returns an object's expiry time; empty if it has none
  */
 public record Expiry<T extends HasMetadata>(
         ControllerContext context,

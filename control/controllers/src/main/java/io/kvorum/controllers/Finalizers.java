@@ -5,7 +5,7 @@ import io.kvorum.client.ObjectApi;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Puts finalizers on, and takes them off, the exact objects that were looked at. Safe from any thread. */
+/** Adds and removes finalizers, provided that the object has not changed since it was read. Thread-safe. */
 public final class Finalizers {
     private Finalizers() {}
 

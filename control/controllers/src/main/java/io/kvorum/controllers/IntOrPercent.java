@@ -3,7 +3,7 @@ package io.kvorum.controllers;
 import io.fabric8.kubernetes.api.model.IntOrString;
 import org.jspecify.annotations.Nullable;
 
-/** A count given as a number or as a share. Pure functions. */
+/** Resolves a count that is given as an integer or a percentage. Pure functions. */
 public final class IntOrPercent {
     private IntOrPercent() {}
 

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** A controller whose work is cut into keys, one worker at a time on each. */
+/** A controller that reconciles keys from a work queue, with at most one worker per key. */
 public abstract class KeyedController implements Controller {
     private final ControlLoop loop;
     private final Pacing pacing = new Pacing(System::nanoTime);
@@ -107,7 +107,7 @@ public abstract class KeyedController implements Controller {
             return after;
         }
         if (before == null) {
-            throw new IllegalArgumentException("a change has a state before or after");
+            throw new IllegalArgumentException("a change must have an old or a new object");
         }
         return before;
     }

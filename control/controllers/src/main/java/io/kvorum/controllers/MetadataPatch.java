@@ -8,7 +8,7 @@ import io.kvorum.client.ObjectKey;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Replaces fields of an object's metadata. Safe from any thread. */
+/** Replaces fields of an object's metadata. Thread-safe. */
 public final class MetadataPatch {
     private MetadataPatch() {}
 

@@ -5,7 +5,7 @@ import io.fabric8.kubernetes.api.model.OwnerReference;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Who controls an object. Pure functions. */
+/** Finds the controller of an object from its owner references. Pure functions. */
 public final class Owners {
     private Owners() {}
 

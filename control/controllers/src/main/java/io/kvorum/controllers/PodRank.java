@@ -11,7 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Which pods to give up first: those that serve least. Pure functions. */
+/** Orders pods for scale-down, the least useful first. Pure functions. */
 public final class PodRank {
     private static final String COST = "controller.kubernetes.io/pod-deletion-cost";
 

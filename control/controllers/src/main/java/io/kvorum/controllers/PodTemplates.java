@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** From a pod template to a pod, and to the short hash that tells templates apart. Pure functions. */
+/** Creates pods from a pod template, and computes the template's hash. Pure functions. */
 public final class PodTemplates {
     private static final int NAME_CHARS = 253;
     private static final String SAFE = "bcdfghjklmnpqrstvwxz2456789";

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Object keys by term. Not thread-safe. */
+/** An inverted index from terms to object keys. Not thread-safe. */
 final class Postings {
     private final Map<Term, Set<ObjectKey>> keys = new HashMap<>();
 

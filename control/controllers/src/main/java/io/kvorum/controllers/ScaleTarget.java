@@ -11,9 +11,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Finds and writes the {@code scale} of whatever has one, custom resources included. Safe from any thread. */
+/** Reads and writes the {@code scale} subresource of any kind, including custom resources. Thread-safe. */
 public final class ScaleTarget {
-    /** The scale of one object and where it stands. */
+    /** The scale of one object and its API path. */
     public record Scaled(String path, Scale scale) {
         public int wanted() {
             return scale.getSpec() == null ? 0 : Values.or(scale.getSpec().getReplicas(), 0);

@@ -23,7 +23,7 @@ import java.util.function.Predicate;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.node.ObjectNode;
 
-/** The templates a DaemonSet or StatefulSet has had, as ControllerRevisions. One thread per owner. */
+/** Maintains the ControllerRevisions that record the past templates of a DaemonSet or StatefulSet. One thread per owner. */
 public final class TemplateHistory {
     public static final String HASH_LABEL = "controller-revision-hash";
 

@@ -6,7 +6,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Reading fields that may be absent, and times as the API writes them. Pure functions. */
+/** Reads optional fields and API timestamps. Pure functions. */
 public final class Values {
     private Values() {}
 

@@ -1,4 +1,4 @@
-/** One package per controller; what they are all made of stands here, and {@code manager} starts them. */
+/** The building blocks that all controllers share. Each controller has a subpackage, and {@code manager} starts them. */
 @NullMarked
 package io.kvorum.controllers;
 

@@ -16,7 +16,7 @@ import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
-/** What goes with its owner, and what stays. */
+/** Tests which dependents are deleted with their owner. */
 class GarbageCollectionTest {
     @AutoClose
     private final TestCluster cluster = new TestCluster();

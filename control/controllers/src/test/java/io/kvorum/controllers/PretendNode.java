@@ -18,7 +18,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Takes every pod, says it runs, and lets deleted ones go. Its image's name decides the pod's fate. */
+/** A fake node that reports every pod as running and completes deletions. The image name selects the pod's outcome. */
 final class PretendNode implements AutoCloseable {
     static final String NAME = "pretend";
 

@@ -3,7 +3,7 @@ package io.kvorum.controllers;
 import io.fabric8.kubernetes.api.model.certificates.v1.CertificateSigningRequestSpec;
 import io.kvorum.controllers.certificates.CertificateSigners;
 
-/** Signers whose requests are plain text: the user they are for, or {@code bad}. */
+/** Fake signers whose requests are plain text: the user name, or {@code bad}. */
 final class PretendSigners implements CertificateSigners {
     @Override
     public Verdict examine(CertificateSigningRequestSpec request) {

@@ -30,7 +30,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 
-/** An in-memory API with all controllers running and a node that pretends to run pods. */
+/** An in-memory API server with all controllers and a fake node. */
 final class TestCluster implements AutoCloseable {
     static final String AUTHORITY = "-----BEGIN CERTIFICATE-----";
 

@@ -30,7 +30,7 @@ final class ClaimBinding {
     /** As upstream's bindTimeoutSeconds. */
     private static final Duration PATIENCE = Duration.ofMinutes(10);
 
-    /** The pod has to be scheduled anew. */
+    /** The pod must be scheduled again. */
     static final class Unbound extends RuntimeException {
         private static final long serialVersionUID = 1;
 
@@ -138,7 +138,7 @@ final class ClaimBinding {
         }
         Optional<String> before = VolumeAnnotations.of(claim, VolumeAnnotations.SELECTED_NODE);
         if (before.filter(other -> !other.equals(node)).isPresent()) {
-            throw new Unbound("PVC \"%s\" gets its volume on node %s"
+            throw new Unbound("PVC \"%s\" is being provisioned on node %s"
                     .formatted(claim.getMetadata().getName(), before.get()));
         }
         return new PersistentVolumeClaimBuilder(claim)
@@ -162,7 +162,7 @@ final class ClaimBinding {
             throw new Unbound("provisioning failed for PVC \"%s\"".formatted(key.name()));
         }
         if (pods.find(ObjectKey.of(pod)).filter(PodState::isActive).isEmpty()) {
-            throw new Unbound("the pod is gone");
+            throw new Unbound("the pod was deleted");
         }
         return false;
     }

@@ -13,8 +13,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes down which devices a pod's claims get, and that the pod may use them: only then may it be bound. And takes devices back that keep
- * a pod from every node. Any thread; blocks.
+ * Records the device allocations and reservations of a pod's ResourceClaims, which must precede binding. Also deallocates devices that
+ * make a pod unschedulable on all nodes. Thread-safe; blocks.
  */
 final class DeviceBinding {
     private static final String PLUGIN = "DynamicResources";
@@ -73,7 +73,7 @@ final class DeviceBinding {
         if (PodResourceClaims.consumers(claim).size() >= PodResourceClaims.MOST_CONSUMERS) {
             throw new ClaimBinding.Unbound(
                     PLUGIN,
-                    "resourceclaim \"%s\" has %d pods, as many as it can"
+                    "resourceclaim \"%s\" is already reserved for the maximum of %d pods"
                             .formatted(name, PodResourceClaims.MOST_CONSUMERS));
         }
         ResourceClaimBuilder wanted = new ResourceClaimBuilder(claim)

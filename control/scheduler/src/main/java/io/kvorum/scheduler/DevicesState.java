@@ -23,14 +23,14 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Claims of devices and what drivers offer, as the informers tell it, with devices already promised to a claim that does not show them
- * yet. Any thread.
+ * The ResourceClaims and published devices from the informers, including assumed allocations that the claims do not show yet.
+ * Thread-safe.
  */
 final class DevicesState {
     /**
-     * A claim with the devices that it is to have, or that are being taken back.
+     * A claim with an assumed allocation or deallocation.
      *
-     * @param writtenAt the resourceVersion that says so; {@link Long#MAX_VALUE} while it is being written
+     * @param writtenAt the resourceVersion of the write; {@link Long#MAX_VALUE} while it is in progress
      */
     private record Promise(ResourceClaim claim, long writtenAt) {}
 

@@ -87,9 +87,7 @@ public final class Scheduler implements AutoCloseable {
     public void start() throws InterruptedException {
         thread.start();
         while (!informers.start(FIRST_LISTS)) {
-            LOG.atWarn()
-                    .addKeyValue("waited", FIRST_LISTS)
-                    .log("the cluster could not be listed yet; scheduling waits");
+            LOG.atWarn().addKeyValue("waited", FIRST_LISTS).log("scheduler is waiting for informer caches to sync");
         }
         inbox.post(this, true, () -> isListed = true);
         LOG.atInfo().log("scheduler started");
@@ -169,7 +167,7 @@ public final class Scheduler implements AutoCloseable {
                 LOG.atWarn()
                         .addKeyValue("pod", ObjectKey.of(pod.pod()))
                         .setCause(e)
-                        .log("scheduling a pod failed");
+                        .log("failed to schedule a pod");
             }
             queue.park(pod, false, System.nanoTime());
             return false;

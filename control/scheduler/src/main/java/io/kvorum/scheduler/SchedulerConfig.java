@@ -4,8 +4,8 @@ import io.kvorum.scheduler.devices.DeviceSelectors;
 import java.util.random.RandomGenerator;
 
 /**
- * Which pods are ours, by {@code spec.schedulerName}; where lots are drawn; the host our events name; and who reads what claims want of
- * devices.
+ * The scheduler's configuration: the {@code spec.schedulerName} that it handles, the random source for tie-breaking, the host named in
+ * events, and the evaluator of device selectors.
  */
 public record SchedulerConfig(String schedulerName, RandomGenerator random, String host, DeviceSelectors selectors) {
     public static SchedulerConfig defaults(RandomGenerator random, String host, DeviceSelectors selectors) {

@@ -109,7 +109,7 @@ class VolumePlacementTest {
     void aPodWhoseVolumeIsOnNoKnownNodeNamesTheOneItNeeds() {
         ClusterState cluster = cluster(claim("data", "pv", "ReadWriteOnce"), ON_A, view(node("b", "4", "8Gi")));
         assertThat(reason(using("data"), cluster))
-                .endsWith("PersistentVolume \"pv\" is on no node of this cluster, it needs kubernetes.io/hostname In"
+                .endsWith("PersistentVolume \"pv\" is not available on any node; it requires kubernetes.io/hostname In"
                         + " [a].");
     }
 
@@ -171,7 +171,7 @@ class VolumePlacementTest {
                     .isEqualTo(new Placement.On("a"));
         }
         assertThat(reason(using("data"), cluster(claim, iscsiDisk("ReadWriteOnce"), full(having), free)))
-                .contains("1 node(s) must not mount a disk that a pod on another node still has");
+                .contains("1 node(s) cannot mount a disk that is still in use by a pod on another node");
         assertThat(choose(using("data"), cluster(claim, iscsiDisk("ReadWriteMany"), having, free)))
                 .isEqualTo(new Placement.On("b"));
     }
@@ -261,7 +261,7 @@ class VolumePlacementTest {
         Sample.Host free = view(node("b", "4", "8Gi"));
 
         assertThat(reason(using("data"), cluster(claim, iscsiDisk("ReadWriteOnce"), view(having), free)))
-                .contains("1 node(s) must not mount a disk that a pod on another node still has");
+                .contains("1 node(s) cannot mount a disk that is still in use by a pod on another node");
         for (Node other : List.of(full, silent)) {
             assertThat(choose(using("data"), cluster(claim, iscsiDisk("ReadWriteOnce"), view(other), free)))
                     .isEqualTo(new Placement.On("b"));

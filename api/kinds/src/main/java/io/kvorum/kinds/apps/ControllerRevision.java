@@ -14,7 +14,7 @@ import java.util.Locale;
 import java.util.Set;
 import tools.jackson.databind.node.ObjectNode;
 
-/** ControllerRevisions: what a StatefulSet or DaemonSet looked like. */
+/** The ControllerRevision kind: a past template of a StatefulSet or DaemonSet. */
 public final class ControllerRevision implements Kind {
     @Override
     public KindRules rules() {
@@ -50,8 +50,8 @@ public final class ControllerRevision implements Kind {
         return Layout.of(
                 ControllerRevision::cells,
                 Column.named(),
-                Column.text("Controller", "Whose revision it is."),
-                Column.text("Revision", "The revision's number."),
+                Column.text("Controller", "The controller that owns the revision."),
+                Column.text("Revision", "The revision number."),
                 Column.age());
     }
 

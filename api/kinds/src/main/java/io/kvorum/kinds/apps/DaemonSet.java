@@ -17,7 +17,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import tools.jackson.databind.node.ObjectNode;
 
-/** DaemonSets. */
+/** The DaemonSet kind. */
 public final class DaemonSet implements PodSpecKind {
     private static final String TEMPLATE_GENERATION = "deprecated.daemonset.template.generation";
 
@@ -89,7 +89,7 @@ public final class DaemonSet implements PodSpecKind {
                 PodColumns.READY,
                 PodColumns.UP_TO_DATE,
                 PodColumns.AVAILABLE,
-                Column.text("Node Selector", "Which nodes get a pod."),
+                Column.text("Node Selector", "Labels that a node must have to run the pod."),
                 Column.age(),
                 PodColumns.CONTAINERS,
                 PodColumns.IMAGES,

@@ -15,7 +15,7 @@ import io.kvorum.kinds.pod.PodSpecKind;
 import java.util.Set;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Deployments. */
+/** The Deployment kind. */
 public final class Deployment implements PodSpecKind {
     @Override
     public void setDefaults(ObjectNode deployment) {

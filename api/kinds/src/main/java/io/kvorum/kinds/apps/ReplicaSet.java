@@ -15,7 +15,7 @@ import io.kvorum.kinds.pod.PodSpecKind;
 import java.util.Set;
 import tools.jackson.databind.node.ObjectNode;
 
-/** ReplicaSets. */
+/** The ReplicaSet kind. */
 public final class ReplicaSet implements PodSpecKind {
     @Override
     public void setDefaults(ObjectNode replicaSet) {

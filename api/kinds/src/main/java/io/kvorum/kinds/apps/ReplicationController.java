@@ -14,7 +14,7 @@ import java.util.Set;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** ReplicationControllers: the core group's older ReplicaSets. */
+/** The ReplicationController kind, the predecessor of ReplicaSet. */
 public final class ReplicationController implements PodSpecKind {
     private static final FieldLabels FIELDS = FieldLabels.own().withAbsent("0", "status.replicas");
 

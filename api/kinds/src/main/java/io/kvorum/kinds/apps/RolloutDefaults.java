@@ -6,7 +6,7 @@ import io.kvorum.apimachinery.tree.Tree;
 import java.util.function.Consumer;
 import tools.jackson.databind.node.ObjectNode;
 
-/** How workloads bring a changed template to their pods unless they say otherwise: pod by pod, with ten revisions kept. */
+/** The default update strategy of workloads: a rolling update, with a history of ten revisions. */
 final class RolloutDefaults {
     private static final String ROLLING_UPDATE = "RollingUpdate";
     static final int KEPT_REVISIONS = 10;

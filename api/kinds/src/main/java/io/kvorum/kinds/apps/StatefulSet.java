@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.Set;
 import tools.jackson.databind.node.ObjectNode;
 
-/** StatefulSets. */
+/** The StatefulSet kind. */
 public final class StatefulSet implements PodSpecKind {
     @Override
     public void setDefaults(ObjectNode statefulSet) {

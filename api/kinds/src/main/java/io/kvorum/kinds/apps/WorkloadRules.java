@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Validates what the workloads that keep pods running have in common. Stateless. */
+/** Validates the fields that the workload kinds of the apps group share. Stateless. */
 abstract class WorkloadRules implements KindRules {
     private final List<String> counts;
     private final List<String> subsets;

@@ -1,4 +1,4 @@
-/** What keeps pods running. */
+/** The workload kinds of the apps group, and ReplicationController. */
 @NullMarked
 package io.kvorum.kinds.apps;
 

@@ -11,16 +11,16 @@ import java.util.List;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Horizontal pod autoscalers, of version 1 and 2. */
+/** The table columns of HorizontalPodAutoscalers, v1 and v2. */
 final class AutoscalerTable {
     static final Layout LAYOUT = Layout.of(
             AutoscalerTable::cells,
             Column.named(),
-            Column.text("Reference", "What is scaled."),
-            Column.text("Targets", "Measured and wanted values."),
-            Column.text("MinPods", "The least number of pods."),
-            Column.text("MaxPods", "The greatest number of pods."),
-            Column.text("Replicas", "How many pods there are."),
+            Column.text("Reference", "The scale target."),
+            Column.text("Targets", "Current and target metric values."),
+            Column.text("MinPods", "Minimum number of replicas."),
+            Column.text("MaxPods", "Maximum number of replicas."),
+            Column.text("Replicas", "Current number of replicas."),
             Column.age());
 
     private AutoscalerTable() {}

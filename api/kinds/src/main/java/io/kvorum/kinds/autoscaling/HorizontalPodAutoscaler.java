@@ -15,7 +15,7 @@ import java.util.Set;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** HorizontalPodAutoscalers, of version 1 and 2. */
+/** The HorizontalPodAutoscaler kind, v1 and v2. */
 public final class HorizontalPodAutoscaler implements Kind {
     private static final int CPU_PERCENT = 80;
     private static final int PERIOD_SECONDS = 15;

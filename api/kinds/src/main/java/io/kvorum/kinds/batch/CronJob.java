@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Set;
 import tools.jackson.databind.node.ObjectNode;
 
-/** CronJobs. */
+/** The CronJob kind. */
 public final class CronJob implements PodSpecKind {
     @Override
     public void setDefaults(ObjectNode cronJob) {
@@ -59,11 +59,11 @@ public final class CronJob implements PodSpecKind {
         return Layout.of(
                 CronJob::cells,
                 Column.named(),
-                Column.text("Schedule", "When it starts jobs."),
-                Column.text("Timezone", "Where the schedule's clock stands."),
-                Column.flag("Suspend", "Whether it starts none for now."),
-                Column.number("Active", "How many of its jobs are running."),
-                Column.text("Last Schedule", "How long ago the last job was started."),
+                Column.text("Schedule", "The schedule in cron format."),
+                Column.text("Timezone", "The time zone of the schedule."),
+                Column.flag("Suspend", "Whether new Jobs are suspended."),
+                Column.number("Active", "Number of running Jobs."),
+                Column.text("Last Schedule", "Time since the last Job was scheduled."),
                 Column.age(),
                 PodColumns.CONTAINERS,
                 PodColumns.IMAGES,

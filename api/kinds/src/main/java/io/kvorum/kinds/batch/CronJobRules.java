@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** CronJobs. */
+/** Validates CronJobs. Stateless. */
 final class CronJobRules implements KindRules {
     private static final Place SPEC = Place.of("spec");
 

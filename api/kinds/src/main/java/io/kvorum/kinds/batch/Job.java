@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.Set;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Jobs. */
+/** The Job kind. */
 public final class Job implements PodSpecKind {
     private static final FieldLabels FIELDS = FieldLabels.own().from("status.successful", "0", "status.succeeded");
 
@@ -89,9 +89,9 @@ public final class Job implements PodSpecKind {
         return Layout.of(
                 Job::cells,
                 Column.named(),
-                Column.text("Status", "How far the job is."),
-                Column.text("Completions", "How many pods have succeeded, of how many."),
-                Column.text("Duration", "How long it took, or has taken until now."),
+                Column.text("Status", "The status of the Job."),
+                Column.text("Completions", "Number of succeeded pods out of the required completions."),
+                Column.text("Duration", "Time that the Job has run."),
                 Column.age(),
                 PodColumns.CONTAINERS,
                 PodColumns.IMAGES,

@@ -1,4 +1,4 @@
-/** Which built-in kinds there are; the only place that knows all of them. */
+/** The list of all built-in kinds. */
 @NullMarked
 package io.kvorum.kinds.builtin;
 

@@ -105,10 +105,10 @@ public final class CertificateSigningRequest implements Kind {
                 CertificateSigningRequest::cells,
                 Column.named(),
                 Column.age(),
-                Column.text("SignerName", "Who is asked to sign."),
-                Column.text("Requestor", "Who asks."),
-                Column.text("RequestedDuration", "For how long."),
-                Column.text("Condition", "How far it is."));
+                Column.text("SignerName", "The requested signer."),
+                Column.text("Requestor", "The user who created the request."),
+                Column.text("RequestedDuration", "The requested certificate lifetime."),
+                Column.text("Condition", "The approval and issuance status."));
     }
 
     private static void cells(Row row) {

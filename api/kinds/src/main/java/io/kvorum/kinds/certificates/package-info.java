@@ -1,4 +1,4 @@
-/** Requests for certificates. */
+/** The certificates.k8s.io group. */
 @NullMarked
 package io.kvorum.kinds.certificates;
 

@@ -13,7 +13,7 @@ import java.util.Set;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Leases. */
+/** The Lease kind. */
 public final class Lease implements Kind {
     private static final Place SPEC = Place.of("spec");
 
@@ -53,7 +53,7 @@ public final class Lease implements Kind {
                         .text(Tree.text(row.object(), "spec", "holderIdentity"))
                         .age(),
                 Column.named(),
-                Column.text("Holder", "Who has it."),
+                Column.text("Holder", "The identity of the lease holder."),
                 Column.age());
     }
 

@@ -24,8 +24,8 @@ public final class ComponentStatus implements Kind {
                 ComponentStatus::cells,
                 Column.named(),
                 Column.text("Status", "Healthy, Unhealthy or Unknown."),
-                Column.text("Message", "What the check said."),
-                Column.text("Error", "Why the check failed."));
+                Column.text("Message", "The message of the health check."),
+                Column.text("Error", "The error of the health check."));
     }
 
     private static void cells(Row row) {

@@ -8,7 +8,7 @@ import io.kvorum.kinds.Kind;
 import io.kvorum.kinds.Trait;
 import java.util.Set;
 
-/** ConfigMaps. */
+/** The ConfigMap kind. */
 public final class ConfigMap implements Kind {
     @Override
     public KindRules rules() {
@@ -28,7 +28,7 @@ public final class ConfigMap implements Kind {
                                 + Tree.at(row.object(), "binaryData").size())
                         .age(),
                 Column.named(),
-                Column.text("Data", "How many entries it has."),
+                Column.text("Data", "Number of data entries."),
                 Column.age());
     }
 }

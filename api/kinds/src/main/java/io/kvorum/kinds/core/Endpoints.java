@@ -23,7 +23,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Endpoints: the older form of EndpointSlices. */
+/** The Endpoints kind, the predecessor of EndpointSlice. */
 public final class Endpoints implements Kind {
     public static final List<AddressField> ADDRESSES = List.of(
             AddressField.address("subsets[].addresses[].ip").judgedByRules().asDestination(),

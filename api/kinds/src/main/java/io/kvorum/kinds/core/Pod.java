@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Pods: they begin pending, with a quality of service, and are given time to end. */
+/** The Pod kind. A new pod is Pending and gets a QoS class; deletion is graceful. */
 public final class Pod implements PodSpecKind {
     private static final FieldLabels FIELDS = FieldLabels.own()
             .plain(

@@ -88,7 +88,7 @@ final class PodRules implements KindRules {
                         Field.root(object, problems).get("spec", EPHEMERAL), Tree.at(before, "spec", EPHEMERAL));
             }
             case "resize" -> ResizeRules.check(object, before, problems);
-            default -> throw new IllegalArgumentException("pods have no part of the spec at " + subresource);
+            default -> throw new IllegalArgumentException("unknown pod subresource " + subresource);
         }
     }
 

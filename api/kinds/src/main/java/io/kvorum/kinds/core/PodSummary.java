@@ -8,7 +8,7 @@ import java.util.stream.Collectors;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * What the states of a pod's containers add up to.
+ * The summary of a pod's container states that {@code kubectl get} shows.
  *
  * @param status such as {@code Running}, {@code Init:0/2}, {@code CrashLoopBackOff}, {@code Terminating}
  * @param lastRestart a timestamp, empty for none

@@ -11,19 +11,19 @@ import java.util.List;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Pods: what their containers' states add up to is {@link PodSummary}'s. */
+/** The table columns of Pods. {@link PodSummary} computes the status. */
 final class PodTable {
     static final Layout LAYOUT = Layout.of(
             PodTable::cells,
             Column.named(),
-            Column.text("Ready", "How many of the pod's containers are ready, of how many."),
-            Column.text("Status", "What the states of the pod's containers add up to."),
-            Column.text("Restarts", "How often its containers have been restarted, and when last."),
+            Column.text("Ready", "Number of ready containers out of all containers."),
+            Column.text("Status", "Summary of the container states."),
+            Column.text("Restarts", "Number of container restarts and time since the last one."),
             Column.age(),
-            Column.wide("IP", "The pod's address."),
+            Column.wide("IP", "The pod's IP address."),
             Column.wide("Node", "The node that the pod is assigned to."),
-            Column.wide("Nominated Node", "The node where room is being made for the pod."),
-            Column.wide("Readiness Gates", "How many of the pod's own readiness conditions hold, of how many."));
+            Column.wide("Nominated Node", "The node where pods are being preempted for this pod."),
+            Column.wide("Readiness Gates", "Number of satisfied readiness gates out of all readiness gates."));
 
     private PodTable() {}
 

@@ -17,7 +17,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.node.ObjectNode;
 
-/** PodTemplates, which nothing runs by themselves. */
+/** The PodTemplate kind. */
 public final class PodTemplate implements PodSpecKind {
     @Override
     public void setDefaults(ObjectNode object) {

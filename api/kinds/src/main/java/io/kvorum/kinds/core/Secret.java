@@ -16,7 +16,7 @@ import java.util.Set;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Secrets. */
+/** The Secret kind. */
 public final class Secret implements Kind {
     private static final FieldLabels FIELDS = FieldLabels.own().plain("type");
 
@@ -58,8 +58,8 @@ public final class Secret implements Kind {
                         .number(Tree.at(row.object(), "data").size())
                         .age(),
                 Column.named(),
-                Column.text("Type", "What it is used for."),
-                Column.text("Data", "How many entries it has."),
+                Column.text("Type", "The type of the Secret."),
+                Column.text("Data", "Number of data entries."),
                 Column.age());
     }
 }

@@ -140,12 +140,12 @@ public final class Service implements Kind {
         return Layout.of(
                 Service::cells,
                 Column.named(),
-                Column.text("Type", "How the service can be reached."),
-                Column.text("Cluster-IP", "Its address inside of the cluster."),
-                Column.text("External-IP", "Its addresses from outside."),
-                Column.text("Port(s)", "Its ports, with their node ports."),
+                Column.text("Type", "The type of the Service."),
+                Column.text("Cluster-IP", "The cluster IP address."),
+                Column.text("External-IP", "The external IP addresses."),
+                Column.text("Port(s)", "The ports and their node ports."),
                 Column.age(),
-                Column.wide("Selector", "Which pods stand behind it."));
+                Column.wide("Selector", "The label selector for the Service's pods."));
     }
 
     private static void cells(Row row) {

@@ -12,7 +12,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.node.ObjectNode;
 
-/** ServiceAccounts. */
+/** The ServiceAccount kind. */
 public final class ServiceAccount implements Kind {
     private static final String ENFORCE_SECRETS = "kubernetes.io/enforce-mountable-secrets";
 
@@ -60,7 +60,7 @@ public final class ServiceAccount implements Kind {
                         .number(Tree.list(row.object(), "secrets").size())
                         .age(),
                 Column.named(),
-                Column.number("Secrets", "How many secrets it may mount."),
+                Column.number("Secrets", "Number of mountable Secrets."),
                 Column.age());
     }
 }

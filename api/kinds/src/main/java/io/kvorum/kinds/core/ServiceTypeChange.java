@@ -7,8 +7,8 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * A Service that is reached in fewer ways than before loses what only those need, unless the client changed that as well: it sent
- * back what it had read, and did not ask for it. Pure.
+ * Clears the fields that a Service no longer needs after its type changes, unless the client changed them too: unchanged values were
+ * only copied from an earlier read. Stateless.
  */
 final class ServiceTypeChange {
     private static final List<String> OF_ADDRESSES = List.of("clusterIP", "clusterIPs", "ipFamilies", "ipFamilyPolicy");

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** One version of a kind, as its definition describes it. Immutable, any thread. */
+/** One version of a kind defined by a CustomResourceDefinition. Immutable. */
 final class CustomKind implements Kind {
     private final VersionSchema schema;
     private final ScalePaths scale;

@@ -26,7 +26,7 @@ import java.util.function.Supplier;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** A CustomResourceDefinition that has passed validation, and the resources that it makes. Immutable. */
+/** A validated CustomResourceDefinition and the resources that it defines. Immutable. */
 public final class Definition {
     private static final List<String> VERBS =
             List.of("delete", "deletecollection", "get", "list", "patch", "create", "update", "watch");

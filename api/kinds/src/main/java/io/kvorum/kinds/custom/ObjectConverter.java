@@ -3,7 +3,7 @@ package io.kvorum.kinds.custom;
 import java.util.List;
 import tools.jackson.databind.node.ObjectNode;
 
-/** The program that a definition names to convert its objects between versions; any thread. */
+/** A conversion webhook, which converts custom resources between versions. Thread-safe. */
 @FunctionalInterface
 public interface ObjectConverter {
     /**

@@ -7,8 +7,8 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * The patterns of schemas, compiled when a value is first checked; those that were not used for longest go when there are too
- * many. They are RE2's, as upstream has them: the time that one takes grows only with its length and the text's. Any thread.
+ * An LRU cache of the regular expressions in schemas, each compiled on first use. They use RE2, as upstream does, so matching time
+ * depends only on the lengths of the pattern and the input. Thread-safe.
  */
 public final class Patterns {
     /** Of instructions, some 50 bytes each; what people write has a few hundred. */

@@ -10,7 +10,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.MissingNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** The table of a custom resource: its name, and the columns of its definition, or its age. Stateless. */
+/** The table columns of a custom resource: its name, followed by the definition's printer columns or the age. Stateless. */
 final class PrinterColumns {
     private PrinterColumns() {}
 

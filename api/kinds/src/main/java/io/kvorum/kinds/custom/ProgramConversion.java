@@ -10,7 +10,10 @@ import java.util.List;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Conversion by the program that a definition names, which may change all but an object's identity and the server's metadata. */
+/**
+ * Converts custom resources with a conversion webhook, which may change everything except the object's identity and the metadata that
+ * the server manages.
+ */
 record ProgramConversion(ResourceType type, ObjectConverter program) implements VersionConversion {
     /** Metadata that is the program's to change. */
     private static final List<String> FREE = List.of("labels", "annotations");

@@ -6,8 +6,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * About how many instructions a regular expression of RE2 compiles to, known before it is compiled: each repetition is written
- * out, so that {@code ((a{1000}){1000}){1000}} would fill the memory. Stateless.
+ * Estimates the number of instructions of an RE2 expression before it is compiled. RE2 expands each repetition, so {@code
+ * ((a{1000}){1000}){1000}} would exhaust memory. Stateless.
  */
 final class ProgramSize {
     /** More than any memory has, and few enough to be added and multiplied. */

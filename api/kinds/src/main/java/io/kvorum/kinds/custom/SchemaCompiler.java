@@ -19,8 +19,8 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * Makes of a structural schema what the catalogue has of built-in kinds: a named schema for each object in it, such as
- * {@code com.example.v1.Widget.spec}. One per schema, one thread.
+ * Converts a structural schema to the catalogue's form: one named schema for each nested object, such as {@code
+ * com.example.v1.Widget.spec}. One instance per schema; not thread-safe.
  */
 final class SchemaCompiler {
     private static final String META = "io.k8s.apimachinery.pkg.apis.meta.v1.";

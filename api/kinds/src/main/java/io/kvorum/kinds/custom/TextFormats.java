@@ -17,8 +17,8 @@ import java.util.function.Predicate;
 import java.util.regex.MatchResult;
 
 /**
- * The formats of texts that schemas may name, as upstream reads them, so that a value which one server took another takes too. A format
- * that is not among them asks nothing. Stateless.
+ * Validates the string formats of OpenAPI schemas, accepting the same values as upstream. An unknown format accepts every value.
+ * Stateless.
  */
 final class TextFormats {
     private static final Pattern TIME =

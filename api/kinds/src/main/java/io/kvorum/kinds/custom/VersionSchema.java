@@ -8,16 +8,16 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * The schema of one version of a definition, compiled when it is first needed, and again when memory has run short since: most
- * definitions of a cluster have versions that nobody uses. Any thread.
+ * The schema of one version of a CustomResourceDefinition. It is compiled on first use and may be discarded under memory pressure,
+ * because most definitions have unused versions. Thread-safe.
  */
 final class VersionSchema {
     /**
-     * What it is compiled to.
+     * The compiled schema.
      *
-     * @param written as the definition has it
+     * @param written the schema as the definition declares it
      * @param kept declares the fields that are not pruned
-     * @param schemas by name, as the catalogue has them of built-in kinds
+     * @param schemas by name, in the catalogue's form
      */
     record Compiled(
             JsonNode written,

@@ -1,4 +1,4 @@
-/** Kinds that are read from CustomResourceDefinitions. */
+/** Kinds defined by CustomResourceDefinitions. */
 @NullMarked
 package io.kvorum.kinds.custom;
 

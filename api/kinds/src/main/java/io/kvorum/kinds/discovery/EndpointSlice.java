@@ -18,7 +18,7 @@ import java.util.Set;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** EndpointSlices. */
+/** The EndpointSlice kind. */
 public final class EndpointSlice implements Kind {
     public static final List<AddressField> ADDRESSES = List.of(
             AddressField.address("endpoints[].addresses[]").judgedByRules().asDestination());

@@ -6,7 +6,7 @@ import java.util.Map;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** events.k8s.io/v1 is stored as the core group's Event, whose fields have other names. */
+/** Converts between events.k8s.io/v1 and the stored core Event, whose field names differ. */
 record EventConversion() implements VersionConversion {
     private static final List<Map.Entry<String, String>> STORED_TO_SERVED = List.of(
             Map.entry("involvedObject", "regarding"),

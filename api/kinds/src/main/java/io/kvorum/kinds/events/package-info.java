@@ -1,4 +1,4 @@
-/** Events in their newer form. */
+/** The events.k8s.io group. */
 @NullMarked
 package io.kvorum.kinds.events;
 

@@ -9,7 +9,7 @@ import io.kvorum.apimachinery.tree.Tree;
 import java.util.List;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Admission webhooks and admission policies. */
+/** The defaults of admission webhooks and admission policies. */
 final class AdmissionDefaults {
     private AdmissionDefaults() {}
 

@@ -50,7 +50,7 @@ public final class AdmissionPolicy implements Kind {
                         .text(paramKind(row.object()))
                         .age(),
                 Column.named(),
-                Column.number(column, "How many it has."),
+                Column.number(column, "Number of validations or mutations."),
                 Column.text("ParamKind", "The kind of its parameters."),
                 Column.age());
     }

@@ -39,8 +39,8 @@ public final class AdmissionPolicyBinding implements Kind {
         return Layout.of(
                 AdmissionPolicyBinding::cells,
                 Column.named(),
-                Column.text("PolicyName", "The policy that is put in force."),
-                Column.text("ParamRef", "Its parameters."),
+                Column.text("PolicyName", "The policy that the binding applies."),
+                Column.text("ParamRef", "The reference to the policy's parameters."),
                 Column.age());
     }
 

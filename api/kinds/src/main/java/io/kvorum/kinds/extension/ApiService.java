@@ -16,7 +16,7 @@ import java.util.Set;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** APIServices. */
+/** The APIService kind. */
 public final class ApiService implements Kind {
     @Override
     public void setDefaults(ObjectNode apiService) {
@@ -56,8 +56,8 @@ public final class ApiService implements Kind {
         return Layout.of(
                 ApiService::cells,
                 Column.named(),
-                Column.text("Service", "Who serves it."),
-                Column.text("Available", "Whether it can be reached."),
+                Column.text("Service", "The Service that serves the API, or Local."),
+                Column.text("Available", "Whether the API is available."),
                 Column.age());
     }
 

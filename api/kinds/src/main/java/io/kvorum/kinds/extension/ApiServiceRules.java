@@ -11,7 +11,7 @@ import java.util.List;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** APIServices. */
+/** Validates APIServices. */
 final class ApiServiceRules implements KindRules {
     private static final Place SPEC = Place.of("spec");
 

@@ -18,7 +18,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** CustomResourceDefinitions. */
+/** The CustomResourceDefinition kind. */
 public final class CustomResourceDefinition implements Kind {
     /** Holds a definition until its custom resources are gone. */
     public static final String CLEANUP = "customresourcecleanup.apiextensions.k8s.io";

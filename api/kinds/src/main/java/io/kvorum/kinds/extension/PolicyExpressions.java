@@ -19,12 +19,12 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * The compiled expressions of an admission policy. Immutable once made, any thread.
+ * The compiled CEL expressions of an admission policy. Immutable.
  *
- * @param conditions which a request must fulfil before the policy is asked
- * @param variables by name, each of which may use those before it
- * @param notes for the audit, by their keys
- * @param mutations of a policy that changes objects
+ * @param conditions the match conditions that a request must satisfy for the policy to apply
+ * @param variables by name; each may use the preceding ones
+ * @param notes the audit annotations, by key
+ * @param mutations of a mutating policy
  */
 public record PolicyExpressions(
         List<Condition> conditions,
@@ -41,21 +41,21 @@ public record PolicyExpressions(
     private static final ValueType NAMESPACE =
             ValueType.of("kubernetes.Namespace", namespaceSchema(), false).orElseThrow();
 
-    /** One that a request must fulfil. */
+    /** A match condition. */
     public record Condition(String name, Expression test) {}
 
     /**
-     * One that an object must fulfil.
+     * A validation that an object must pass.
      *
-     * @param message computes what to say when it does not; null for none
+     * @param message computes the failure message; null for none
      */
     public record Validation(
             ObjectNode rule, Expression test, @Nullable Expression message) {}
 
     /**
-     * A change of an object.
+     * A mutation of an object.
      *
-     * @param isPatch whether it makes a JSON patch, and not the fields that shall be applied
+     * @param isPatch true if it produces a JSON patch, false for an apply configuration
      */
     public record Mutation(boolean isPatch, Expression change) {}
 
@@ -103,7 +103,7 @@ public record PolicyExpressions(
         return REQUEST.read(request);
     }
 
-    /** What the objects are that expressions look at. */
+    /** The CEL types of the object and the parameters. */
     record Types(ValueType object, ValueType parameters) {
         static final Types ANY = new Types(ValueType.ANY, ValueType.ANY);
     }

@@ -21,8 +21,8 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * What the kinds that a ValidatingAdmissionPolicy names say of its expressions: a field that no Deployment has, for example. That never
- * keeps a policy from being in force. Stateless.
+ * Type-checks the expressions of a ValidatingAdmissionPolicy against the kinds that it matches, to find unknown fields, for example. The
+ * warnings never disable the policy. Stateless.
  */
 public final class PolicyTypeCheck {
     /** The field of the status; {@code observedGeneration} says which spec it describes. */

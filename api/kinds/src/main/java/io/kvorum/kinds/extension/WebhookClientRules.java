@@ -9,7 +9,7 @@ import java.net.URISyntaxException;
 import java.util.HashSet;
 import java.util.Set;
 
-/** How the server reaches a webhook: by URL or by a Service. */
+/** Validates a webhook's {@code clientConfig}: a URL or a Service reference. */
 final class WebhookClientRules {
     private static final String FORM = "; desired format: https://host[/path]";
 

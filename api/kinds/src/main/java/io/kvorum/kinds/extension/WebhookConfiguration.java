@@ -43,7 +43,7 @@ public final class WebhookConfiguration implements Kind {
                         .number(Tree.list(row.object(), "webhooks").size())
                         .age(),
                 Column.named(),
-                Column.number("Webhooks", "How many webhooks it has."),
+                Column.number("Webhooks", "Number of webhooks."),
                 Column.age());
     }
 }

@@ -1,4 +1,4 @@
-/** What extends the API: admission, custom resources, aggregation. */
+/** The kinds that extend the API: admission webhooks and policies, CustomResourceDefinitions and APIServices. */
 @NullMarked
 package io.kvorum.kinds.extension;
 

@@ -13,7 +13,7 @@ import io.kvorum.kinds.Trait;
 import java.util.Set;
 import tools.jackson.databind.node.ObjectNode;
 
-/** FlowSchemas. */
+/** The FlowSchema kind. */
 public final class FlowSchema implements Kind {
     @Override
     public void setDefaults(ObjectNode schema) {
@@ -35,11 +35,11 @@ public final class FlowSchema implements Kind {
         return Layout.of(
                 FlowSchema::cells,
                 Column.named(),
-                Column.text("PriorityLevel", "The level that its requests go to."),
-                Column.text("MatchingPrecedence", "Which schema is tried first."),
-                Column.text("DistinguisherMethod", "How flows are told apart."),
+                Column.text("PriorityLevel", "The priority level of matching requests."),
+                Column.text("MatchingPrecedence", "The matching order; lower values are tried first."),
+                Column.text("DistinguisherMethod", "The method that distinguishes flows."),
                 Column.age(),
-                Column.text("MissingPL", "Whether that level does not exist."));
+                Column.text("MissingPL", "Whether the referenced priority level is missing."));
     }
 
     private static void cells(Row row) {

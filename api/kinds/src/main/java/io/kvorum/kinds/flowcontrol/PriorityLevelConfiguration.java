@@ -15,7 +15,7 @@ import java.util.Set;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** PriorityLevelConfigurations. */
+/** The PriorityLevelConfiguration kind. */
 public final class PriorityLevelConfiguration implements Kind {
     @Override
     public void setDefaults(ObjectNode level) {
@@ -50,10 +50,10 @@ public final class PriorityLevelConfiguration implements Kind {
                 PriorityLevelConfiguration::cells,
                 Column.named(),
                 Column.text("Type", "Limited or Exempt."),
-                Column.text("NominalConcurrencyShares", "Its share of the requests at once."),
-                Column.text("Queues", "How many queues it has."),
-                Column.text("HandSize", "How many of them one flow uses."),
-                Column.text("QueueLengthLimit", "How long a queue may be."),
+                Column.text("NominalConcurrencyShares", "The nominal share of the concurrency limit."),
+                Column.text("Queues", "Number of queues."),
+                Column.text("HandSize", "Number of queues that one flow can use."),
+                Column.text("QueueLengthLimit", "Maximum length of a queue."),
                 Column.age());
     }
 

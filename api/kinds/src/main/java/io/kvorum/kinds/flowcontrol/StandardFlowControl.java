@@ -8,8 +8,8 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * The FlowSchemas and PriorityLevelConfigurations that every cluster has, with upstream's values: of the mandatory ones nobody
- * changes the spec, the suggested ones are for administrators to adapt. Any thread; trees belong to the caller.
+ * The default FlowSchemas and PriorityLevelConfigurations, with upstream's values. The spec of the mandatory ones is immutable;
+ * administrators may change the suggested ones. Thread-safe; the caller owns the returned trees.
  */
 public final class StandardFlowControl {
     /** Says whether the API servers keep an object's spec as they want it. */

@@ -1,4 +1,4 @@
-/** The fair sharing of requests. */
+/** The kinds of API Priority and Fairness. */
 @NullMarked
 package io.kvorum.kinds.flowcontrol;
 

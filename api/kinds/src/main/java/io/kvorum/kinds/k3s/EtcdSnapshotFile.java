@@ -14,11 +14,11 @@ public final class EtcdSnapshotFile implements Kind {
         return Layout.of(
                 EtcdSnapshotFile::cells,
                 Column.named(),
-                Column.text("SnapshotName", "What the file is called."),
-                Column.text("Node", "Whose store it was taken from; s3 for what is in a bucket."),
-                Column.text("Location", "Where it is."),
-                Column.text("Size", "How many bytes it has."),
-                Column.text("CreationTime", "When it was taken."));
+                Column.text("SnapshotName", "The name of the snapshot file."),
+                Column.text("Node", "The node that took the snapshot, or s3 for a snapshot in a bucket."),
+                Column.text("Location", "The location of the snapshot file."),
+                Column.text("Size", "The size in bytes."),
+                Column.text("CreationTime", "The time when the snapshot was taken."));
     }
 
     private static void cells(Row row) {

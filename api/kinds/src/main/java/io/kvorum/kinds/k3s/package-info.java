@@ -1,4 +1,4 @@
-/** What K3s adds to Kubernetes. */
+/** The kinds that K3s adds to Kubernetes. */
 @NullMarked
 package io.kvorum.kinds.k3s;
 

@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Set;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Ingresses. */
+/** The Ingress kind. */
 public final class Ingress implements Kind {
     @Override
     public KindRules rules() {
@@ -38,10 +38,10 @@ public final class Ingress implements Kind {
         return Layout.of(
                 Ingress::cells,
                 Column.named(),
-                Column.text("Class", "The class of the controller that serves it."),
-                Column.text("Hosts", "The names that it answers to."),
-                Column.text("Address", "Where it can be reached."),
-                Column.text("Ports", "80, and 443 with TLS."),
+                Column.text("Class", "The IngressClass."),
+                Column.text("Hosts", "The host names of the rules."),
+                Column.text("Address", "The load balancer addresses."),
+                Column.text("Ports", "80, and also 443 if TLS is configured."),
                 Column.age());
     }
 

@@ -19,7 +19,7 @@ import java.util.Set;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** IngressClasses. */
+/** The IngressClass kind. */
 public final class IngressClass implements Kind {
     private static final int MAX_CONTROLLER_BYTES = 250;
 
@@ -50,7 +50,7 @@ public final class IngressClass implements Kind {
                 IngressClass::cells,
                 Column.named(),
                 Column.text("Controller", "The controller that serves the class."),
-                Column.text("Parameters", "Where its configuration lies."),
+                Column.text("Parameters", "The reference to the controller's parameters."),
                 Column.age());
     }
 

@@ -46,7 +46,7 @@ public final class IpAddress implements Kind {
         return Layout.of(
                 row -> row.name().text(parent(row.object())),
                 Column.named(),
-                Column.text("ParentRef", "Whose address it is."));
+                Column.text("ParentRef", "The object that the IP address is allocated to."));
     }
 
     private static String parent(ObjectNode address) {

@@ -17,7 +17,7 @@ import java.util.Set;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** NetworkPolicies. */
+/** The NetworkPolicy kind. */
 public final class NetworkPolicy implements Kind {
     @Override
     public void setDefaults(ObjectNode policy) {
@@ -61,7 +61,7 @@ public final class NetworkPolicy implements Kind {
                         .text(Row.selector(Tree.at(row.object(), "spec", "podSelector")))
                         .age(),
                 Column.named(),
-                Column.text("Pod-Selector", "Which pods it concerns."),
+                Column.text("Pod-Selector", "The label selector for the pods that the policy applies to."),
                 Column.age());
     }
 }

@@ -27,7 +27,7 @@ public final class ServiceCidr implements Kind {
                         .text(String.join(",", Tree.texts(row.object(), "spec", "cidrs")))
                         .age(),
                 Column.named(),
-                Column.text("CIDRs", "The ranges that service addresses come from."),
+                Column.text("CIDRs", "The CIDRs from which Service IP addresses are allocated."),
                 Column.age());
     }
 }

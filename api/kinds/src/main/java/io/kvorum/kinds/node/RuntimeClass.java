@@ -9,7 +9,7 @@ import io.kvorum.kinds.Trait;
 import java.util.List;
 import java.util.Set;
 
-/** RuntimeClasses. */
+/** The RuntimeClass kind. */
 public final class RuntimeClass implements Kind {
     @Override
     public KindRules rules() {
@@ -31,7 +31,7 @@ public final class RuntimeClass implements Kind {
         return Layout.of(
                 row -> row.name().text(Tree.text(row.object(), "handler")).age(),
                 Column.named(),
-                Column.text("Handler", "What the container runtime calls it."),
+                Column.text("Handler", "The name of the handler in the container runtime."),
                 Column.age());
     }
 }

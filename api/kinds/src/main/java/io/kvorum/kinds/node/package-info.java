@@ -1,4 +1,4 @@
-/** Container runtimes. */
+/** The node.k8s.io group: RuntimeClasses. */
 @NullMarked
 package io.kvorum.kinds.node;
 

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Containers of all three kinds: init, plain and ephemeral. */
+/** The defaults of init, regular and ephemeral containers. */
 public final class ContainerDefaults {
     private static final String COMPONENT = "[a-z0-9]++(([._]|__|-++)[a-z0-9]++)*+";
     private static final Pattern REPOSITORY = Pattern.compile(

@@ -6,13 +6,15 @@ import io.kvorum.apimachinery.table.Column;
 public final class PodColumns {
     public static final Column CONTAINERS = Column.wide("Containers", "The names of the template's containers.");
     public static final Column IMAGES = Column.wide("Images", "The images of the template's containers.");
-    public static final Column SELECTOR = Column.wide("Selector", "Which pods belong to it.");
-    public static final Column DESIRED = Column.number("Desired", "How many pods there should be.");
-    public static final Column CURRENT = Column.number("Current", "How many pods there are.");
-    public static final Column READY = Column.number("Ready", "How many pods are ready.");
-    public static final Column READY_OF_ALL = Column.text("Ready", "How many pods are ready, of how many.");
-    public static final Column UP_TO_DATE = Column.number("Up-to-date", "How many pods have the current template.");
-    public static final Column AVAILABLE = Column.number("Available", "How many pods have been ready for long enough.");
+    public static final Column SELECTOR = Column.wide("Selector", "The label selector for the pods.");
+    public static final Column DESIRED = Column.number("Desired", "Desired number of pods.");
+    public static final Column CURRENT = Column.number("Current", "Current number of pods.");
+    public static final Column READY = Column.number("Ready", "Number of ready pods.");
+    public static final Column READY_OF_ALL = Column.text("Ready", "Number of ready pods out of the desired number.");
+    public static final Column UP_TO_DATE =
+            Column.number("Up-to-date", "Number of pods that have the current template.");
+    public static final Column AVAILABLE =
+            Column.number("Available", "Number of pods that have been ready for minReadySeconds.");
 
     private PodColumns() {}
 }

@@ -13,7 +13,7 @@ import java.util.function.Predicate;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Pods, and the pod templates of everything that makes pods. */
+/** The defaults of pods and pod templates. */
 public final class PodDefaults {
     private static final List<String> WITH_PORTS = List.of("containers", "initContainers");
 

@@ -9,7 +9,7 @@ import java.util.TreeMap;
 import java.util.function.BinaryOperator;
 import tools.jackson.databind.JsonNode;
 
-/** What a pod as a whole asks for, or is limited to. Stateless. */
+/** Computes the total resource requests and limits of a pod. Stateless. */
 public final class PodResources {
     private PodResources() {}
 

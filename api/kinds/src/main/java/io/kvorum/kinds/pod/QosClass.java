@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 
-/** The quality of service of a pod, as its resources make it. Stateless. */
+/** Computes the QoS class of a pod from its resources. Stateless. */
 public final class QosClass {
     private static final List<String> RESOURCES_THAT_COUNT = List.of("cpu", "memory");
 

@@ -50,8 +50,7 @@ public final class ResizeRules {
         }
         if (!spec.get("resources").value().equals(Tree.at(old, "resources"))) {
             spec.get("resources")
-                    .forbidden(
-                            "the resources of a pod as a whole cannot be resized; resize its containers or replace the pod");
+                    .forbidden("pod-level resources cannot be resized; resize the containers or replace the pod");
         }
         if (!QosClass.of(spec.value()).equals(QosClass.of(old))) {
             problems.invalid(spec.place(), QosClass.of(old), "Pod QOS Class may not change as a result of resizing");
@@ -62,7 +61,7 @@ public final class ResizeRules {
             }
         }
         if (isOnOldNode(before)) {
-            spec.forbidden("the pod's node does not resize containers; update Kvorum there first");
+            spec.forbidden("the pod's node does not support in-place resize; upgrade Kvorum on that node first");
         }
     }
 

@@ -8,7 +8,7 @@ import io.kvorum.apimachinery.tree.Tree;
 import java.util.List;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Volumes of a pod, and those sources that persistent volumes have as well. */
+/** The defaults of pod volumes, including the volume sources that PersistentVolumes share. */
 public final class VolumeDefaults {
     private static final int READABLE_BY_ALL = 0644;
 

@@ -1,4 +1,4 @@
-/** Pods' specs and templates: what everything that makes pods has in common. */
+/** Defaults and validation of pod specs and pod templates. */
 @NullMarked
 package io.kvorum.kinds.pod;
 

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Set;
 import tools.jackson.databind.node.ObjectNode;
 
-/** PodDisruptionBudgets. */
+/** The PodDisruptionBudget kind. */
 public final class PodDisruptionBudget implements Kind {
     @Override
     public KindRules rules() {
@@ -34,9 +34,9 @@ public final class PodDisruptionBudget implements Kind {
         return Layout.of(
                 PodDisruptionBudget::cells,
                 Column.named(),
-                Column.text("Min Available", "How many pods must stay."),
-                Column.text("Max Unavailable", "How many pods may be missing."),
-                Column.number("Allowed Disruptions", "How many pods may be evicted now."),
+                Column.text("Min Available", "Minimum number of available pods."),
+                Column.text("Max Unavailable", "Maximum number of unavailable pods."),
+                Column.number("Allowed Disruptions", "Number of pods that can currently be evicted."),
                 Column.age());
     }
 

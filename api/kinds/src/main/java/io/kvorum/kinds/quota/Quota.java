@@ -19,10 +19,10 @@ import java.util.stream.Collectors;
 import tools.jackson.databind.JsonNode;
 
 /**
- * One ResourceQuota, as it counts and refuses. Immutable.
+ * One ResourceQuota, which counts usage and rejects requests that exceed it. Immutable.
  *
- * @param hard how much there may be of what
- * @param used as its status says; what was never counted is missing
+ * @param hard the limit of each resource
+ * @param used the usage in the quota's status; resources that were never counted are absent
  */
 public record Quota(
         String name, SortedMap<String, Quantity> hard, SortedMap<String, Quantity> used, List<QuotaScope> scopes) {

@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Which objects a quota is for. Immutable.
+ * A scope that selects the objects to which a quota applies. Immutable.
  *
  * @param operator Exists, DoesNotExist, In or NotIn
  */

@@ -14,7 +14,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import tools.jackson.databind.JsonNode;
 
-/** How much of what an object uses, by the names that quotas have for it. */
+/** The resources that an object uses, by their names in ResourceQuotas. */
 public final class Usage {
     private static final Quantity ONE = Quantity.of(1);
     /** Counted under their own names too, from before there was {@code count/}. */

@@ -1,4 +1,4 @@
-/** What objects count in a namespace's ResourceQuotas. Pure functions of the objects. */
+/** Computes the ResourceQuota usage of objects. Pure functions. */
 @NullMarked
 package io.kvorum.kinds.quota;
 

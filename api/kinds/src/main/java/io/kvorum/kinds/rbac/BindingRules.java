@@ -9,7 +9,7 @@ import java.util.List;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** RoleBindings and ClusterRoleBindings: whom they serve may change, what they grant may not. */
+/** Validates RoleBindings and ClusterRoleBindings. The subjects may change, but {@code roleRef} is immutable. */
 final class BindingRules implements KindRules {
     private static final String RBAC = "rbac.authorization.k8s.io";
 

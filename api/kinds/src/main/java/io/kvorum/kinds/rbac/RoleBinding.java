@@ -56,11 +56,11 @@ public final class RoleBinding implements Kind {
         return Layout.of(
                 RoleBinding::cells,
                 Column.named(),
-                Column.text("Role", "What is granted."),
+                Column.text("Role", "The role that is granted."),
                 Column.age(),
-                Column.wide("Users", "The users who get it."),
-                Column.wide("Groups", "The groups that get it."),
-                Column.wide("ServiceAccounts", "The service accounts that get it."));
+                Column.wide("Users", "The users in the binding."),
+                Column.wide("Groups", "The groups in the binding."),
+                Column.wide("ServiceAccounts", "The service accounts in the binding."));
     }
 
     private static void cells(Row row) {

@@ -10,7 +10,7 @@ import java.util.List;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Roles and ClusterRoles. */
+/** Validates Roles and ClusterRoles. */
 final class RoleRules implements KindRules {
     private final boolean isNamespaced;
 

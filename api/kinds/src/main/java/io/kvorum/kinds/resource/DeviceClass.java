@@ -7,7 +7,7 @@ import io.kvorum.kinds.Kind;
 import io.kvorum.kinds.Trait;
 import java.util.Set;
 
-/** DeviceClasses: which devices claims may ask for by one name. */
+/** The DeviceClass kind: a named set of devices that claims can request. */
 public final class DeviceClass implements Kind {
     @Override
     public Set<Trait> traits() {

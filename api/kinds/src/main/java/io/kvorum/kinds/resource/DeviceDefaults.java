@@ -7,7 +7,7 @@ import static io.kvorum.apimachinery.tree.Tree.objects;
 import io.kvorum.apimachinery.tree.Tree;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Claims of devices: who names no number wants one. */
+/** The defaults of ResourceClaims: a request without a count is for one device. */
 final class DeviceDefaults {
     private DeviceDefaults() {}
 

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Set;
 import tools.jackson.databind.node.ObjectNode;
 
-/** ResourceClaims. */
+/** The ResourceClaim kind. */
 public final class ResourceClaim implements Kind {
     @Override
     public void setDefaults(ObjectNode object) {
@@ -39,7 +39,7 @@ public final class ResourceClaim implements Kind {
         return Layout.of(
                 row -> row.name().text(state(row)).age(),
                 Column.named(),
-                Column.text("State", "Whether it has its devices, and whether pods use them."),
+                Column.text("State", "Whether the claim is allocated and reserved."),
                 Column.age());
     }
 

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Set;
 import tools.jackson.databind.node.ObjectNode;
 
-/** ResourceClaimTemplates. */
+/** The ResourceClaimTemplate kind. */
 public final class ResourceClaimTemplate implements Kind {
     @Override
     public void setDefaults(ObjectNode object) {

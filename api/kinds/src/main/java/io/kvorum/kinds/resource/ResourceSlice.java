@@ -10,7 +10,7 @@ import io.kvorum.kinds.Trait;
 import java.util.List;
 import java.util.Set;
 
-/** ResourceSlices: what drivers offer. */
+/** The ResourceSlice kind: the devices that a driver publishes. */
 public final class ResourceSlice implements Kind {
     private static final FieldLabels FIELDS =
             FieldLabels.own().plain("spec.nodeName", "spec.driver").without("metadata.namespace");
@@ -45,8 +45,8 @@ public final class ResourceSlice implements Kind {
                         .age(),
                 Column.named(),
                 Column.text("Node", "The only node that has these devices, if there is just one."),
-                Column.text("Driver", "Who offers them."),
-                Column.text("Pool", "Which of the driver's pools they are in."),
+                Column.text("Driver", "The driver that publishes the devices."),
+                Column.text("Pool", "The pool that contains the devices."),
                 Column.age());
     }
 }

@@ -1,4 +1,4 @@
-/** Devices and their claims. */
+/** The kinds of dynamic resource allocation (resource.k8s.io). */
 @NullMarked
 package io.kvorum.kinds.resource;
 

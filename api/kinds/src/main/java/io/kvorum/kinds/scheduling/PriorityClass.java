@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.Set;
 import tools.jackson.databind.node.ObjectNode;
 
-/** PriorityClasses. */
+/** The PriorityClass kind. */
 public final class PriorityClass implements Kind {
     /** The values of the classes that every cluster has, by name. */
     public static final Map<String, Integer> SYSTEM_VALUES =
@@ -51,9 +51,9 @@ public final class PriorityClass implements Kind {
                 PriorityClass::cells,
                 Column.named(),
                 Column.number("Value", "The priority of its pods."),
-                Column.flag("Global-Default", "Whether pods without a class get it."),
+                Column.flag("Global-Default", "Whether this is the default for pods without a priority class."),
                 Column.age(),
-                Column.text("PreemptionPolicy", "Whether its pods may push out others."));
+                Column.text("PreemptionPolicy", "Whether its pods may preempt pods of lower priority."));
     }
 
     private static void cells(Row row) {

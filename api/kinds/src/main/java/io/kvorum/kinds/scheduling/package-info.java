@@ -1,4 +1,4 @@
-/** Priorities. */
+/** The scheduling.k8s.io group: PriorityClasses. */
 @NullMarked
 package io.kvorum.kinds.scheduling;
 

@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** CSIDrivers. */
+/** The CSIDriver kind. */
 public final class CsiDriver implements Kind {
     @Override
     public void setDefaults(ObjectNode driver) {
@@ -56,10 +56,10 @@ public final class CsiDriver implements Kind {
                 CsiDriver::cells,
                 Column.named(),
                 Column.flag("AttachRequired", "Whether volumes are attached before they are mounted."),
-                Column.flag("PodInfoOnMount", "Whether the driver learns of the pod."),
-                Column.flag("StorageCapacity", "Whether the scheduler asks for free capacity."),
-                Column.text("TokenRequests", "The audiences of the tokens it gets."),
-                Column.flag("RequiresRepublish", "Whether it is called again and again."),
+                Column.flag("PodInfoOnMount", "Whether the driver receives pod information on mount."),
+                Column.flag("StorageCapacity", "Whether the scheduler considers storage capacity."),
+                Column.text("TokenRequests", "The audiences of the service account tokens that the driver receives."),
+                Column.flag("RequiresRepublish", "Whether NodePublishVolume is called periodically."),
                 Column.text("Modes", "Persistent, Ephemeral or both."),
                 Column.age());
     }

@@ -8,7 +8,7 @@ import io.kvorum.kinds.Kind;
 import io.kvorum.kinds.Trait;
 import java.util.Set;
 
-/** CSINodes. */
+/** The CSINode kind. */
 public final class CsiNode implements Kind {
     @Override
     public KindRules rules() {
@@ -27,7 +27,7 @@ public final class CsiNode implements Kind {
                         .number(Tree.list(row.object(), "spec", "drivers").size())
                         .age(),
                 Column.named(),
-                Column.number("Drivers", "How many drivers the node has."),
+                Column.number("Drivers", "Number of CSI drivers on the node."),
                 Column.age());
     }
 }

@@ -16,7 +16,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.node.ObjectNode;
 
-/** CSIStorageCapacities. */
+/** The CSIStorageCapacity kind. */
 public final class CsiStorageCapacity implements Kind {
     @Override
     public KindRules rules() {

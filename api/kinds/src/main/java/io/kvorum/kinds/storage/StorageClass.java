@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Set;
 import tools.jackson.databind.node.ObjectNode;
 
-/** StorageClasses. */
+/** The StorageClass kind. */
 public final class StorageClass implements Kind {
     private static final String DEFAULT_CLASS = "storageclass.kubernetes.io/is-default-class";
 
@@ -44,10 +44,10 @@ public final class StorageClass implements Kind {
         return Layout.of(
                 StorageClass::cells,
                 Column.named(),
-                Column.text("Provisioner", "Who makes its volumes."),
-                Column.text("ReclaimPolicy", "What becomes of a volume when its claim goes."),
-                Column.text("VolumeBindingMode", "When volumes are made and bound."),
-                Column.text("AllowVolumeExpansion", "Whether volumes can grow."),
+                Column.text("Provisioner", "The provisioner of the volumes."),
+                Column.text("ReclaimPolicy", "The policy applied to a volume when its claim is deleted."),
+                Column.text("VolumeBindingMode", "When volumes are provisioned and bound."),
+                Column.text("AllowVolumeExpansion", "Whether volumes can be expanded."),
                 Column.age());
     }
 

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Set;
 import tools.jackson.databind.node.ObjectNode;
 
-/** VolumeAttachments. */
+/** The VolumeAttachment kind. */
 public final class VolumeAttachment implements Kind {
     @Override
     public KindRules rules() {
@@ -39,10 +39,10 @@ public final class VolumeAttachment implements Kind {
         return Layout.of(
                 VolumeAttachment::cells,
                 Column.named(),
-                Column.text("Attacher", "The driver that attaches."),
+                Column.text("Attacher", "The driver that attaches the volume."),
                 Column.text("PV", "The volume."),
                 Column.text("Node", "The node."),
-                Column.flag("Attached", "Whether it is attached."),
+                Column.flag("Attached", "Whether the volume is attached."),
                 Column.age());
     }
 

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Set;
 import tools.jackson.databind.node.ObjectNode;
 
-/** VolumeAttributesClasses. */
+/** The VolumeAttributesClass kind. */
 public final class VolumeAttributesClass implements Kind {
     @Override
     public KindRules rules() {

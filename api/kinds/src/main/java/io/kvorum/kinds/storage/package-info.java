@@ -1,4 +1,4 @@
-/** Classes of storage, and CSI drivers. */
+/** The storage.k8s.io group. */
 @NullMarked
 package io.kvorum.kinds.storage;
 

@@ -22,7 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Objects as a request brings them, by the schema of their spec's field {@code a}. */
+/** Tests the decoding and validation of custom resources against the schema of the field {@code spec.a}. */
 final class CustomKindTest {
     private static CustomResource resource(String ofSpec, String more) {
         ObjectNode definition = Samples.json("""

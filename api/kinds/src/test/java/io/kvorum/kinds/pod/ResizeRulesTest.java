@@ -73,14 +73,14 @@ final class ResizeRulesTest {
         assertThat(resize(read(whole.formatted("1")), read(whole.formatted("2"))))
                 .singleElement()
                 .asString()
-                .startsWith("spec.resources: Forbidden: the resources of a pod as a whole cannot be resized");
+                .startsWith("spec.resources: Forbidden: pod-level resources cannot be resized");
 
         ObjectNode onOldNode = pod(REQUESTS.formatted("1"));
         onOldNode.set("status", read("{'containerStatuses':[{'name':'a','state':{'running':{}}}]}"));
         assertThat(resize(onOldNode, pod(REQUESTS.formatted("2"))))
                 .singleElement()
                 .asString()
-                .contains("update Kvorum there first");
+                .contains("upgrade Kvorum on that node first");
     }
 
     @Test

@@ -7,7 +7,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
-/** One step of a path, in the writing of {@code fieldsV1}; pure. */
+/** One path element in {@code fieldsV1} notation. Pure functions. */
 final class Element {
     private static final String FIELD = "f:";
     private static final String KEYS = "k:";

@@ -1,7 +1,7 @@
 package io.kvorum.apimachinery.apply;
 
 /**
- * Who changes fields.
+ * The manager that changes fields of an object.
  *
  * @param name such as {@code kubectl}
  * @param subresource such as {@code status}; empty for the object itself

@@ -9,8 +9,8 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * A set of places in objects, as {@code fieldsV1} writes it: {@code f:} a field, {@code k:} a list's element by its keys,
- * {@code v:} by its value, {@code .} the place itself. Changed in place; one thread.
+ * A set of field paths in {@code fieldsV1} notation: {@code f:} is a field, {@code k:} a list element by its keys,
+ * {@code v:} a list element by its value, and {@code .} the path itself. Mutable; not thread-safe.
  *
  * <pre>
  *   {"f:spec":{"f:containers":{"k:{\"name\":\"web\"}":{".":{},"f:image":{}}}}}

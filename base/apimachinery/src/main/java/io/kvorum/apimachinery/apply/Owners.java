@@ -9,7 +9,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** An object's {@code managedFields}: each manager's operation and fields. Changed in place; one thread. */
+/** An object's {@code managedFields}: each manager's operation and fields. Mutable; not thread-safe. */
 final class Owners {
     private static final String APPLY = "Apply";
     private static final String UPDATE = "Update";

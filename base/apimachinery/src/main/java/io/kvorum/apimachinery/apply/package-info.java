@@ -1,4 +1,4 @@
-/** Who owns which fields of an object, and server-side apply. */
+/** Field ownership ({@code managedFields}) and server-side apply. */
 @NullMarked
 package io.kvorum.apimachinery.apply;
 

@@ -1,9 +1,9 @@
 package io.kvorum.apimachinery.codec;
 
 /**
- * The outcome of a negotiation over the answer.
+ * The result of content negotiation for a response.
  *
  * @param metaVersion of meta.k8s.io for a table or metadata: {@code v1} or {@code v1beta1}; empty for the object itself
- * @param isPretty whether the client asked for indented JSON
+ * @param isPretty whether the client requested indented JSON
  */
 public record Accepted(Encoding encoding, Representation representation, String metaVersion, boolean isPretty) {}

@@ -14,8 +14,8 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * Brings one tree into the form its schema describes: unknown fields and nulls go, values take their canonical form, a
- * value of the wrong type stops it. Used once, by one thread.
+ * Makes a tree conform to its schema: removes unknown fields and nulls, canonicalizes values, and fails on a value of the wrong type.
+ * Used once, by one thread.
  */
 final class Conformer {
     private static final String OBJECT_META = "io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta";

@@ -4,9 +4,9 @@ import java.util.List;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * A request's body as an object of its type.
+ * A request body decoded as an object of its type.
  *
- * @param warnings for the caller's {@code Warning} headers, such as {@code unknown field "spec.foo"}
+ * @param warnings for the {@code Warning} headers of the response, such as {@code unknown field "spec.foo"}
  */
 public record Decoded(ObjectNode object, List<String> warnings) {
     public Decoded {

@@ -4,16 +4,16 @@ import java.util.List;
 import tools.jackson.databind.JsonNode;
 
 /**
- * What a text says, before anyone asks what kind it is.
+ * A parsed JSON or YAML document whose kind has not been checked yet.
  *
- * @param duplicates the paths of fields given twice (the last one counts), in the order found
+ * @param duplicates the paths of duplicate fields (the last value wins), in the order found
  */
 record Document(JsonNode root, List<String> duplicates) {
     Document {
         duplicates = List.copyOf(duplicates);
     }
 
-    /** The text is no document; the message says where. */
+    /** A syntax error; the message gives its position. */
     static final class Unreadable extends RuntimeException {
         Unreadable(String message) {
             super(message);

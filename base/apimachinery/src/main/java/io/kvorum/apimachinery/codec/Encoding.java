@@ -1,6 +1,6 @@
 package io.kvorum.apimachinery.codec;
 
-/** The forms that an object has on the wire; a switch over them names every place that a new form concerns. */
+/** The wire encodings of an object. Exhaustive switches reveal all code that a new encoding affects. */
 public enum Encoding {
     JSON("application/json"),
     YAML("application/yaml"),

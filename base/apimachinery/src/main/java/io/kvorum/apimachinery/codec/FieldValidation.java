@@ -6,7 +6,7 @@ import io.kvorum.apimachinery.status.ApiStatus.Cause;
 import io.kvorum.apimachinery.status.ApiStatus.Details;
 import java.util.List;
 
-/** What happens to unknown and duplicate fields of a request's body: the parameter {@code fieldValidation}. */
+/** The {@code fieldValidation} parameter, which controls the handling of unknown and duplicate fields in a request body. */
 public enum FieldValidation {
     IGNORE,
     WARN,

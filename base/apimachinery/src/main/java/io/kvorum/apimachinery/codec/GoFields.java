@@ -85,7 +85,7 @@ final class GoFields {
     private static Map<String, String> read() {
         try (InputStream in = GoFields.class.getResourceAsStream(TABLE)) {
             if (in == null) {
-                throw new IOException("it is missing from the program");
+                throw new IOException("the resource is not on the class path");
             }
             Map<String, String> lines = new HashMap<>();
             for (String line : new String(in.readAllBytes(), StandardCharsets.UTF_8).split("\n", -1)) {
@@ -97,7 +97,8 @@ final class GoFields {
             return lines;
         } catch (IOException e) {
             throw new UncheckedIOException(
-                    "cannot read %s: %s; the installation is damaged, install again".formatted(TABLE, e.getMessage()),
+                    "cannot read %s: %s; the installation is corrupt, reinstall Kvorum"
+                            .formatted(TABLE, e.getMessage()),
                     e);
         }
     }

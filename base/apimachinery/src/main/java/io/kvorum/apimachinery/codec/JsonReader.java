@@ -15,7 +15,7 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Reads JSON into a tree and notes every duplicate field instead of stopping at the first. Any thread. */
+/** Parses JSON into a tree and records all duplicate fields instead of failing at the first. Thread-safe. */
 final class JsonReader {
     private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
 

@@ -9,7 +9,7 @@ import tools.jackson.databind.SerializationFeature;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Objects as JSON text in UTF-8: compact, kind, apiVersion and metadata first. Any thread. */
+/** Serializes objects as compact UTF-8 JSON, with kind, apiVersion and metadata first. Thread-safe. */
 public final class JsonText {
     private static final JsonMapper MAPPER = JsonMapper.builder().build();
     private static final ObjectWriter PRETTY = MAPPER.writer().with(SerializationFeature.INDENT_OUTPUT);

@@ -14,8 +14,8 @@ public record Limits(int maxBytes, int maxDepth, int maxValues) {
 
     public Limits {
         if (maxBytes <= 0 || maxDepth <= 0 || maxValues <= 0) {
-            throw new IllegalArgumentException(
-                    "limits are positive, got %d bytes, depth %d, %d values".formatted(maxBytes, maxDepth, maxValues));
+            throw new IllegalArgumentException("limits must be positive, got %d bytes, depth %d, %d values"
+                    .formatted(maxBytes, maxDepth, maxValues));
         }
     }
 }

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * A media type of an Accept or Content-Type header.
  *
  * @param parameters without the quality, such as {@code as=Table}
- * @param quality from 0 (refused) to 1
+ * @param quality from 0 (not acceptable) to 1
  */
 public record MediaType(String type, String subtype, SortedMap<String, String> parameters, double quality) {
     public MediaType {

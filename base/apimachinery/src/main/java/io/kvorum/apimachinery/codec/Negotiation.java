@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** Chooses encodings from the Accept and Content-Type headers. Any thread. */
+/** Chooses encodings from the Accept and Content-Type headers. Thread-safe. */
 public final class Negotiation {
     /** What the server speaks everywhere, best first. */
     private static final List<Encoding> TEXTS = List.of(Encoding.JSON, Encoding.YAML);

@@ -14,7 +14,7 @@ import java.util.List;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Turns request bodies into objects of their type, and objects into bytes. Any thread. */
+/** Decodes request bodies into objects of their type, and encodes objects. Thread-safe. */
 public final class ObjectCodec {
     private static final int SUMMARY_BYTES = 30;
 

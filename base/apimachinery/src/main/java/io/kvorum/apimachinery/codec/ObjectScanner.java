@@ -12,13 +12,13 @@ import tools.jackson.core.ObjectReadContext;
 import tools.jackson.core.json.JsonFactory;
 
 /**
- * Reads labels and chosen plain fields from an object's stored bytes without building a tree; stops as soon as it has
- * everything. Made once for a set of fields, then used by any thread.
+ * Reads labels and selected scalar fields from an object's stored bytes without building a tree, and stops as soon as it has them all.
+ * One instance per set of fields. Thread-safe.
  */
 public final class ObjectScanner {
     private static final JsonFactory JSON = JsonFactory.builder().build();
 
-    /** A node of the tree of wanted paths. */
+    /** A node in the tree of requested paths. */
     private static final class Wanted {
         private final Map<String, Wanted> children = new LinkedHashMap<>();
         private boolean isField;
@@ -30,7 +30,7 @@ public final class ObjectScanner {
     }
 
     /**
-     * What was found.
+     * The result of a scan.
      *
      * @param fields by their dotted paths; only those present, numbers and booleans in their JSON form
      */

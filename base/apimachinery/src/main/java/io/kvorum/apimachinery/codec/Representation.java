@@ -1,6 +1,6 @@
 package io.kvorum.apimachinery.codec;
 
-/** What a caller wants to see of an object. */
+/** The representation of an object that a client requests. */
 public enum Representation {
     /** The object or list itself. */
     OBJECT,

@@ -2,7 +2,7 @@ package io.kvorum.apimachinery.codec;
 
 import org.jspecify.annotations.Nullable;
 
-/** A place inside a document, as a chain from the leaf to the root, so that a path is only written out when needed. */
+/** A path in a document, linked from the leaf to the root so that it is formatted only when needed. */
 record Step(@Nullable Step parent, String name, boolean isIndex) {
     static final Step ROOT = new Step(null, "", false);
 

@@ -4,10 +4,10 @@ import io.kvorum.apimachinery.type.GroupVersionKind;
 import io.kvorum.apimachinery.type.ResourceType;
 
 /**
- * What a request's body is expected to be.
+ * The expected type of a request body.
  *
  * @param schema the schema's name in the catalogue
- * @param takesAnyVersion whether the body's apiVersion is not looked at, as for DeleteOptions, which every group accepts
+ * @param takesAnyVersion whether the body's apiVersion is ignored, as for DeleteOptions, which every group accepts
  */
 public record Target(GroupVersionKind kind, String schema, boolean takesAnyVersion) {
     public static Target of(ResourceType type) {

@@ -4,7 +4,7 @@ import io.kvorum.apimachinery.schema.ObjectSchema.FieldType;
 import io.kvorum.apimachinery.schema.ObjectSchema.Form;
 import tools.jackson.databind.JsonNode;
 
-/** A value whose form its field cannot hold; the message is that of upstream's decoder. */
+/** A value that has the wrong type for its field; the message matches upstream's decoder. */
 final class TypeMismatch extends RuntimeException {
     private final String problem;
 

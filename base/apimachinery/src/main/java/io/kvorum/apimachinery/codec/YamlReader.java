@@ -19,9 +19,7 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
-/**
- * Reads YAML into JSON trees, as Kubernetes' tools do. Aliases are expanded within the limits. Any thread.
- */
+/** Reads YAML into JSON trees, as Kubernetes' tools do. Aliases are expanded within the limits. Thread-safe. */
 final class YamlReader {
     private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
 

@@ -1,4 +1,4 @@
-/** Objects to bytes and back: JSON now, protobuf beside it. */
+/** Encodes and decodes objects as JSON and YAML, and negotiates the content type. */
 @NullMarked
 package io.kvorum.apimachinery.codec;
 

@@ -11,7 +11,7 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
-/** The APIGroupDiscoveryList: all that discovery tells, in one document. */
+/** The APIGroupDiscoveryList: all discovery information in one document. */
 final class AggregatedList {
     private AggregatedList() {}
 

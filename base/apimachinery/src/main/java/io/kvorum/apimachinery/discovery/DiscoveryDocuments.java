@@ -15,8 +15,8 @@ import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * What a server answers to a client that asks which groups, versions and resources there are: its own, then those of other
- * servers. Made anew at each call, so that a catalogue that grows is followed. Any thread.
+ * Builds the discovery documents: local groups, versions and resources first, then those of aggregated API servers. Each call rebuilds
+ * the document from the current catalogue. Thread-safe.
  */
 public final class DiscoveryDocuments {
     private static final JsonNodeFactory JSON = JsonNodeFactory.instance;

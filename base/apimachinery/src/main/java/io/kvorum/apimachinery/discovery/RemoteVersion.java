@@ -9,7 +9,7 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * A group version of another server that is listed among our own. Immutable; nobody may change the node.
+ * A group version that an aggregated API server serves. Immutable; the node must not be modified.
  *
  * @param entry of the APIGroupDiscoveryList
  */

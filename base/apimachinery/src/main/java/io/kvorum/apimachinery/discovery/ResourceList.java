@@ -12,7 +12,7 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
-/** The APIResourceList of one group version: resources and, behind each, its subresources. */
+/** The APIResourceList of one group version: each resource followed by its subresources. */
 final class ResourceList {
     private ResourceList() {}
 

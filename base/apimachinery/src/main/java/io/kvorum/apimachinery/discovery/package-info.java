@@ -1,4 +1,4 @@
-/** The discovery documents, made from the catalogue. */
+/** The discovery documents, generated from the catalogue. */
 @NullMarked
 package io.kvorum.apimachinery.discovery;
 

@@ -7,7 +7,7 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** The shapes of names. Each check gives upstream's complaints, none for a good name. Any thread. */
+/** Validates names. Each check returns upstream's error messages, or none for a valid name. Thread-safe. */
 public final class Names {
     private static final String LABEL = "[a-z0-9]([-a-z0-9]*[a-z0-9])?";
     private static final String LABEL_1035 = "[a-z]([-a-z0-9]*[a-z0-9])?";

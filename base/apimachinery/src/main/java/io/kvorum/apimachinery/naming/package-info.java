@@ -1,4 +1,4 @@
-/** What names and labels may look like. */
+/** The syntax of names and labels. */
 @NullMarked
 package io.kvorum.apimachinery.naming;
 

@@ -1,6 +1,6 @@
 package io.kvorum.apimachinery.openapi;
 
-/** The two versions of OpenAPI, as far as they write schemas in different ways. */
+/** The differences between the schema notations of OpenAPI v2 and v3. */
 enum Dialect {
     V2("#/definitions/"),
     V3("#/components/schemas/");

@@ -19,8 +19,8 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * {@code /openapi/v2}: everything in one document, for older clients; as JSON, and as the protobuf that Go clients insist
- * on. Both are written as streams and kept packed while memory allows. Any thread.
+ * Serves {@code /openapi/v2}, a single document for older clients, as JSON and as the protobuf that Go clients require. Both are
+ * streamed and cached in compressed form while memory allows. Thread-safe.
  */
 public final class OpenApiV2 {
     /** How clients ask for the protobuf form. */

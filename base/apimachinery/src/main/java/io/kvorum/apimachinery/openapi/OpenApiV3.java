@@ -12,8 +12,8 @@ import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * {@code /openapi/v3}: an index, and a document per group version, which is written as a stream and kept packed while
- * memory allows. Any thread.
+ * Serves {@code /openapi/v3}: an index and one document per group version. Documents are streamed and cached in compressed form while
+ * memory allows. Thread-safe.
  */
 public final class OpenApiV3 {
     private static final List<String> ANSWERS =

@@ -9,13 +9,13 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
 
 /**
- * One method of one path.
+ * One HTTP method of one path.
  *
- * @param method in small letters
+ * @param method in lower case
  * @param action as in x-kubernetes-action
  * @param kind null for a path that serves no resource
- * @param requestSchema the body's schema, empty for none
- * @param responseSchema the answer's schema, empty for a stream or text
+ * @param requestSchema the schema of the request body, empty for none
+ * @param responseSchema the schema of the response, empty for a stream or text
  */
 record Operation(
         String method,

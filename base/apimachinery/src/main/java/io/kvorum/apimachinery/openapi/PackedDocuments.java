@@ -11,7 +11,10 @@ import java.util.function.Consumer;
 import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.Nullable;
 
-/** Documents as gzip, each written when first asked for and kept until its content changes or memory gets short. Any thread. */
+/**
+ * A cache of gzip-compressed documents. Each is generated on first request and kept until its content changes or memory runs low.
+ * Thread-safe.
+ */
 final class PackedDocuments {
     private record Packed(String hash, SoftReference<byte[]> bytes) {}
 
@@ -33,7 +36,7 @@ final class PackedDocuments {
         try (OutputStream out = new GZIPOutputStream(bytes, 8192)) {
             writer.accept(out);
         } catch (IOException e) {
-            throw new UncheckedIOException("packing into memory cannot fail", e);
+            throw new UncheckedIOException("failed to compress in memory", e);
         }
         return bytes.toByteArray();
     }

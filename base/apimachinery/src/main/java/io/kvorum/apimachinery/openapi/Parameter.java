@@ -2,44 +2,50 @@ package io.kvorum.apimachinery.openapi;
 
 import java.util.List;
 
-/** What can stand in a request's path and query. */
+/** The path and query parameters of API requests. */
 enum Parameter {
     NAME("name", true, "string", "name of the object"),
     NAMESPACE("namespace", true, "string", "name of the object's namespace"),
-    PATH("path", true, "string", "what to ask the target for"),
-    PRETTY("pretty", false, "string", "\"true\" indents the answer"),
+    PATH("path", true, "string", "the path to request from the proxy target"),
+    PRETTY("pretty", false, "string", "\"true\" indents the response"),
     ALLOW_WATCH_BOOKMARKS(
-            "allowWatchBookmarks", false, "boolean", "a watch may send bookmarks, which tell how far it has come"),
-    CONTINUE("continue", false, "string", "the mark of the page before, to go on behind it"),
-    FIELD_SELECTOR("fieldSelector", false, "string", "chooses objects by their fields; all by default"),
-    LABEL_SELECTOR("labelSelector", false, "string", "chooses objects by their labels; all by default"),
-    LIMIT("limit", false, "integer", "the most objects of one page"),
-    RESOURCE_VERSION("resourceVersion", false, "string", "the state to read, or to watch from"),
+            "allowWatchBookmarks",
+            false,
+            "boolean",
+            "allow BOOKMARK events, which report the current resourceVersion of a watch"),
+    CONTINUE("continue", false, "string", "the continue token of the previous page"),
+    FIELD_SELECTOR("fieldSelector", false, "string", "select objects by their fields; all by default"),
+    LABEL_SELECTOR("labelSelector", false, "string", "select objects by their labels; all by default"),
+    LIMIT("limit", false, "integer", "the maximum number of objects per page"),
+    RESOURCE_VERSION("resourceVersion", false, "string", "the resourceVersion to read at or to watch from"),
     RESOURCE_VERSION_MATCH(
-            "resourceVersionMatch", false, "string", "how resourceVersion is meant: Exact or NotOlderThan"),
-    SEND_INITIAL_EVENTS(
-            "sendInitialEvents", false, "boolean", "a watch begins with the objects that are already there"),
-    TIMEOUT_SECONDS("timeoutSeconds", false, "integer", "when the call ends, whatever it does"),
-    WATCH("watch", false, "boolean", "stream what happens instead of listing what is"),
-    DRY_RUN("dryRun", false, "string", "All: do everything but store the result"),
-    FIELD_MANAGER("fieldManager", false, "string", "who is recorded as the owner of the changed fields"),
+            "resourceVersionMatch", false, "string", "how resourceVersion is matched: Exact or NotOlderThan"),
+    SEND_INITIAL_EVENTS("sendInitialEvents", false, "boolean", "start the watch with events for the existing objects"),
+    TIMEOUT_SECONDS("timeoutSeconds", false, "integer", "the timeout of the list or watch request, in seconds"),
+    WATCH("watch", false, "boolean", "stream changes instead of returning a list"),
+    DRY_RUN("dryRun", false, "string", "All: process the request without storing the result"),
+    FIELD_MANAGER("fieldManager", false, "string", "the manager that is recorded as the owner of the changed fields"),
     FIELD_VALIDATION(
-            "fieldValidation", false, "string", "what becomes of unknown and double fields: Ignore, Warn or Strict"),
-    FORCE("force", false, "boolean", "an apply takes over fields that others own"),
-    GRACE_PERIOD_SECONDS("gracePeriodSeconds", false, "integer", "how long the object may take to end; 0 for at once"),
+            "fieldValidation", false, "string", "how to handle unknown and duplicate fields: Ignore, Warn or Strict"),
+    FORCE("force", false, "boolean", "let an apply take ownership of fields that other managers own"),
+    GRACE_PERIOD_SECONDS(
+            "gracePeriodSeconds",
+            false,
+            "integer",
+            "the grace period of the deletion, in seconds; 0 deletes immediately"),
     IGNORE_READ_ERROR(
             "ignoreStoreReadErrorWithClusterBreakingPotential",
             false,
             "boolean",
-            "delete even what cannot be read from the store"),
-    ORPHAN_DEPENDENTS("orphanDependents", false, "boolean", "older spelling of propagationPolicy=Orphan"),
+            "delete the object even if it cannot be read from storage"),
+    ORPHAN_DEPENDENTS("orphanDependents", false, "boolean", "deprecated form of propagationPolicy=Orphan"),
     PROPAGATION_POLICY(
-            "propagationPolicy", false, "string", "what becomes of dependents: Orphan, Background or Foreground"),
+            "propagationPolicy", false, "string", "how to delete dependents: Orphan, Background or Foreground"),
     CONTAINER("container", false, "string", "the container; optional if the pod has only one"),
     FOLLOW("follow", false, "boolean", "keep streaming new log lines"),
     LIMIT_BYTES("limitBytes", false, "integer", "the maximum number of bytes to return"),
     PREVIOUS("previous", false, "boolean", "return the log of the previous instance of the container"),
-    SINCE_SECONDS("sinceSeconds", false, "integer", "return only the lines of the last so many seconds"),
+    SINCE_SECONDS("sinceSeconds", false, "integer", "return only the lines that are at most this many seconds old"),
     TAIL_LINES("tailLines", false, "integer", "return only this many lines from the end"),
     TIMESTAMPS("timestamps", false, "boolean", "prefix each line with an RFC 3339 timestamp"),
     COMMAND("command", false, "string", "the command to run; repeat the parameter for each argument"),

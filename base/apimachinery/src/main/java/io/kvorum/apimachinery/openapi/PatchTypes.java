@@ -4,7 +4,7 @@ import io.kvorum.apimachinery.schema.ObjectSchema.Keeps;
 import io.kvorum.apimachinery.type.Catalogue;
 import java.util.List;
 
-/** The forms of patches that an operation takes; kubectl apply chooses by them. Stateless. */
+/** The patch types that an operation accepts, from which {@code kubectl apply} chooses. Stateless. */
 final class PatchTypes {
     private static final List<String> ALL = List.of(
             "application/json-patch+json",

@@ -2,5 +2,5 @@ package io.kvorum.apimachinery.openapi;
 
 import java.util.List;
 
-/** One path with what can be done there. {@code parameters} are those of every method. */
+/** One path and its operations. {@code parameters} apply to every method. */
 record PathItem(String path, String tag, List<Parameter> parameters, List<Operation> operations) {}

@@ -3,7 +3,7 @@ package io.kvorum.apimachinery.openapi;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 
-/** One protobuf message in the making: text, flags and messages are all that OpenAPI documents are made of. */
+/** Builds one protobuf message of an OpenAPI document, which has only string, boolean and message fields. */
 final class ProtoMessage {
     private static final int VARINT = 0;
     private static final int LENGTH_DELIMITED = 2;

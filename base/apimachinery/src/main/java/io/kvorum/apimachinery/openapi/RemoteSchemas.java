@@ -6,11 +6,11 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * What another server's version 2 document says of one of its APIs. Immutable; nobody may change the nodes.
+ * The part of an aggregated API server's OpenAPI v2 document that describes one API. Immutable; the nodes must not be modified.
  *
- * @param hash names the content
+ * @param hash identifies the content
  * @param paths path items by their paths
- * @param definitions schemas by their names, those of its other APIs too
+ * @param definitions schemas by name, including those of the server's other APIs
  */
 public record RemoteSchemas(String hash, ObjectNode paths, ObjectNode definitions) {
     public static RemoteSchemas of(GroupVersion groupVersion, JsonNode document) {

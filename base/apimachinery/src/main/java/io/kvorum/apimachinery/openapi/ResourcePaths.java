@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.TreeMap;
 
-/** The paths of one group version, made from its resources' verbs. */
+/** The paths of one group version, derived from the verbs of its resources. */
 final class ResourcePaths {
     static final String DELETE_OPTIONS = "io.k8s.apimachinery.pkg.apis.meta.v1.DeleteOptions";
     static final String STATUS = "io.k8s.apimachinery.pkg.apis.meta.v1.Status";

@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
-/** All schemas that some paths need: those they name, and what these refer to. */
+/** The schemas that a set of paths references, directly or transitively. */
 final class SchemaClosure {
     private final Catalogue catalogue;
     private final SortedSet<String> found = new TreeSet<>();

@@ -20,7 +20,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Writes schemas as a document's definitions. One per document, one thread. */
+/** Writes schemas as the definitions of a document. One instance per document; not thread-safe. */
 final class SchemaJson {
     private static final String META = "io.k8s.apimachinery.pkg.apis.meta.v1.";
     private static final String PRESERVE = "x-kubernetes-preserve-unknown-fields";
@@ -48,11 +48,11 @@ final class SchemaJson {
     /** Writes the definitions of what is no schema of the catalogue: quantities, times, numbers or words, patches. */
     void writeForms() {
         writeForm(QUANTITY, "A number with an optional suffix such as m, k, Mi: 500m, 2, 128Mi.", "", "number");
-        writeForm(META + "MicroTime", "A time with microseconds, as of RFC 3339.", "date-time", "");
-        writeForm(META + "Time", "A time in seconds, as of RFC 3339.", "date-time", "");
-        writeForm(INT_OR_STRING, "A whole number, or text such as a port's name.", "int-or-string", "integer");
+        writeForm(META + "MicroTime", "An RFC 3339 timestamp with microsecond precision.", "date-time", "");
+        writeForm(META + "Time", "An RFC 3339 timestamp with second precision.", "date-time", "");
+        writeForm(INT_OR_STRING, "An integer, or a string such as a port name.", "int-or-string", "integer");
         out.writeObjectPropertyStart(ResourcePaths.PATCH);
-        out.writeStringProperty("description", "A patch, whose form the request's content type tells.");
+        out.writeStringProperty("description", "A patch in the format given by the request's Content-Type.");
         out.writeStringProperty("type", "object");
         out.writeEndObject();
     }
@@ -199,9 +199,9 @@ final class SchemaJson {
     private String descriptionOf(Field field) {
         if (field.description().isEmpty() && field.type() instanceof FieldType.Reference reference) {
             return switch (field.name()) {
-                case "metadata" -> "Names, labels and all else that every object has.";
-                case "spec" -> "What is wanted of the object.";
-                case "status" -> "What was last seen of the object; written by the system.";
+                case "metadata" -> "Object metadata, such as the name and labels.";
+                case "spec" -> "The desired state of the object.";
+                case "status" -> "The last observed state of the object; set by the system.";
                 default ->
                     catalogue
                             .schema(reference.schema())

@@ -1,4 +1,4 @@
-/** The OpenAPI documents, versions 3 and 2, made from the catalogue. */
+/** The OpenAPI v2 and v3 documents, generated from the catalogue. */
 @NullMarked
 package io.kvorum.apimachinery.openapi;
 

@@ -5,7 +5,7 @@ import io.kvorum.apimachinery.tree.Tree;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** What the {@code $patch} field of an object in a strategic merge patch orders. */
+/** The {@code $patch} directive of a strategic merge patch. */
 enum Directive {
     MERGE,
     REPLACE,

@@ -12,7 +12,7 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.NullNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** RFC 6902: a list of operations, all or nothing. */
+/** A JSON patch (RFC 6902): a list of operations that is applied atomically. */
 public final class JsonPatch implements Patch {
     private static final int MAX_OPERATIONS = 10_000;
 

@@ -10,12 +10,11 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * The elements of one list while a strategic merge patch enters it. One thread.
+ * The elements of one list while a strategic merge patch is applied to it. Not thread-safe.
  *
- * <p>Ports are merged by their number alone, though there may be one of TCP and one of UDP. Elements with the same merge key are
- * told apart by the other keys that the schema names, else by their order. How many of them there shall be is told by
- * {@code $setElementOrder}, which kubectl sends along: with one UDP port 53 before and two in that order, a change for 53 and TCP
- * is a new port.
+ * <p>The merge key of ports is the number, although a TCP and a UDP port may share it. Elements with the same merge key are
+ * distinguished by the schema's other list keys, or else by their order. The {@code $setElementOrder} directive that kubectl sends gives
+ * their expected count: if the list has one UDP port 53 and the directive names 53 twice, a patch for TCP port 53 adds a port.
  */
 final class KeyedElements {
     private final List<JsonNode> elements;

@@ -12,8 +12,8 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * The rules by which lists merge in a strategic merge patch: elements are told apart by the merge key (plain values by
- * themselves); those of the patch come in the patch's order, the others keep theirs.
+ * Merges lists in a strategic merge patch. Objects are identified by the merge key, and scalars by value. Patched elements take the
+ * patch's order; the others keep theirs.
  */
 final class ListMerging {
     private ListMerging() {}

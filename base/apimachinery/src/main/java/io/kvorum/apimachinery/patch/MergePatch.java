@@ -6,7 +6,7 @@ import java.util.Map;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** RFC 7386: objects merge field by field, null removes, everything else replaces. */
+/** A JSON merge patch (RFC 7386): objects merge field by field, null removes a field, and any other value replaces it. */
 public record MergePatch(JsonNode document) implements Patch {
     /** @throws ApiException 400 when the patch is not an object */
     public MergePatch {

@@ -8,7 +8,7 @@ import io.kvorum.apimachinery.schema.ObjectSchema.FieldType.Reference;
 import io.kvorum.apimachinery.type.Catalogue;
 import java.util.List;
 
-/** What the schema says about one place of an object, as far as merging needs to know. */
+/** The schema information that merging needs at one path of an object. */
 record MergeShape(Catalogue catalogue, FieldType type) {
     static MergeShape of(Catalogue catalogue, String schema) {
         return new MergeShape(catalogue, new Reference(schema));

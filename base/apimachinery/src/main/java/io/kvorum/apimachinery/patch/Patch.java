@@ -3,7 +3,7 @@ package io.kvorum.apimachinery.patch;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** A change to an object, as a client sends it. Immutable, any thread. */
+/** A change to an object, as a client sends it. Immutable. */
 public sealed interface Patch permits JsonPatch, MergePatch, StrategicMergePatch {
     /**
      * The changed object; the given one stays as it is.

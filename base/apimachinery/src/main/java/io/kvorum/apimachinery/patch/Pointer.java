@@ -13,7 +13,7 @@ record Pointer(List<String> steps) {
         steps = List.copyOf(steps);
     }
 
-    /** The place that an operation names is not there, or a test failed. */
+    /** The path of an operation does not exist, or a {@code test} operation failed. */
     static final class NotThere extends RuntimeException {
         NotThere(String message) {
             super(message);
@@ -25,7 +25,7 @@ record Pointer(List<String> steps) {
             return new Pointer(List.of());
         }
         if (!text.startsWith("/")) {
-            throw new NotThere("a JSON pointer starts with a slash, got \"" + text + "\"");
+            throw new NotThere("a JSON pointer must start with a slash, got \"" + text + "\"");
         }
         List<String> steps = new ArrayList<>();
         for (String step : text.substring(1).split("/", -1)) {

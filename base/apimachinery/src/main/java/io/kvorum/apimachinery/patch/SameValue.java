@@ -3,7 +3,7 @@ package io.kvorum.apimachinery.patch;
 import java.util.Comparator;
 import tools.jackson.databind.JsonNode;
 
-/** Equality of JSON values: 1 and 1.0 are the same number however they were read. */
+/** Compares JSON values, treating 1 and 1.0 as equal. */
 public final class SameValue {
     private static final Comparator<JsonNode> BY_VALUE = (a, b) -> {
         if (a.isNumber() && b.isNumber()) {

@@ -11,7 +11,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** The rules by which a strategic merge patch enters objects; lists are {@link ListMerging}'s. Consumes both trees. */
+/** Merges a strategic merge patch into an object; {@link ListMerging} handles lists. Modifies both trees. */
 final class StrategicMerge {
     private StrategicMerge() {}
 

@@ -7,7 +7,7 @@ import io.kvorum.apimachinery.type.Catalogue;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** A merge patch that knows from the schema which lists merge by key, and obeys the {@code $} directives. */
+/** A strategic merge patch, which merges lists by the keys in the schema and supports the {@code $} directives. */
 public final class StrategicMergePatch implements Patch {
     private final ObjectNode document;
     private final MergeShape shape;

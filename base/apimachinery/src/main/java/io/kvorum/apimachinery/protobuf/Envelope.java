@@ -1,9 +1,9 @@
 package io.kvorum.apimachinery.protobuf;
 
 /**
- * What stands around an object: four bytes, then a message (upstream's runtime.Unknown) of its type and its bytes.
+ * The envelope of a protobuf object: a four-byte prefix, then a runtime.Unknown message with the type and the encoded object.
  *
- * @param rawStart where the object's own message begins in the bytes that were read; the same as its end when there is none
+ * @param rawStart the offset of the object's message in the input; equal to its end if there is none
  */
 record Envelope(String apiVersion, String kind, int rawStart, int rawEnd) {
     private static final byte[] MAGIC = {'k', '8', 's', 0};

@@ -1,6 +1,6 @@
 package io.kvorum.apimachinery.protobuf;
 
-/** How a value stands on the wire and in JSON; the order is that of the tables' writer. */
+/** The encoding of a value in protobuf and in JSON. The order of the constants must match the generator's {@code MessageKind}. */
 enum FieldKind {
     STRING,
     BOOLEAN,

@@ -7,8 +7,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Versions that are served no longer but still stand in stores, since nobody rewrites what nobody changes; pure. They are read
- * as the served version, whose messages have the same field numbers.
+ * API versions that are no longer served but may still be stored, because unchanged objects are never rewritten. They are decoded as the
+ * served version, whose messages have the same field numbers. Pure functions.
  */
 final class FormerVersions {
     private static final Map<String, String> SERVED = Map.ofEntries(

@@ -1,6 +1,6 @@
 package io.kvorum.apimachinery.protobuf;
 
-/** Bytes that are no protobuf, or not of the type they should be; the message says how. */
+/** Input that is not valid protobuf or not of the expected type. */
 public final class MalformedProtobuf extends RuntimeException {
     private final String problem;
 

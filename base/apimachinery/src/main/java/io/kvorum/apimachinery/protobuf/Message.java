@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** How objects of one type travel; immutable, any thread. */
+/** The protobuf encoding of one type. Immutable. */
 final class Message {
     private final @Nullable MessageField[] byNumber;
     private final Map<String, MessageField> byName = new HashMap<>();

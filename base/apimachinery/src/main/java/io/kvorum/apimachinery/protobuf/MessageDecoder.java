@@ -12,7 +12,7 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Makes trees of messages, as the same object's JSON would give them; for one input, one thread. */
+/** Decodes protobuf messages into the same trees as the objects' JSON. One instance per input; not thread-safe. */
 final class MessageDecoder {
     private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
 

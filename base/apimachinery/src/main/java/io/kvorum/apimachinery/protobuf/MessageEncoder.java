@@ -8,7 +8,7 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Writes trees as messages; for one output, one thread. What a type does not have is left out. */
+/** Encodes trees as protobuf messages, omitting unknown fields. One instance per output; not thread-safe. */
 final class MessageEncoder {
     private final MessageTables tables;
     private final WireWriter out;
@@ -100,7 +100,7 @@ final class MessageEncoder {
                 }
             }
             case STRING, BOOLEAN, WHOLE_NUMBER, DOUBLE, BYTES, SCHEMA_OR_SCHEMAS, SCHEMA_OR_FLAG, SCHEMA_OR_TEXTS ->
-                throw new IllegalStateException("written elsewhere");
+                throw new IllegalStateException("this field kind is not encoded as a nested message");
         }
         out.lengthSince(size);
     }
@@ -170,7 +170,7 @@ final class MessageEncoder {
         try {
             return Base64.getMimeDecoder().decode(text);
         } catch (IllegalArgumentException e) {
-            throw new UnfitTree("the field %s is no base64".formatted(field.jsonName()));
+            throw new UnfitTree("the field %s is not valid base64".formatted(field.jsonName()));
         }
     }
 

@@ -3,9 +3,9 @@ package io.kvorum.apimachinery.protobuf;
 /**
  * A field of a message.
  *
- * @param dropsZero whether an empty text, false or 0 means that the field is absent: Go writes every field that is no
- *     pointer, and leaves such a one out of JSON
- * @param target the place of the message that it refers to; -1 without one
+ * @param dropsZero whether an empty string, false or 0 means that the field is absent: Go encodes every non-pointer field in protobuf
+ *     but omits its zero value from JSON
+ * @param target the index of the referenced message; -1 for none
  */
 record MessageField(int number, Shape shape, FieldKind kind, boolean dropsZero, String jsonName, int target) {
     enum Shape {

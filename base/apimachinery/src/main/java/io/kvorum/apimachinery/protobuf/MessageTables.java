@@ -15,9 +15,9 @@ import java.util.zip.InflaterInputStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The resource that the build made of upstream's descriptors; a message is read when first asked for. Any thread.
+ * The message tables that the build generates from upstream's descriptors. Each message is parsed on first use. Thread-safe.
  *
- * <p>MessageWriter in base/catalogue-generator is the writer and describes the layout.
+ * <p>MessageWriter in base/catalogue-generator writes the tables and describes the format.
  */
 final class MessageTables {
     private static final String NAME = "messages.bin";
@@ -59,18 +59,18 @@ final class MessageTables {
     static MessageTables read() {
         try (InputStream file = MessageTables.class.getResourceAsStream(NAME)) {
             if (file == null) {
-                throw new IOException("it is missing from the program");
+                throw new IOException("the resource is not on the class path");
             }
             DataInputStream head = new DataInputStream(file);
             if (head.readInt() != MAGIC) {
-                throw new IOException("it does not begin with KVP1");
+                throw new IOException("the file does not start with KVP1");
             }
             int length = head.readInt();
             byte[] plain = new InflaterInputStream(file, new Inflater(true)).readNBytes(length);
             return new MessageTables(plain);
         } catch (IOException e) {
             throw new UncheckedIOException(
-                    "cannot read the tables of protobuf (%s): %s; the installation is damaged, install again"
+                    "cannot read the protobuf message tables (%s): %s; the installation is corrupt, reinstall Kvorum"
                             .formatted(NAME, e.getMessage()),
                     e);
         }
@@ -83,7 +83,7 @@ final class MessageTables {
     Message message(String schema) {
         Integer place = placeBySchema.get(schema);
         if (place == null) {
-            throw new IllegalArgumentException(schema + " does not travel as protobuf");
+            throw new IllegalArgumentException(schema + " has no protobuf encoding");
         }
         return message(place);
     }
@@ -120,7 +120,7 @@ final class MessageTables {
             }
             return new Message(fields);
         } catch (IOException e) {
-            throw new UncheckedIOException("the tables of protobuf end early; install again", e);
+            throw new UncheckedIOException("the protobuf message tables are truncated; reinstall Kvorum", e);
         }
     }
 }

@@ -6,8 +6,8 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * Objects of the built-in kinds as Kubernetes protobuf and back; custom resources and a few kinds of the API machinery do
- * not travel so. Any thread.
+ * Encodes and decodes built-in kinds as Kubernetes protobuf. Custom resources and a few API machinery kinds have no protobuf encoding.
+ * Thread-safe.
  */
 public final class ProtobufCodec {
     /** Far beyond any object, and as deep as JSON may be. */
@@ -30,7 +30,7 @@ public final class ProtobufCodec {
         private static final ProtobufCodec CODEC = new ProtobufCodec(MessageTables.read());
     }
 
-    /** What an encoded object says it is; either may be empty. */
+    /** The type that an encoded object declares; either field may be empty. */
     public record Identity(String apiVersion, String kind) {}
 
     /** Whether the bytes begin as an object in protobuf does. */
@@ -118,7 +118,7 @@ public final class ProtobufCodec {
         String kind = Tree.text(object, "kind");
         @Nullable String schema = tables.schema(apiVersion, kind);
         if (schema == null) {
-            throw new IllegalArgumentException("%s of %s does not travel as protobuf".formatted(kind, apiVersion));
+            throw new IllegalArgumentException("%s of %s has no protobuf encoding".formatted(kind, apiVersion));
         }
         return encode(object, schema);
     }

@@ -9,8 +9,8 @@ import java.util.function.IntFunction;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * Writes a list item by item. Its length stands first on the wire, so every item is encoded once to learn its length; of
- * a long list the later items are not kept meanwhile but encoded again. Used once, by one thread.
+ * Streams a list as protobuf. The total length comes first, so every item is encoded once to measure it; the later items of a long list
+ * are then encoded again instead of being kept in memory. Used once, by one thread.
  */
 public final class ProtobufList {
     private static final long KEPT_BYTES = 4 << 20;
@@ -51,7 +51,8 @@ public final class ProtobufList {
         }
         if (total > Integer.MAX_VALUE) {
             throw ApiException.tooLarge(
-                    "the list has %d bytes, more than protobuf can carry; ask for it in pages".formatted(total));
+                    "the list has %d bytes, which exceeds the protobuf size limit; request it in pages"
+                            .formatted(total));
         }
         length = (int) total;
     }

@@ -8,7 +8,7 @@ import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 
-/** Times between their JSON texts and seconds with a fraction. Any thread. */
+/** Converts timestamps between their JSON strings and seconds with nanoseconds. Thread-safe. */
 final class TimeText {
     private static final DateTimeFormatter MICROS = DateTimeFormatter.ofPattern("yyyy-MM-dd'T'HH:mm:ss.SSSSSS'Z'");
 
@@ -42,7 +42,7 @@ final class TimeText {
         for (int i = from; i < to; i++) {
             int digit = text.charAt(i) - '0';
             if (digit < 0 || digit > 9) {
-                throw new DateTimeException("no digit at " + i);
+                throw new DateTimeException("expected a digit at index " + i);
             }
             number = number * 10 + digit;
         }
@@ -61,7 +61,7 @@ final class TimeText {
         try {
             return Instant.ofEpochSecond(seconds, nanos);
         } catch (DateTimeException | ArithmeticException e) {
-            throw new MalformedProtobuf("%d seconds are no time".formatted(seconds));
+            throw new MalformedProtobuf("a timestamp of %d seconds is out of range".formatted(seconds));
         }
     }
 }

@@ -1,8 +1,8 @@
 package io.kvorum.apimachinery.protobuf;
 
-/** A tree that is not of its type, which whoever checks objects at the door should not have let in. */
+/** A tree that does not match its type, and that request decoding should have rejected. */
 final class UnfitTree extends RuntimeException {
     UnfitTree(String problem) {
-        super("cannot write as protobuf: " + problem);
+        super("cannot encode as protobuf: " + problem);
     }
 }

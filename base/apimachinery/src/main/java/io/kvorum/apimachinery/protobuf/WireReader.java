@@ -2,7 +2,7 @@ package io.kvorum.apimachinery.protobuf;
 
 import java.nio.charset.StandardCharsets;
 
-/** Reads tags and values from bytes that may be hostile; one thread. */
+/** Reads protobuf tags and values from untrusted input. Not thread-safe. */
 final class WireReader {
     private static final int MAX_GROUPS = 64;
 

@@ -3,10 +3,7 @@ package io.kvorum.apimachinery.protobuf;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/**
- * Writes from the end to the beginning, because a message's length stands before it: value first, then its length, then
- * its tag. One thread.
- */
+/** Writes protobuf backwards (value, length, tag), because a message's length precedes its content. Not thread-safe. */
 final class WireWriter {
     private static final int FIRST_BYTES = 4 << 10;
 

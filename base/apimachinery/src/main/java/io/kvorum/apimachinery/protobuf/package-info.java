@@ -1,4 +1,4 @@
-/** Objects as Kubernetes protobuf, by tables that the build makes of upstream's descriptors. */
+/** The Kubernetes protobuf codec, driven by tables that the build generates from upstream's descriptors. */
 @NullMarked
 package io.kvorum.apimachinery.protobuf;
 

@@ -10,10 +10,10 @@ import tools.jackson.databind.JsonNode;
  *
  * @param name such as {@code io.k8s.api.core.v1.Pod}
  * @param isAtomic whether server-side apply replaces it as a whole (map type {@code atomic})
- * @param keeps what of a client's object stays
+ * @param keeps which fields survive pruning
  */
 public record ObjectSchema(String name, String description, List<Field> fields, boolean isAtomic, Keeps keeps) {
-    /** What of a client's object stays when it is brought into its kind's form. */
+    /** The fields of a client's object that survive pruning. */
     public enum Keeps {
         /** What a Go struct holds: known fields, and of these no optional list or map that is empty, and no null. */
         VALUES,
@@ -52,13 +52,13 @@ public record ObjectSchema(String name, String description, List<Field> fields, 
     }
 
     /**
-     * What few fields have.
+     * Optional attributes of a field.
      *
-     * @param defaultJson the value, as JSON, that the server fills in where the field is absent; null without one
-     * @param mapType {@code atomic} or {@code granular}, which overrules the field's type; null without one
-     * @param patchStrategies of strategic merge, also for what is not a list (a Deployment's strategy retains keys)
-     * @param isNullable whether null is a value, and not the same as an absent field
-     * @param declared the field's schema in its CustomResourceDefinition, which is published as it is; must not be modified
+     * @param defaultJson the default value as JSON; null for none
+     * @param mapType {@code atomic} or {@code granular}, which overrides the field's type; null for none
+     * @param patchStrategies of strategic merge, also for fields that are not lists (a Deployment's strategy retains keys)
+     * @param isNullable whether null is a value that differs from an absent field
+     * @param declared the field's schema in its CustomResourceDefinition, which is published unchanged; must not be modified
      */
     public record Traits(
             @Nullable String defaultJson,
@@ -77,9 +77,9 @@ public record ObjectSchema(String name, String description, List<Field> fields, 
         }
     }
 
-    /** What a field holds. */
+    /** The type of a field. */
     public sealed interface FieldType {
-        /** A plain value; {@code allowed} lists an enumeration's values, empty when free. */
+        /** A scalar; {@code allowed} lists the values of an enumeration, and is empty otherwise. */
         record Scalar(Form form, List<String> allowed) implements FieldType {
             public Scalar {
                 allowed = List.copyOf(allowed);
@@ -89,17 +89,21 @@ public record ObjectSchema(String name, String description, List<Field> fields, 
         /** Another type, by its name in the catalogue. */
         record Reference(String schema) implements FieldType {}
 
-        /** @param merge how two lists become one in a patch or an apply */
+        /**
+         * A list.
+         *
+         * @param merge how a patch or an apply merges the list
+         */
         record ListOf(FieldType item, ListMerge merge) implements FieldType {}
 
-        /** String keys to values. */
+        /** A map with string keys. */
         record MapOf(FieldType value) implements FieldType {}
 
-        /** Anything at all (RawExtension, JSON, FieldsV1). */
+        /** Any JSON value (RawExtension, JSON, FieldsV1). */
         record Free() implements FieldType {}
     }
 
-    /** The JSON form of a plain value. */
+    /** The JSON type of a scalar. */
     public enum Form {
         STRING,
         BOOLEAN,
@@ -115,12 +119,12 @@ public record ObjectSchema(String name, String description, List<Field> fields, 
     }
 
     /**
-     * How lists merge.
+     * The merge strategy of a list.
      *
-     * @param listType {@code atomic}, {@code set}, {@code map}; null where upstream says nothing (atomic)
+     * @param listType {@code atomic}, {@code set}, {@code map}; null if upstream specifies none (atomic)
      * @param mapKeys the keys of a {@code map} list, for server-side apply
      * @param patchStrategies of strategic merge: {@code merge}, {@code replace}, {@code retainKeys}
-     * @param patchMergeKey the key of strategic merge; null without one
+     * @param patchMergeKey the key of strategic merge; null for none
      */
     public record ListMerge(
             @Nullable String listType,

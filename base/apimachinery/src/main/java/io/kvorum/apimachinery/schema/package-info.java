@@ -1,4 +1,4 @@
-/** What fields a kind has and what they mean. */
+/** The schemas of API types. */
 @NullMarked
 package io.kvorum.apimachinery.schema;
 

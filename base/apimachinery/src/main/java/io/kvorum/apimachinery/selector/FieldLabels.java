@@ -8,17 +8,17 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** The fields that a kind's objects can be selected by, and where in the stored object each is read. Immutable, any thread. */
+/** The selectable fields of a kind, and their paths in the stored object. Immutable. */
 public final class FieldLabels {
     /** Name and namespace: what every object can be selected by. */
     public static final FieldLabels METADATA =
             new FieldLabels(false, new TreeMap<>(), Set.of()).plain("metadata.name", "metadata.namespace");
 
     /**
-     * Where a label's value is found.
+     * The source of a selectable field's value.
      *
-     * @param paths the first that is present and not empty counts
-     * @param absent the value when none is
+     * @param paths the first one that is present and not empty is used
+     * @param absent the value if there is none
      */
     private record Source(List<String> paths, String absent) {}
 

@@ -10,7 +10,7 @@ import java.util.stream.Collectors;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Which labels an object must have: all requirements hold. Immutable, any thread.
+ * A label selector, which matches if all its requirements do. Immutable.
  *
  * @param matchesNothing whether it selects no object at all, as an absent selector object does
  */

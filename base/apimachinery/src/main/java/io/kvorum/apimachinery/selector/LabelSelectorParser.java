@@ -4,7 +4,7 @@ import io.kvorum.apimachinery.selector.Requirement.Operator;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Reads one label selector's text. Used once. */
+/** Parses one label selector. Used once. */
 final class LabelSelectorParser {
     private static final String OPERATORS = "in, notin, =, ==, !=, gt, lt";
     private static final String SPECIAL = "=!(),<>";

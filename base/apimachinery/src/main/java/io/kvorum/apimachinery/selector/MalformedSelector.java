@@ -1,6 +1,6 @@
 package io.kvorum.apimachinery.selector;
 
-/** A selector that cannot be read; the message is upstream's, for a 400. */
+/** A selector that cannot be parsed. The message is upstream's, for a 400 response. */
 public final class MalformedSelector extends RuntimeException {
     private final String problem;
 

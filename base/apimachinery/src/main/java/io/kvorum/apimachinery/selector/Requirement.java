@@ -6,9 +6,9 @@ import java.util.Map;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/** What a label selector asks of one label. */
+/** A label selector's requirement on one label. */
 public record Requirement(String key, Operator operator, List<String> values) {
-    /** How the label's value is compared. */
+    /** The comparison applied to the label's value. */
     public enum Operator {
         IN("in"),
         NOT_IN("notin"),

@@ -13,7 +13,7 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Which objects of one kind a list or watch is about: labels and fields together. Immutable, any thread. */
+/** The label and field selectors of a list or watch request. Immutable. */
 public final class Selection {
     public static final Selection EVERYTHING =
             new Selection(LabelSelector.EVERYTHING, FieldSelector.EVERYTHING, FieldLabels.METADATA);

@@ -5,7 +5,7 @@ import io.kvorum.apimachinery.status.ApiStatus.Details;
 import io.kvorum.apimachinery.type.GroupVersionResource;
 import java.util.List;
 
-/** A request that fails with a {@link ApiStatus}; made by the named methods, whose texts are upstream's. */
+/** A request failure with an {@link ApiStatus}. The factory methods use upstream's messages. */
 public final class ApiException extends RuntimeException {
     private final transient ApiStatus status;
 

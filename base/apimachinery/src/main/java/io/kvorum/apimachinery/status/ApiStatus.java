@@ -7,12 +7,12 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * A failure (or the success of a delete) as a client sees it: the wire's {@code Status} of v1.
+ * The v1 {@code Status} that a client receives for a failure or a successful delete.
  *
  * @param code the HTTP status
  * @param reason such as {@code NotFound}; empty when upstream gives none
  * @param details null when there are none
- * @param continuation of a list that could not go on: the token with which it can; else empty
+ * @param continuation the token with which an expired list can continue; otherwise empty
  */
 public record ApiStatus(
         int code, String reason, String message, @Nullable Details details, String continuation) {
@@ -54,7 +54,7 @@ public record ApiStatus(
     }
 
     /**
-     * What it is about.
+     * The object that the status refers to.
      *
      * @param kind the resource or kind, as upstream fills it
      * @param retryAfterSeconds 0 for none

@@ -1,4 +1,4 @@
-/** Failures as clients see them: the Kubernetes Status. */
+/** The Kubernetes Status, which reports failures to clients. */
 @NullMarked
 package io.kvorum.apimachinery.status;
 

@@ -13,7 +13,7 @@ import tools.jackson.databind.node.ObjectNode;
 public record Column(String name, String type, String format, String description, int priority) {
     public static Column named() {
         return new Column(
-                "Name", "string", "name", "What the object is called, unique among its kind and namespace.", 0);
+                "Name", "string", "name", "The name of the object, unique for its kind within a namespace.", 0);
     }
 
     public static Column text(String name, String description) {
@@ -33,11 +33,11 @@ public record Column(String name, String type, String format, String description
     }
 
     public static Column age() {
-        return text("Age", "How long ago the object was created.");
+        return text("Age", "Time since the object was created.");
     }
 
     public static Column createdAt() {
-        return new Column("Created At", "date", "", "When the object was created.", 0);
+        return new Column("Created At", "date", "", "The creation time of the object.", 0);
     }
 
     public ObjectNode toJson() {

@@ -2,7 +2,7 @@ package io.kvorum.apimachinery.table;
 
 import io.kvorum.apimachinery.status.ApiException;
 
-/** How much of each object goes along with its row: the parameter {@code includeObject}. */
+/** The {@code includeObject} parameter, which selects how much of each object its table row includes. */
 public enum IncludeObject {
     NONE,
     METADATA,

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * How the objects of one kind become rows.
+ * The table columns of one kind.
  *
  * @param cells writes one object's cells, in the order of the columns
  */

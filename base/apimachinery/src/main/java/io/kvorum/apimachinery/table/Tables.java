@@ -8,7 +8,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Objects as the tables that kubectl prints: {@code Table} of meta.k8s.io. Any thread. */
+/** Converts objects to the meta.k8s.io {@code Table} that kubectl prints. Thread-safe. */
 public final class Tables {
     private final InstantSource clock;
 

@@ -1,4 +1,4 @@
-/** Objects as the rows and columns that kubectl prints. */
+/** The tables that kubectl prints. */
 @NullMarked
 package io.kvorum.apimachinery.table;
 

@@ -12,8 +12,8 @@ import tools.jackson.databind.node.MissingNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * Reads and fills JSON trees by path; what is absent, null or of another type reads as empty. Any thread, as long as the
- * tree itself is not changed meanwhile.
+ * Reads and writes JSON trees by path. A value that is absent, null or of another type reads as empty. Thread-safe if the tree is not
+ * modified concurrently.
  */
 public final class Tree {
     private Tree() {}

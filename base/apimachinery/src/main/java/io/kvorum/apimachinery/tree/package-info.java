@@ -1,4 +1,4 @@
-/** Reading and filling JSON trees without null checks at every step. */
+/** Null-safe access to JSON trees. */
 @NullMarked
 package io.kvorum.apimachinery.tree;
 

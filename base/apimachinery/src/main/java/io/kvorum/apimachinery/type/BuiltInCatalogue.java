@@ -12,7 +12,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** The kinds that every Kubernetes server has, read from the resource that the build wrote. Any thread. */
+/** The catalogue of built-in kinds, read from a resource that the build generates. Thread-safe. */
 public final class BuiltInCatalogue implements Catalogue {
     private final CatalogueFile file;
     private final List<GroupVersion> groupVersions;

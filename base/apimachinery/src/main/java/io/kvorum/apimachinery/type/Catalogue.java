@@ -4,7 +4,7 @@ import io.kvorum.apimachinery.schema.ObjectSchema;
 import java.util.List;
 import java.util.Optional;
 
-/** All the kinds the server knows: the built-in ones, and later those that custom resource definitions add. Any thread. */
+/** All kinds that the server knows: built-in ones and those that CustomResourceDefinitions add. Thread-safe. */
 public interface Catalogue {
     /** Groups and versions in discovery's order: per group the preferred version first. */
     List<GroupVersion> groupVersions();

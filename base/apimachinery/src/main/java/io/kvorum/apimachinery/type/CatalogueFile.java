@@ -21,9 +21,9 @@ import java.util.zip.Inflater;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The catalogue's resource in memory: an index, and each schema packed by itself until it is asked for. Any thread.
+ * The catalogue resource in memory: an index, and schemas that stay compressed until they are requested. Thread-safe.
  *
- * <p>The generator in base/catalogue-generator is the writer and describes the layout.
+ * <p>The generator in base/catalogue-generator writes the resource and describes the format.
  */
 final class CatalogueFile {
     private static final String NAME = "catalogue.bin";
@@ -43,7 +43,7 @@ final class CatalogueFile {
         this.bytes = bytes;
         ByteBuffer header = ByteBuffer.wrap(bytes);
         if (header.getInt() != MAGIC) {
-            throw new IOException("it does not begin with KVC1");
+            throw new IOException("the file does not start with KVC1");
         }
         int length = header.getInt();
         int packedLength = header.getInt();
@@ -59,12 +59,12 @@ final class CatalogueFile {
     static CatalogueFile read() {
         try (InputStream in = CatalogueFile.class.getResourceAsStream(NAME)) {
             if (in == null) {
-                throw new IOException("it is missing from the program");
+                throw new IOException("the resource is not on the class path");
             }
             return new CatalogueFile(in.readAllBytes());
         } catch (IOException e) {
             throw new UncheckedIOException(
-                    "cannot read the catalogue of types (%s): %s; the installation is damaged, install again"
+                    "cannot read the type catalogue (%s): %s; the installation is corrupt, reinstall Kvorum"
                             .formatted(NAME, e.getMessage()),
                     e);
         }
@@ -115,7 +115,7 @@ final class CatalogueFile {
             return SchemaReader.read(name, new DataInputStream(new ByteArrayInputStream(plain)));
         } catch (IOException e) {
             throw new UncheckedIOException(
-                    "cannot read the schema %s: %s; the installation is damaged, install again"
+                    "cannot read the schema %s: %s; the installation is corrupt, reinstall Kvorum"
                             .formatted(name, e.getMessage()),
                     e);
         }
@@ -186,11 +186,11 @@ final class CatalogueFile {
             byte[] plain = new byte[length];
             int got = inflater.inflate(plain);
             if (got != length) {
-                throw new IOException("%d bytes were promised, %d are there".formatted(length, got));
+                throw new IOException("expected %d decompressed bytes, got %d".formatted(length, got));
             }
             return plain;
         } catch (DataFormatException e) {
-            throw new IOException("its packing is broken", e);
+            throw new IOException("the compressed data is corrupt", e);
         } finally {
             inflater.end();
         }

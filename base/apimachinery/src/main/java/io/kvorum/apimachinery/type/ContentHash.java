@@ -3,7 +3,7 @@ package io.kvorum.apimachinery.type;
 import io.kvorum.model.Sha256;
 import java.util.HexFormat;
 
-/** The first half of a text's SHA-256, in capital hexadecimal digits. */
+/** The first half of a string's SHA-256 hash, in upper-case hexadecimal. */
 public final class ContentHash {
     private ContentHash() {}
 

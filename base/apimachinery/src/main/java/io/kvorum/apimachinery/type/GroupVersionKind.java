@@ -2,7 +2,7 @@ package io.kvorum.apimachinery.type;
 
 import org.jspecify.annotations.Nullable;
 
-/** Names a kind as objects do, such as apps, v1, Deployment. */
+/** Identifies a kind, such as apps, v1, Deployment. */
 public record GroupVersionKind(String group, String version, String kind) {
     public GroupVersion groupVersion() {
         return new GroupVersion(group, version);

@@ -2,7 +2,7 @@ package io.kvorum.apimachinery.type;
 
 import org.jspecify.annotations.Nullable;
 
-/** Names a resource as URLs do, such as apps, v1, deployments. */
+/** Identifies a resource, such as apps, v1, deployments. */
 public record GroupVersionResource(String group, String version, String resource) {
     public GroupVersion groupVersion() {
         return new GroupVersion(group, version);

@@ -4,16 +4,16 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * How one resource is served and stored.
+ * Describes how one resource is served and stored.
  *
  * @param singular such as {@code pod}
  * @param verbs in discovery's order, such as create, delete, deletecollection, get, list, patch, update, watch
  * @param categories such as {@code all}
- * @param storagePrefix where its objects stand in the store, such as {@code /registry/pods/}; a namespaced object's key is
- *     prefix + namespace + "/" + name, a cluster-wide one's prefix + name; empty for what is never stored (reviews)
+ * @param storagePrefix the key prefix in the store, such as {@code /registry/pods/}; a namespaced object's key is prefix + namespace +
+ *     "/" + name, a cluster-scoped one's prefix + name; empty for resources that are never stored (reviews)
  * @param schema the schema's name, such as {@code io.k8s.api.core.v1.Pod}
  * @param storageVersion the version that objects are stored in; another version of the same group shares the prefix
- * @param returnsDeleted whether a delete answers with the object rather than with a Status
+ * @param returnsDeleted whether a delete responds with the object rather than with a Status
  */
 public record ResourceType(
         GroupVersionResource id,
@@ -88,7 +88,7 @@ public record ResourceType(
     }
 
     /**
-     * A part of an object with a URL of its own.
+     * A subresource.
      *
      * @param kind of the body, such as Pod for pods/status or Scale in autoscaling/v1 for deployments/scale
      */

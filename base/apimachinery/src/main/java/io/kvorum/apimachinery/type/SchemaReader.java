@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Reads one unpacked schema of the catalogue. */
+/** Parses one decompressed schema of the catalogue. */
 final class SchemaReader {
     private static final int REFERENCE = 32;
     private static final int LIST = 33;
@@ -76,7 +76,7 @@ final class SchemaReader {
 
     private static Form form(int tag) throws IOException {
         if (tag >= FORMS.length) {
-            throw new IOException("it names a form %d, of which nothing is known".formatted(tag));
+            throw new IOException("unknown schema form %d".formatted(tag));
         }
         return FORMS[tag];
     }

@@ -5,10 +5,7 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/**
- * Kubernetes' order of versions, the preferred first: {@code v2, v1, v2beta1, v1beta2, v1alpha1}, then all others by alphabet.
- * Stateless.
- */
+/** Orders API versions by Kubernetes' priority: {@code v2, v1, v2beta1, v1beta2, v1alpha1}, then all others alphabetically. Stateless. */
 public final class VersionPriority implements Comparator<String> {
     public static final VersionPriority PREFERRED_FIRST = new VersionPriority();
 

@@ -1,4 +1,4 @@
-/** The catalogue: which kinds of objects there are and how they are served. */
+/** The type catalogue: the kinds and how they are served. */
 @NullMarked
 package io.kvorum.apimachinery.type;
 

@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Names, labels, annotations, owners and finalizers. */
+/** Validates object metadata: names, labels, annotations, owner references and finalizers. */
 public final class MetadataRules {
     private static final int MAX_ANNOTATION_BYTES = 256 << 10;
     private static final Place METADATA = Place.of("metadata");

@@ -1,6 +1,6 @@
 package io.kvorum.apimachinery.validation;
 
-/** A place inside an object as error messages write it, such as {@code spec.containers[0].env[1].name}. */
+/** The path of a field as error messages show it, such as {@code spec.containers[0].env[1].name}. */
 public record Place(String path) {
     public static final Place ROOT = new Place("");
 

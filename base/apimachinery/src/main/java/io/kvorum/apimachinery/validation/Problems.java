@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import tools.jackson.databind.JsonNode;
 
-/** What is wrong with one object, in the order found and in upstream's words. One thread. */
+/** The validation errors of one object, in the order found and with upstream's messages. Not thread-safe. */
 public final class Problems {
     public static final String IMMUTABLE = "field is immutable";
     public static final String NOT_NEGATIVE = "must be greater than or equal to 0";

@@ -6,7 +6,7 @@ import java.util.List;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Selectors with {@code matchLabels} and {@code matchExpressions}, wherever they stand. */
+/** Validates selectors that have {@code matchLabels} and {@code matchExpressions}. */
 public final class SelectorRules {
     private SelectorRules() {}
 

@@ -1,4 +1,4 @@
-/** What an object must fulfil to be stored. */
+/** The validation that all kinds share. */
 @NullMarked
 package io.kvorum.apimachinery.validation;
 

@@ -22,7 +22,7 @@ import tools.jackson.core.JsonGenerator;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** The schema of a custom resource, whose parts have names in the catalogue alone. */
+/** Tests the published schema of a custom resource, whose nested schemas are named only in the catalogue. */
 final class CustomSchemaTest {
     private static final String TILL = "shop.example.v1.Till";
     private static final ObjectSchema DRAWER = part("drawer", "A drawer.", Keeps.ALL_FIELDS);
@@ -86,7 +86,7 @@ final class CustomSchemaTest {
         return JsonMapper.shared().readTree(bytes.toByteArray());
     }
 
-    /** Knows tills alone. */
+    /** A catalogue with only the custom kind Till. */
     private static final class Tills implements Catalogue {
         private final Map<String, ObjectSchema> schemas =
                 Map.of(ROOT.name(), ROOT, SPEC.name(), SPEC, DRAWER.name(), DRAWER);

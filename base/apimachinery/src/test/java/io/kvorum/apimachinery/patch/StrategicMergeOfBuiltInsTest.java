@@ -8,7 +8,7 @@ import io.kvorum.apimachinery.type.Catalogue;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The merge keys that kubectl relies on, as the real catalogue has them. */
+/** Tests the merge keys that kubectl relies on against the real catalogue. */
 final class StrategicMergeOfBuiltInsTest {
     private static final Catalogue CATALOGUE = BuiltInCatalogue.load();
 

@@ -29,7 +29,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Holds the codec against upstream's own classes, kind by kind. */
+/** Compares the codec with upstream's generated classes for every kind. */
 class EveryKindTest {
     private static final BuiltInCatalogue CATALOGUE = BuiltInCatalogue.load();
     private static final ProtobufCodec CODEC = ProtobufCodec.builtIn();

@@ -14,7 +14,7 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Makes objects of any schema, in the form that the JSON path would store. */
+/** Generates random objects of any schema, in the form in which a JSON request would store them. */
 final class RandomObjects {
     private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
 

@@ -11,8 +11,8 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * The program that the build of apimachinery runs: writes the catalogue to the file given as its first argument, and how
- * its types travel as protobuf to the second.
+ * Runs during the build of apimachinery. Writes the catalogue to the file in the first argument, and the protobuf message tables to the
+ * file in the second.
  */
 public final class CatalogueGenerator {
     private CatalogueGenerator() {}

@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.zip.Deflater;
 
 /**
- * Packs the catalogue: the four bytes KVC1, the index (its unpacked and packed length, then itself, packed), then every
- * schema packed by itself, with a dictionary that stands in the index. Thus a reader unpacks one schema at a time.
+ * Writes the catalogue: the four bytes KVC1, the index (uncompressed length, compressed length, compressed data), then the schemas. Each
+ * schema is compressed separately, with a dictionary stored in the index, so that a reader can decompress one at a time.
  */
 final class CatalogueWriter {
     private static final int MAGIC = 0x4b564331;
@@ -110,7 +110,8 @@ final class CatalogueWriter {
             byte[] packed = new byte[plain.length + 64];
             int length = deflater.deflate(packed);
             if (!deflater.finished()) {
-                throw new IllegalStateException("%d bytes do not pack into %d".formatted(plain.length, packed.length));
+                throw new IllegalStateException(
+                        "%d bytes do not compress into a buffer of %d bytes".formatted(plain.length, packed.length));
             }
             return Arrays.copyOf(packed, length);
         } finally {

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** The texts that occur most, from which packed schemas borrow. */
+/** The compression dictionary: the most frequent strings in the schemas. */
 final class Dictionary {
     private static final int MOST_BYTES = 24 * 1024;
 

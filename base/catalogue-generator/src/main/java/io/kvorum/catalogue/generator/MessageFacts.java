@@ -12,7 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The messages of the facts file: those that client-java-proto lacks. */
+/** The protobuf messages that the facts file defines because client-java-proto lacks them. */
 final class MessageFacts {
     private static final String REPEATED = "[]";
     private static final Map<String, FieldDescriptorProto.Type> SCALARS = Map.of(
@@ -39,7 +39,7 @@ final class MessageFacts {
                         .addMessageTypeBuilder()
                         .setName(line.substring(dot + 1));
             } else if (message == null || words.length != 3) {
-                throw new IllegalStateException("a field is a number, a name and a type below a message, not: " + line);
+                throw new IllegalStateException("expected a field number, name and type under a message, got: " + line);
             } else {
                 message.addField(field(Integer.parseInt(words[0]), words[1], words[2]));
             }
@@ -76,7 +76,7 @@ final class MessageFacts {
         try {
             return FileDescriptor.buildFrom(file, new FileDescriptor[] {Meta.getDescriptor()});
         } catch (DescriptorValidationException e) {
-            throw new IllegalStateException("the facts about messages do not fit: " + e.getMessage(), e);
+            throw new IllegalStateException("the message definitions are inconsistent: " + e.getMessage(), e);
         }
     }
 }

@@ -5,7 +5,7 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import java.util.List;
 import java.util.Map;
 
-/** How a field's value stands on the wire; the order is the reader's (io.kvorum.apimachinery.protobuf.FieldKind). */
+/** The protobuf encoding of a field. The order of the constants must match io.kvorum.apimachinery.protobuf.FieldKind. */
 enum MessageKind {
     STRING,
     BOOLEAN,
@@ -53,14 +53,15 @@ enum MessageKind {
             case MESSAGE -> of(field.getMessageType());
             case FLOAT, UINT64, UINT32, FIXED64, FIXED32, SFIXED32, SFIXED64, SINT32, SINT64, ENUM, GROUP ->
                 throw new IllegalStateException(
-                        "%s is of a type that no field of Kubernetes had so far; teach the codec about it"
+                        "%s has a type that the protobuf codec does not support; add it to the codec"
                                 .formatted(field.getFullName()));
         };
     }
 
     static MessageKind of(Descriptor message) {
         if (message.getFullName().equals(META + "Duration")) {
-            throw new IllegalStateException("no field of Kubernetes was a Duration so far; teach the codec about it");
+            throw new IllegalStateException(
+                    "the protobuf codec does not support Duration fields; add them to the codec");
         }
         return SPECIAL.getOrDefault(message.getFullName(), MESSAGE);
     }

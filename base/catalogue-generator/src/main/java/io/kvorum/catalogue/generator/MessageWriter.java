@@ -17,9 +17,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes how types travel as protobuf: the four bytes KVP1, the length of the rest, then the rest, packed: how many
- * messages there are, of each its name, kind and length, then every message: its fields, each with number, shape, kind,
- * whether a zero means absence, JSON name and, where it refers to one, the message by its place in the list.
+ * Writes the protobuf message tables: the four bytes KVP1, the uncompressed length, then the compressed data. That data is the number of
+ * messages; the name, kind and length of each; then the fields of each. A field has a number, shape, kind, a flag for whether zero means
+ * absent, a JSON name and, if it refers to a message, that message's index.
  */
 final class MessageWriter {
     private static final int MAGIC = 0x4b565031;

@@ -67,7 +67,7 @@ final class ModelTypes {
             return Class.forName(PACKAGE + type.modelClass(), false, ModelTypes.class.getClassLoader());
         } catch (ClassNotFoundException e) {
             throw new IllegalStateException(
-                    "facts of %s name the class %s, which is not there; correct types.txt"
+                    "the entry for %s names the class %s, which does not exist; correct types.txt"
                             .formatted(type.name(), type.modelClass()),
                     e);
         }
@@ -103,7 +103,7 @@ final class ModelTypes {
         @Nullable String name = nameByClass.get(type.getTypeName());
         if (name == null) {
             throw new IllegalStateException(
-                    "%s has the type %s, of which there are no facts; add it to types.txt".formatted(field, type));
+                    "%s has the type %s, which has no entry; add it to types.txt".formatted(field, type));
         }
         return name;
     }

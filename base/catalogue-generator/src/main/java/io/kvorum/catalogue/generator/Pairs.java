@@ -4,7 +4,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The {@code name=value} words at the end of a line of facts; a bare word stands for itself. An underscore in a list is a space. */
+/**
+ * The {@code name=value} pairs at the end of a line of the facts file. A bare word is its own value. An underscore in a list means a
+ * space.
+ */
 final class Pairs {
     private Pairs() {}
 

@@ -43,7 +43,7 @@ final class ProtobufDescriptors {
                     .getLocation()
                     .toURI());
         } catch (URISyntaxException e) {
-            throw new IllegalStateException("client-java-proto is no file", e);
+            throw new IllegalStateException("client-java-proto is not a file", e);
         }
     }
 
@@ -54,7 +54,7 @@ final class ProtobufDescriptors {
             return (FileDescriptor)
                     Class.forName(name).getMethod("getDescriptor").invoke(null);
         } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException(name + " holds no descriptor", e);
+            throw new IllegalStateException(name + " contains no descriptor", e);
         }
     }
 

@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** Writes one schema: whether it is atomic, its description, then field after field. */
+/** Writes one schema: the atomic flag, the description, then each field. */
 final class SchemaWriter {
     /** In the order of ObjectSchema.Form. */
     private static final List<String> FORMS = List.of(

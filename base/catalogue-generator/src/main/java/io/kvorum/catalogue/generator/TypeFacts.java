@@ -8,8 +8,8 @@ import java.util.Map;
 /**
  * One type of the facts file.
  *
- * @param modelClass its simple name; {@code -} for a type that is described by facts alone
- * @param fields each field's facts, by its JSON name
+ * @param modelClass its simple name; {@code -} for a type that has no model class
+ * @param fields the attributes of each field, by its JSON name
  */
 record TypeFacts(String name, String modelClass, Map<String, String> extras, Map<String, Map<String, String>> fields) {
     static List<TypeFacts> parse(List<String> lines) {

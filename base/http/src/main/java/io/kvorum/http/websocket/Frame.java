@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** A frame of RFC 6455. Its payload is not copied and belongs to whoever holds the frame. */
+/** A WebSocket frame (RFC 6455). The payload is not copied and belongs to the holder of the frame. */
 public final class Frame {
     public static final int CONTINUATION = 0;
     public static final int TEXT = 1;
@@ -53,7 +53,7 @@ public final class Frame {
         int first = in.readUnsignedByte();
         int second = in.readUnsignedByte();
         if ((first & RESERVED) != 0) {
-            throw new IOException("a frame of an extension that nobody agreed on");
+            throw new IOException("received a frame of an extension that was not negotiated");
         }
         long length = second & ~MASKED;
         if (length == TWO_BYTES) {
@@ -62,7 +62,7 @@ public final class Frame {
             length = in.readLong();
         }
         if (length < 0 || length > MAX_BYTES) {
-            throw new IOException("a frame of %d bytes, at most %d are taken".formatted(length, MAX_BYTES));
+            throw new IOException("received a frame of %d bytes; the limit is %d".formatted(length, MAX_BYTES));
         }
         byte @Nullable [] mask = (second & MASKED) == 0 ? null : exactly(in, MASK_BYTES);
         byte[] payload = exactly(in, (int) length);
@@ -75,7 +75,7 @@ public final class Frame {
     private static byte[] exactly(DataInputStream in, int count) throws IOException {
         byte[] bytes = in.readNBytes(count);
         if (bytes.length < count) {
-            throw new EOFException("the connection ended within a frame");
+            throw new EOFException("the connection was closed in the middle of a frame");
         }
         return bytes;
     }

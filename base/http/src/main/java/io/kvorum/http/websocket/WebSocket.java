@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
-/** A websocket that a caller opened to this server. One thread receives; any may send. */
+/** The server side of a WebSocket. One thread receives; any thread may send. */
 public final class WebSocket implements AutoCloseable {
     /** The reason for an end with which all is well. */
     public static final int NORMAL = 1000;
@@ -114,7 +114,7 @@ public final class WebSocket implements AutoCloseable {
                     kind = frame.kind() == Frame.CONTINUATION ? kind : frame.kind();
                     message.write(frame.payload());
                     if (message.size() > Frame.MAX_BYTES) {
-                        throw new IOException("a message of more than %d bytes".formatted(Frame.MAX_BYTES));
+                        throw new IOException("received a message of more than %d bytes".formatted(Frame.MAX_BYTES));
                     }
                     if (frame.isLast()) {
                         return new Frame(kind, true, message.toByteArray());

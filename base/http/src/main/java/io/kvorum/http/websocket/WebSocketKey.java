@@ -5,7 +5,7 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Base64;
 
-/** The proof of RFC 6455 that an answer was made by one who speaks websocket; any thread. */
+/** Computes the {@code Sec-WebSocket-Accept} value of the handshake (RFC 6455). Thread-safe. */
 public final class WebSocketKey {
     private static final String PROTOCOL = "258EAFA5-E914-47DA-95CA-C5AB0DC85B11";
 
@@ -18,7 +18,7 @@ public final class WebSocketKey {
                     MessageDigest.getInstance("SHA-1").digest((key + PROTOCOL).getBytes(StandardCharsets.US_ASCII));
             return Base64.getEncoder().encodeToString(digest);
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("this JVM has no SHA-1", e);
+            throw new IllegalStateException("this JVM does not support SHA-1", e);
         }
     }
 }

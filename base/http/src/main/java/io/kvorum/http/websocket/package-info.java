@@ -1,4 +1,4 @@
-/** Websockets (RFC 6455) on connections that were upgraded. */
+/** WebSockets (RFC 6455) on upgraded connections. */
 @NullMarked
 package io.kvorum.http.websocket;
 

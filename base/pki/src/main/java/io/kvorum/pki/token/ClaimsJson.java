@@ -10,7 +10,7 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
-/** How claims stand in a token's payload, by upstream's names; any thread. */
+/** Converts token claims to and from JSON, with upstream's claim names. Thread-safe. */
 final class ClaimsJson {
     private static final String LEGACY_ISSUER = "kubernetes/serviceaccount";
     private static final String LEGACY_NAMESPACE = "kubernetes.io/serviceaccount/namespace";

@@ -17,7 +17,7 @@ import java.util.Optional;
 import java.util.Set;
 import tools.jackson.databind.JsonNode;
 
-/** The public keys of an issuer of tokens, as it publishes them (RFC 7517). Immutable, any thread. */
+/** The JSON Web Key Set (RFC 7517) of a token issuer. Immutable. */
 public final class JsonWebKeys {
     /** @param id empty when it has none */
     private record PublishedKey(String id, PublicKey key) {}
@@ -82,7 +82,7 @@ public final class JsonWebKeys {
             case "P-256" -> "secp256r1";
             case "P-384" -> "secp384r1";
             case "P-521" -> "secp521r1";
-            default -> throw new IllegalArgumentException("not a curve of RFC 7518: " + name);
+            default -> throw new IllegalArgumentException("not an RFC 7518 curve: " + name);
         };
         AlgorithmParameters parameters = AlgorithmParameters.getInstance("EC");
         parameters.init(new ECGenParameterSpec(jcaName));

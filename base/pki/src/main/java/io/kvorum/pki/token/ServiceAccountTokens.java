@@ -20,7 +20,7 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Signs and verifies service-account tokens and publishes the keys for others to do so; any thread. */
+/** Signs and verifies service account tokens, and publishes the verification keys. Thread-safe. */
 public final class ServiceAccountTokens {
     /** Servers' clocks may differ by this much. */
     private static final Duration LEEWAY = Duration.ofMinutes(1);
@@ -84,7 +84,7 @@ public final class ServiceAccountTokens {
             return new Foreign();
         }
         if (keys.stream().noneMatch(key -> key.verifies(token))) {
-            return new Invalid("the token's signature is not by a key of this cluster");
+            return new Invalid("the token is not signed by a key of this cluster");
         }
         Optional<TokenClaims> claims = isLegacy ? ClaimsJson.readLegacy(payload) : ClaimsJson.read(payload);
         if (claims.isEmpty()) {
@@ -101,7 +101,7 @@ public final class ServiceAccountTokens {
         if (payload.has("nbf")
                 && now.plus(LEEWAY)
                         .isBefore(Instant.ofEpochSecond(payload.path("nbf").asLong(Long.MAX_VALUE / 1000)))) {
-            return new Invalid("the token is not valid yet; compare the servers' clocks");
+            return new Invalid("the token is not valid yet; check that the servers' clocks are synchronized");
         }
         if (claims.audiences().stream().noneMatch(audiences::contains)) {
             return new Invalid("token audiences %s is invalid for the target audiences %s"

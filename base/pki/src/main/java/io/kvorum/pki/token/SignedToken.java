@@ -8,7 +8,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
-/** A JSON web token as it came: nothing in it is to be believed before its signature is verified. Immutable. */
+/** An unverified JSON Web Token. Do not trust its content before the signature is verified. Immutable. */
 public final class SignedToken {
     /** Longer ones are not worth parsing; issuers that name hundreds of groups stay below. */
     private static final int MAX_CHARS = 32 * 1024;

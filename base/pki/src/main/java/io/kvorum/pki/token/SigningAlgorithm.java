@@ -11,8 +11,8 @@ import java.security.spec.MGF1ParameterSpec;
 import java.security.spec.PSSParameterSpec;
 
 /**
- * The algorithms of RFC 7518 that sign with a private key and verify with a public one; any thread. Service-account tokens have RS256
- * or ES256, those of other issuers any of them.
+ * The asymmetric signature algorithms of RFC 7518. Service account tokens use RS256 or ES256; other issuers may use any of them.
+ * Thread-safe.
  */
 public enum SigningAlgorithm {
     RS256("SHA256withRSA", 0),
@@ -44,7 +44,7 @@ public enum SigningAlgorithm {
             return ES256;
         }
         throw new IllegalArgumentException(
-                "a service-account key must be RSA or EC P-256, got " + key.getAlgorithm() + "; make a new one");
+                "a service-account key must be RSA or EC P-256, got " + key.getAlgorithm() + "; generate a new key");
     }
 
     boolean fits(Key key) {

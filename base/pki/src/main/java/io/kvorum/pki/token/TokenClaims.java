@@ -5,12 +5,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a service-account token says.
+ * The claims of a service account token.
  *
- * @param id unique per token, the claim {@code jti}; empty in a legacy token
- * @param audiences for whom it is; empty in a legacy token
- * @param warnAfter from when on its use shows a pod that never reloads its token
- * @param expiresAt empty in a legacy token, which lasts as long as its Secret
+ * @param id the unique {@code jti} claim; empty in a legacy token
+ * @param audiences empty in a legacy token
+ * @param warnAfter use after this time indicates a pod that does not reload its token
+ * @param expiresAt empty in a legacy token, which is valid as long as its Secret exists
  */
 public record TokenClaims(
         String id,
@@ -26,6 +26,6 @@ public record TokenClaims(
         audiences = List.copyOf(audiences);
     }
 
-    /** An object by name and the uid that tells it from later ones of the same name. The uid may be empty. */
+    /** An object's name and the UID that distinguishes it from later objects with that name. The UID may be empty. */
     public record ObjectIdentity(String name, String uid) {}
 }

@@ -6,12 +6,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a new token shall say.
+ * The claims requested for a new token.
  *
- * @param pod the pod whose end also ends the token
- * @param node the node the pod runs on, or the node itself
- * @param secret the Secret whose end also ends the token
- * @param warnAfter when its use becomes worth a warning, counted from its issue
+ * @param pod the bound pod, whose deletion invalidates the token
+ * @param node the pod's node, or the bound node
+ * @param secret the bound Secret, whose deletion invalidates the token
+ * @param warnAfter the time after issuance from which using the token causes a warning
  */
 public record TokenGrant(
         String namespace,

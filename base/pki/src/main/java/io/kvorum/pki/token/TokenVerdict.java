@@ -1,13 +1,13 @@
 package io.kvorum.pki.token;
 
-/** What became of a bearer token. */
+/** The result of verifying a bearer token. */
 public sealed interface TokenVerdict {
-    /** Signed by us, for an audience asked for, and in its time. */
+    /** The token is signed by this cluster, has a requested audience and is within its validity period. */
     record Valid(TokenClaims claims) implements TokenVerdict {}
 
-    /** Ours, but not acceptable; the reason is for logs and TokenReview. */
+    /** The token is from this issuer but is invalid. The reason is for logs and TokenReview. */
     record Invalid(String reason) implements TokenVerdict {}
 
-    /** No token of ours at all; another way of authentication may know it. */
+    /** The token is not from this issuer; another authenticator may accept it. */
     record Foreign() implements TokenVerdict {}
 }

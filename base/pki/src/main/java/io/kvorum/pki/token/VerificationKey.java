@@ -9,7 +9,7 @@ import java.util.Base64;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
-/** A public key with the id upstream derives from it, so that tokens of a migrated cluster keep working; any thread. */
+/** A public key with its key ID, derived as upstream does so that the tokens of a migrated cluster remain valid. Thread-safe. */
 record VerificationKey(PublicKey key, String id, SigningAlgorithm algorithm) {
     private static final Base64.Encoder BASE64 = Base64.getUrlEncoder().withoutPadding();
     private static final int P256_BYTES = 32;
@@ -41,7 +41,7 @@ record VerificationKey(PublicKey key, String id, SigningAlgorithm algorithm) {
                         .put("alg", algorithm.name())
                         .put("x", unsigned(ec.getW().getAffineX(), P256_BYTES))
                         .put("y", unsigned(ec.getW().getAffineY(), P256_BYTES));
-            default -> throw new IllegalStateException("a key that SigningAlgorithm refuses");
+            default -> throw new IllegalStateException("unsupported key type");
         }
         return jwk;
     }

@@ -1,4 +1,4 @@
-/** Service-account tokens: JSON web tokens that say which pod speaks for which account. */
+/** Service account tokens: JSON Web Tokens that authenticate a pod as a service account. */
 @NullMarked
 package io.kvorum.pki.token;
 

@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Says of each APIService whether its API can be asked for. One of another server is asked for its discovery through our own API,
+ * Sets the Available condition of APIServices. It probes an aggregated API by requesting its discovery document through the API server,
  * as clients do. Reads APIServices, Services and EndpointSlices; writes the status of APIServices.
  */
 public final class ApiServiceController extends KeyedController {

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Whether an API can be asked for, with upstream's reasons. Immutable. */
+/** The availability of an APIService, with upstream's reasons. Immutable. */
 record Availability(boolean isAvailable, String reason, String message) {
     static final Availability LOCAL = new Availability(true, "Local", "Local APIServices are always available");
 

@@ -1,4 +1,4 @@
-/** Says which APIServices are available. */
+/** Reports the availability of APIServices. */
 @NullMarked
 package io.kvorum.controllers.apiservice;
 

@@ -31,8 +31,9 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Asks the attachers of CSI drivers, by VolumeAttachments, to bring volumes to the nodes of their pods and to take them away
- * when the nodes have let go. A key is a volume on a node: NODE/VOLUME. Writes attachments, and on nodes what is attached.
+ * The attach/detach controller. It creates VolumeAttachments so that CSI attachers attach volumes to the nodes of their pods, and
+ * deletes them when the nodes no longer use the volumes. A key is NODE/VOLUME. Writes VolumeAttachments and the nodes' lists of attached
+ * volumes.
  */
 public final class AttachController extends KeyedController {
     private static final String BY_NODE = "attach-node";

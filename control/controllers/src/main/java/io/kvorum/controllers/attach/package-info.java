@@ -1,4 +1,4 @@
-/** Volumes of CSI drivers come to the nodes of their pods and leave them. */
+/** Attaches CSI volumes to nodes and detaches them. */
 @NullMarked
 package io.kvorum.controllers.attach;
 

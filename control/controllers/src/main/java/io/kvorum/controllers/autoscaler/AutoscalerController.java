@@ -33,8 +33,8 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Scales what HorizontalPodAutoscalers name by their metrics. Reads autoscalers, the API servers that measure, pods and scales;
- * writes scales and the autoscalers' status.
+ * Scales the targets of HorizontalPodAutoscalers by their metrics. Reads autoscalers, the metrics APIs, pods and scales; writes scales
+ * and the autoscalers' status.
  */
 public final class AutoscalerController extends KeyedController {
     private static final Duration PERIOD = Duration.ofSeconds(15);

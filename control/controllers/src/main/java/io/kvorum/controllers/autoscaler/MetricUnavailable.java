@@ -1,6 +1,6 @@
 package io.kvorum.controllers.autoscaler;
 
-/** Why a metric says nothing now; the text is for whoever looks at the autoscaler. */
+/** A metric is currently unavailable. The message is shown in the autoscaler's conditions and events. */
 final class MetricUnavailable extends RuntimeException {
     private static final long serialVersionUID = 1;
 

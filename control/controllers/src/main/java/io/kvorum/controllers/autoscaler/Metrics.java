@@ -30,7 +30,7 @@ import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.stream.Stream;
 
-/** How many replicas each metric of an autoscaler asks for. Safe from any thread. */
+/** Computes the desired replica count for each metric of an autoscaler. Thread-safe. */
 final class Metrics {
 
     /** While a container starts it may need more than it ever will again. */
@@ -38,7 +38,7 @@ final class Metrics {
 
     private static final Duration FIRST_READINESS = Duration.ofSeconds(30);
 
-    /** What a metric asks for, how it stands, and its name for people. */
+    /** The replica count that a metric proposes, its current status, and its name in messages. */
     record Proposal(int replicas, MetricStatus status, String name) {}
 
     /** A scale target at one instant. {@code pods} leaves out those that are terminating or have failed. */

@@ -26,11 +26,11 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Asks the API servers that measure: one such as metrics-server for what pods use, one such as an adapter for Prometheus for all
- * else. None of them is part of the cluster by itself. Safe from any thread.
+ * The client of the metrics APIs: resource metrics from a server such as metrics-server, and custom and external metrics from a server
+ * such as the Prometheus adapter. None of these is part of the API server. Thread-safe.
  */
 record MetricsApi(KubernetesClient client) {
-    /** What a pod used, in cores or bytes or whatever it is counted in, and since when that was measured. */
+    /** A pod's usage in the metric's unit, such as cores or bytes, and the start of the measurement window. */
     record Sample(double value, Instant since) {}
 
     /** By pod; those that lack a container's figures are left out. An empty container name means the whole pod. */

@@ -5,10 +5,10 @@ import java.util.OptionalDouble;
 import java.util.function.ToDoubleFunction;
 
 /**
- * What one pod uses of something, and how much of it a pod is meant to use. Pure.
+ * One pod's usage of a metric, and its target. Immutable.
  *
- * @param used empty while nobody has measured it
- * @param isSettled whether the measurement counts: a pod that starts uses other amounts than one that serves
+ * @param used empty if there is no sample yet
+ * @param isSettled whether the sample is used: a starting pod's usage is not representative
  */
 record PodUse(OptionalDouble used, double wanted, boolean isSettled) {
     /**
@@ -26,7 +26,7 @@ record PodUse(OptionalDouble used, double wanted, boolean isSettled) {
             throw new MetricUnavailable("did not receive metrics for targeted pods (pods might be unready)");
         }
         if (known.stream().allMatch(pod -> pod.wanted == 0)) {
-            throw new MetricUnavailable("the pods request none of it, so that their use is no share of a request");
+            throw new MetricUnavailable("cannot calculate utilization because the pods' resource requests are zero");
         }
         double ratio = ratio(known, pod -> pod.used.orElse(0), percent);
         if (known.size() == pods.size()) {

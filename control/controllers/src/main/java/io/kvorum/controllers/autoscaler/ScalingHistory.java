@@ -12,8 +12,8 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one autoscaler has recommended and done lately, which holds it back from hasty changes. Forgotten with the leadership, as
- * upstream forgets it with its process. One thread.
+ * The recent recommendations and scaling events of one autoscaler, for the stabilization window and rate limits. They are lost when the
+ * leader changes, as upstream loses them on restart. Not thread-safe.
  */
 final class ScalingHistory {
     /** No window or period may be longer. */

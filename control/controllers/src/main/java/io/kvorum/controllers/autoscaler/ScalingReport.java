@@ -9,7 +9,7 @@ import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The status of an autoscaler as one look at its metrics changes it. One thread. */
+/** Builds the status of an autoscaler during one reconciliation. Not thread-safe. */
 final class ScalingReport {
     private final HorizontalPodAutoscalerStatusBuilder status;
     private final String now;

@@ -1,4 +1,4 @@
-/** Scales workloads by what their pods use, or by what other systems measure. */
+/** The HorizontalPodAutoscaler controller. */
 @NullMarked
 package io.kvorum.controllers.autoscaler;
 

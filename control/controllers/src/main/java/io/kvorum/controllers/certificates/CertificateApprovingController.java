@@ -12,8 +12,8 @@ import io.kvorum.controllers.KeyedController;
 import io.kvorum.controllers.certificates.CertificateSigners.Verdict;
 
 /**
- * Approves what node agents ask for as clients of the API, where the requester has the right to a node's certificate. All
- * else waits for a person. Reads CertificateSigningRequests, asks for access reviews, and writes approvals.
+ * Approves CertificateSigningRequests for kubelet client certificates if the requester is authorized to have one. All other requests
+ * need manual approval. Reads CertificateSigningRequests, creates SubjectAccessReviews, and writes approvals.
  */
 public final class CertificateApprovingController extends KeyedController {
     private static final String KUBELET_CLIENT = "kubernetes.io/kube-apiserver-client-kubelet";

@@ -14,8 +14,8 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * Deletes CertificateSigningRequests an hour after they were settled, and a day after they were made when nobody decided on
- * them, as upstream does. Reads and deletes them.
+ * Deletes CertificateSigningRequests as upstream does: an hour after they were issued, denied or failed, and a day after creation if
+ * they are still pending.
  */
 public final class CertificateCleanerController extends KeyedController {
     private static final Duration SETTLED = Duration.ofHours(1);

@@ -3,8 +3,8 @@ package io.kvorum.controllers.certificates;
 import io.fabric8.kubernetes.api.model.certificates.v1.CertificateSigningRequestSpec;
 
 /**
- * Kubernetes' own signers with the cluster's authorities behind them. They stand outside this room, so that no controller
- * holds the key of an authority. Any thread.
+ * The built-in Kubernetes signers, backed by the cluster's CAs. They are implemented outside this module, so that no controller holds a
+ * CA key. Thread-safe.
  */
 public interface CertificateSigners {
     /** Whether they sign such a request once it is approved. */
@@ -13,14 +13,18 @@ public interface CertificateSigners {
     /** @return the certificate for an acceptable request, in PEM */
     String sign(CertificateSigningRequestSpec request);
 
-    /** What there is to say of a request before anybody has decided on it. */
+    /** The result of checking a request against its signer's rules. */
     sealed interface Verdict {
-        /** @param commonName the user whom the certificate will name */
+        /**
+         * The signer can sign the request.
+         *
+         * @param commonName the user that the certificate will identify
+         */
         record Acceptable(String commonName) implements Verdict {}
 
         record Unacceptable(String reason) implements Verdict {}
 
-        /** The signer it names is none of these. */
+        /** The request is for another signer. */
         record ForOthers() implements Verdict {}
     }
 }

@@ -11,7 +11,7 @@ import io.kvorum.controllers.certificates.CertificateSigners.Verdict;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 
-/** Signs approved CertificateSigningRequests, or says why not. Reads them and writes their status. */
+/** Signs approved CertificateSigningRequests, or reports why it cannot. Reads them and writes their status. */
 public final class CertificateSigningController extends KeyedController {
     private final ControllerContext context;
     private final CertificateSigners signers;

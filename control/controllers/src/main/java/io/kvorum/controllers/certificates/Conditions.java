@@ -9,7 +9,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/** How far a CertificateSigningRequest has come, as its status tells. Pure functions. */
+/** Reads the conditions of a CertificateSigningRequest. Pure functions. */
 final class Conditions {
     static final String APPROVED = "Approved";
     static final String DENIED = "Denied";

@@ -1,4 +1,4 @@
-/** Approves, signs and clears away CertificateSigningRequests. */
+/** Approves, signs and deletes CertificateSigningRequests. */
 @NullMarked
 package io.kvorum.controllers.certificates;
 

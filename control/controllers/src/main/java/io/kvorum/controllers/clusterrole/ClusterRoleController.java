@@ -21,7 +21,7 @@ import java.util.Optional;
 import java.util.Set;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Fills roles that have an aggregation rule with the rules of those they select. Reads and writes ClusterRoles. */
+/** Sets the rules of aggregated ClusterRoles to those of the ClusterRoles that they select. Reads and writes ClusterRoles. */
 public final class ClusterRoleController extends KeyedController {
     private static final String AGGREGATED = "aggregated";
     /** GitOps tools ignore the rules of an aggregated role by this field manager. */

@@ -1,4 +1,4 @@
-/** Adds up ClusterRoles that are made of others. */
+/** Aggregates ClusterRoles. */
 @NullMarked
 package io.kvorum.controllers.clusterrole;
 

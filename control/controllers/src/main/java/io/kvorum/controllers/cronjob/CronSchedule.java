@@ -14,8 +14,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Five fields, matched against the clock on the wall of a time zone. As upstream has it, an hour that a change of the clocks
- * leaves out has no times, and one that it repeats has each of its times twice.
+ * A five-field cron schedule, evaluated in the local time of a time zone. As in upstream, an hour that daylight saving time skips has no
+ * runs, and an hour that it repeats has each run twice.
  */
 record CronSchedule(ExecutionTime times, ZoneId zone) implements Schedule {
     private static final Map<String, String> NAMED = Map.of(

@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 
-/** {@code @every 1h30m}: counted from the last time, or from the CronJob's creation. */
+/** A schedule such as {@code @every 1h30m}, counted from the last run or from the CronJob's creation. */
 record IntervalSchedule(Duration interval) implements Schedule {
     static IntervalSchedule parse(String text) {
         Duration interval = GoDuration.parse(text.substring("@every ".length()).strip());

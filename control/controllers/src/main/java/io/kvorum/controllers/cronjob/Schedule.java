@@ -6,7 +6,7 @@ import java.time.ZoneId;
 import java.util.Map;
 import java.util.Optional;
 
-/** When a CronJob is due. Immutable. */
+/** The schedule of a CronJob. Immutable. */
 sealed interface Schedule permits CronSchedule, IntervalSchedule {
     /** Names of the IANA list that Java knows only by this longer way. */
     Map<String, String> SHORT_ZONES =

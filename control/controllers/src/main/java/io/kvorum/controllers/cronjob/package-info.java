@@ -1,4 +1,4 @@
-/** Starts Jobs by the clock. */
+/** The CronJob controller. */
 @NullMarked
 package io.kvorum.controllers.cronjob;
 

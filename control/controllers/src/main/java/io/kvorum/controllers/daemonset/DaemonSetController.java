@@ -46,8 +46,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps one pod per fitting node; the scheduler puts it there by its node affinity. Reads DaemonSets, pods, nodes,
- * revisions; writes pods, revisions and the DaemonSets' status.
+ * Runs one pod on each eligible node; the scheduler binds it by its node affinity. Reads DaemonSets, pods, nodes and revisions; writes
+ * pods, revisions and the DaemonSets' status.
  */
 public final class DaemonSetController extends KeyedController {
     private static final String TEMPLATE_GENERATION = "deprecated.daemonset.template.generation";

@@ -10,7 +10,7 @@ import io.kvorum.controllers.Values;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Whether a node is one that a daemon's pod is meant for. Pure functions. */
+/** Decides whether a node should run a DaemonSet's pod. Pure functions. */
 final class NodeFit {
     private static final List<String> STOOD_NO_EXECUTE =
             List.of("node.kubernetes.io/not-ready", "node.kubernetes.io/unreachable");

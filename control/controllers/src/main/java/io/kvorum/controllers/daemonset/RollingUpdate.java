@@ -8,9 +8,9 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/** The next step of a DaemonSet's update: which old pods go, and which nodes get a new pod beside the old one. Pure. */
+/** The next step of a DaemonSet's rolling update: the old pods to delete, and the nodes that get a surge pod. Pure functions. */
 record RollingUpdate(List<Pod> outdated, List<String> surging) {
-    /** What runs on one node. */
+    /** The old and new pods on one node. */
     record Place(String node, Optional<Pod> old, boolean isOldAvailable, boolean hasNew, boolean isNewAvailable) {}
 
     /** Old pods go first, no more at a time than may be missing; those that do not serve cost nothing. */

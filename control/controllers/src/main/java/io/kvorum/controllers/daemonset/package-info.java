@@ -1,4 +1,4 @@
-/** Keeps one pod of a DaemonSet on each node it is meant for. */
+/** The DaemonSet controller. */
 @NullMarked
 package io.kvorum.controllers.daemonset;
 

@@ -33,8 +33,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Rolls Deployments out by growing and shrinking ReplicaSets. Reads Deployments, ReplicaSets and pods; writes
- * ReplicaSets, the Deployments' status and their revision annotation.
+ * Rolls out Deployments by scaling their ReplicaSets. Reads Deployments, ReplicaSets and pods; writes ReplicaSets, the Deployments'
+ * status and their revision annotation.
  */
 public final class DeploymentController extends KeyedController {
     private static final int DEFAULT_HISTORY = 10;

@@ -19,7 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** Which ReplicaSet carries which revision of a Deployment, and the annotations that say so. Pure functions. */
+/** Reads and computes the revision annotations of a Deployment's ReplicaSets. Pure functions. */
 final class Revisions {
     static final String HASH_LABEL = "pod-template-hash";
     static final String REVISION = "deployment.kubernetes.io/revision";

@@ -12,9 +12,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** How many replicas each ReplicaSet of a Deployment should have next. Pure functions of what is there. */
+/** Computes the next replica count of each ReplicaSet of a Deployment. Pure functions. */
 final class Rollout {
-    /** New counts by ReplicaSet name, in the order to apply them; those left alone are absent. */
+    /** The new replica counts by ReplicaSet name, in the order to apply them; unchanged ones are absent. */
     record Plan(Map<String, Integer> replicas) {
         static final Plan NOTHING = new Plan(Map.of());
 

@@ -1,4 +1,4 @@
-/** Rolls Deployments from one ReplicaSet to the next. */
+/** The Deployment controller. */
 @NullMarked
 package io.kvorum.controllers.deployment;
 

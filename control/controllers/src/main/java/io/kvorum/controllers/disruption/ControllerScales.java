@@ -22,7 +22,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Finds how many replicas the controllers of pods want. Thread-safe. */
+/** Finds the desired replica count of the controllers of pods. Thread-safe. */
 final class ControllerScales {
     /** A controller is missing or has no scale. */
     static final class UnknownScale extends RuntimeException {

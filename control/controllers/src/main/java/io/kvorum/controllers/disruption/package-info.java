@@ -1,4 +1,4 @@
-/** Says how many pods a budget lets go at once. */
+/** The PodDisruptionBudget controller. */
 @NullMarked
 package io.kvorum.controllers.disruption;
 

@@ -14,9 +14,9 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.stream.Stream;
 
-/** One pod behind a Service, and the ports of the Service as this pod has them. Pure. */
+/** One pod of a Service, with the Service's ports resolved for that pod. Immutable. */
 record Backend(Pod pod, List<Port> ports) {
-    /** A port as the pod listens on it. */
+    /** A port that the pod listens on. */
     record Port(String name, String protocol, int number, Optional<String> appProtocol) {}
 
     Backend {

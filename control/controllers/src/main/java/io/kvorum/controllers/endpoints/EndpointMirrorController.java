@@ -15,8 +15,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Copies Endpoints that somebody else writes for a Service without selector into EndpointSlices, which is what proxies read.
- * Reads Services and Endpoints; writes its own EndpointSlices.
+ * Mirrors the custom Endpoints of a Service without a selector to EndpointSlices, which proxies read. Reads Services and Endpoints;
+ * writes its own EndpointSlices.
  */
 public final class EndpointMirrorController extends KeyedController {
     private static final String BY_ENDPOINTS = "mirrored-endpoints";
@@ -84,7 +84,9 @@ public final class EndpointMirrorController extends KeyedController {
                     .warning(
                             source,
                             "TooManyAddressesToMirror",
-                            "EndpointSlices take 1000 addresses for the same ports; %d get no traffic".formatted(rest));
+                            ("at most 1000 addresses with the same ports are mirrored to EndpointSlices; %d addresses receive "
+                                            + "no traffic")
+                                    .formatted(rest));
         }
     }
 

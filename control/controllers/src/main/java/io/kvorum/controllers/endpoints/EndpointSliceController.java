@@ -20,7 +20,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
-/** Keeps the EndpointSlices of Services with a selector. Reads Services, pods, nodes; writes the slices it manages. */
+/** Maintains the EndpointSlices of Services that have a selector. Reads Services, pods and nodes; writes the slices that it manages. */
 public final class EndpointSliceController extends KeyedController {
     private static final String BY_SERVICE = "service";
 

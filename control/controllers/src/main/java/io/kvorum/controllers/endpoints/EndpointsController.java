@@ -27,7 +27,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Keeps the older Endpoints object of each Service with a selector. Reads Services and pods; writes those objects. */
+/** Maintains the legacy Endpoints object of each Service that has a selector. Reads Services and pods; writes Endpoints. */
 public final class EndpointsController extends KeyedController {
     private static final int MOST = 1000;
     private static final String MANAGED_BY = "endpoints.kubernetes.io/managed-by";

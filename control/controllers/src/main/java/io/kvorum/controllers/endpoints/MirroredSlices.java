@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** The EndpointSlices that say the same as Endpoints: one per address family and set of ports. Pure functions. */
+/** Converts Endpoints to EndpointSlices: one per address family and set of ports. Pure functions. */
 final class MirroredSlices {
     static final String MANAGER = "endpointslicemirroring-controller.k8s.io";
     /** More than upstream mirrors, too. */

@@ -14,7 +14,7 @@ import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Which pods belong to which Services. */
+/** Finds the pods of a Service and the Services of a pod. */
 final class ServicePods {
     private ServicePods() {}
 

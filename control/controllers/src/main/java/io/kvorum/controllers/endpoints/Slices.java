@@ -27,7 +27,7 @@ import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** The EndpointSlices a Service should have, fitted into those it has. Pure functions. */
+/** Computes the changes that turn a Service's existing EndpointSlices into the desired ones. Pure functions. */
 final class Slices {
     static final String SERVICE = "kubernetes.io/service-name";
     static final String MANAGED_BY = "endpointslice.kubernetes.io/managed-by";
@@ -35,7 +35,7 @@ final class Slices {
     static final String HEADLESS = "service.kubernetes.io/headless";
     private static final int MOST = 100;
 
-    /** What to write. */
+    /** The slices to create, update and delete. */
     record Changes(List<EndpointSlice> create, List<EndpointSlice> update, List<EndpointSlice> delete) {}
 
     private record Group(String family, List<Backend.Port> ports) {}

@@ -1,4 +1,4 @@
-/** Says which pods stand behind a Service, as Endpoints and EndpointSlices. */
+/** The Endpoints and EndpointSlice controllers. */
 @NullMarked
 package io.kvorum.controllers.endpoints;
 

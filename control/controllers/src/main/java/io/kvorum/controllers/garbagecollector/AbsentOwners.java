@@ -3,7 +3,10 @@ package io.kvorum.controllers.garbagecollector;
 import java.util.LinkedHashSet;
 import java.util.SequencedSet;
 
-/** The owners that the server most recently confirmed as gone, so that not each dependent asks again. UIDs never return. Thread-safe. */
+/**
+ * A cache of the owners that the server most recently confirmed as deleted, which saves one request per dependent. UIDs are never
+ * reused. Thread-safe.
+ */
 final class AbsentOwners {
     private static final int REMEMBERED = 500;
 

@@ -112,7 +112,7 @@ public final class GarbageCollector implements Controller {
                 if (closed) {
                     return;
                 }
-                LOG.atWarn().setCause(e).log("garbage collection could not discover resources");
+                LOG.atWarn().setCause(e).log("garbage collector failed to discover resources");
                 if (!pause(Duration.ofSeconds(2))) {
                     return;
                 }
@@ -174,7 +174,7 @@ public final class GarbageCollector implements Controller {
         }
     }
 
-    /** Keeps the graph and asks for work where a change may matter. */
+    /** Updates the graph and enqueues the objects that a change may affect. */
     private final class Follower implements MetadataWatch.Listener {
         @Override
         public void present(ApiResource resource, ObjectMetadata object) {
@@ -237,7 +237,7 @@ public final class GarbageCollector implements Controller {
         } catch (KindNotServed e) {
             newKinds.release();
             if (queue.addFailed(uid) > TRIES_FOR_KIND) {
-                LOG.atWarn().addKeyValue("reason", e.getMessage()).log("an object cannot be collected as garbage");
+                LOG.atWarn().addKeyValue("reason", e.getMessage()).log("cannot garbage-collect an object");
             }
         } catch (RuntimeException e) { // the top of the work on one object: it is tried again later
             if (!closed) {
@@ -245,7 +245,7 @@ public final class GarbageCollector implements Controller {
                 (failures < 3 ? LOG.atDebug() : LOG.atWarn())
                         .addKeyValue("uid", uid)
                         .setCause(e)
-                        .log("garbage collection of an object failed and will be tried again");
+                        .log("failed to garbage-collect an object, retrying");
             }
         } finally {
             queue.done(uid);
@@ -321,7 +321,7 @@ public final class GarbageCollector implements Controller {
         queue.add(node.object().uid());
     }
 
-    /** Whether the owner is there cannot be told. */
+    /** The owner's kind is not served, so its existence cannot be checked. */
     private static final class KindNotServed extends RuntimeException {
         KindNotServed(String message) {
             super(message);

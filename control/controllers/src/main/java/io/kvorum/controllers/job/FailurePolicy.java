@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** What a Job's {@code podFailurePolicy} says about a failed pod: the first rule that matches counts. Pure functions. */
+/** Evaluates a Job's {@code podFailurePolicy} for a failed pod; the first matching rule applies. Pure functions. */
 final class FailurePolicy {
     /** {@code Count}, {@code Ignore}, {@code FailIndex} or {@code FailJob}, and why. */
     record Ruling(String action, String message) {

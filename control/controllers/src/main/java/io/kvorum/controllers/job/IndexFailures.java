@@ -13,8 +13,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * How often each index has failed, for a Job with {@code backoffLimitPerIndex}; empty for any other. A pod carries the
- * number of failures before it, so that the last failed one has to stay until its successor is there. Pure.
+ * The failure count of each index of a Job with {@code backoffLimitPerIndex}; empty for other Jobs. Each pod records the number of
+ * earlier failures, so the last failed pod must be kept until its replacement exists. Immutable.
  */
 record IndexFailures(Job job, Map<Integer, Pod> latest, NavigableSet<Integer> running) {
     private static final String COUNT = "batch.kubernetes.io/job-index-failure-count";

@@ -9,7 +9,7 @@ import io.kvorum.controllers.PodTemplates;
 import java.util.List;
 import java.util.Map;
 
-/** The pods of a Job, not yet created. Pure functions. */
+/** Builds the pods that a Job creates. Pure functions. */
 final class JobPods {
 
     /** The server cuts a longer generateName, which would remove the index. */

@@ -20,7 +20,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.stream.Stream;
 
-/** Reads a Job's wishes and its pods' marks. Pure functions. */
+/** Reads a Job's spec and the Job-related metadata of its pods. Pure functions. */
 final class Jobs {
     static final String FINALIZER = "batch.kubernetes.io/job-tracking";
     static final String INDEX = "batch.kubernetes.io/job-completion-index";

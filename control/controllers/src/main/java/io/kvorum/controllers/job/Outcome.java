@@ -12,9 +12,9 @@ import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.TreeSet;
 
-/** How a Job ends, and why. Pure. */
+/** The terminal condition of a Job and its reason. Immutable. */
 record Outcome(boolean isSuccess, String reason, String message) {
-    /** What a Job's pods say about its end. */
+    /** The inputs that decide whether a Job has finished. */
     record Evidence(Job job, JobStatus status, PodCounts tally, List<Pod> pods, Instant now) {}
 
     /** Empty while the Job goes on; what was decided once stays. */

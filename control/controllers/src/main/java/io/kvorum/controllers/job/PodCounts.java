@@ -15,8 +15,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The counts of a Job's ended pods. Each pod is counted exactly once: first its uid is written down as uncounted, then its
- * finalizer goes, then the uid moves into the number. Pure.
+ * The counts of a Job's finished pods. Each pod is counted exactly once: its UID is recorded as uncounted, then its finalizer is
+ * removed, then the UID is replaced by an increment of the count. Immutable.
  */
 record PodCounts(
         int succeeded,

@@ -14,9 +14,9 @@ import io.kvorum.controllers.Values;
 import java.util.Map;
 
 /**
- * Takes the finalizer {@code service.kubernetes.io/load-balancer-cleanup} off Services that are deleted or no longer of type
- * LoadBalancer, and with it the DaemonSet by which K3s served them, which would keep the ports taken. A Service with a
- * {@code loadBalancerClass} is left to the controller of that class. Reads Services and DaemonSets.
+ * Removes the finalizer {@code service.kubernetes.io/load-balancer-cleanup} from Services that are deleted or no longer of type
+ * LoadBalancer, and deletes their K3s ServiceLB DaemonSet, which would keep the ports in use. A Service with a {@code loadBalancerClass}
+ * is left to the controller of that class. Reads Services and DaemonSets.
  */
 public final class LoadBalancerCleanupController extends KeyedController {
     private static final String FINALIZER = "service.kubernetes.io/load-balancer-cleanup";

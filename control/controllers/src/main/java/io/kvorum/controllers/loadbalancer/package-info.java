@@ -1,4 +1,4 @@
-/** Lets Services go that another load balancer controller has served. */
+/** Cleans up Services that another load balancer controller managed. */
 @NullMarked
 package io.kvorum.controllers.loadbalancer;
 

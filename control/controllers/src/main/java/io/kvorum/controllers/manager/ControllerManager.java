@@ -54,8 +54,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * All controllers of one leading server. One per leadership: built when it begins, started and closed once. The client
- * and the informers belong to the caller, who may share them with the scheduler.
+ * Runs all controllers on the leader. One instance per leadership term, started and closed once. The caller owns the client and the
+ * informers, and may share them with the scheduler.
  */
 public final class ControllerManager implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ControllerManager.class);
@@ -117,7 +117,7 @@ public final class ControllerManager implements AutoCloseable {
     /** Waits for the first lists, for a controller must not act on half a picture, then starts every controller. */
     public void start() throws InterruptedException {
         while (!informers.start(FIRST_LISTS)) {
-            LOG.atWarn().addKeyValue("waited", FIRST_LISTS).log("not every kind could be listed yet; controllers wait");
+            LOG.atWarn().addKeyValue("waited", FIRST_LISTS).log("controllers are waiting for informer caches to sync");
         }
         controllers.forEach(Controller::start);
         LOG.atInfo().addKeyValue("controllers", controllers.size()).log("controllers started");

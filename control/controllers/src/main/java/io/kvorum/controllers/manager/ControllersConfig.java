@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.time.ZoneId;
 import java.util.List;
 
-/** What the controllers must be told; the defaults are upstream's. */
+/** The configuration of the controllers; the defaults are upstream's. */
 public record ControllersConfig(
         String clusterAuthorityPem,
         CertificateSigners signers,

@@ -1,4 +1,4 @@
-/** Starts every controller and tells them who leads. */
+/** The controller manager, which starts all controllers on the leader. */
 @NullMarked
 package io.kvorum.controllers.manager;
 

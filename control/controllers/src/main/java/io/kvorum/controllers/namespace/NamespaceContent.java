@@ -12,9 +12,9 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** Deletes everything in a namespace, whatever its kind, and says what is left. One thread per namespace. */
+/** Deletes all objects in a namespace and reports what remains. One thread per namespace. */
 final class NamespaceContent {
-    /** What could not be deleted yet: counts by resource, objects by finalizer, and failures. */
+    /** The objects that remain: counts by resource and by finalizer, and the failures. */
     record Left(Map<String, Integer> counts, Map<String, Integer> finalizers, List<String> failures) {
         boolean isEmpty() {
             return counts.isEmpty() && failures.isEmpty();

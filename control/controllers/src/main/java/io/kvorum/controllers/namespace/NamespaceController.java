@@ -20,8 +20,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Empties a namespace that is being deleted, pods before all else, and then lets it go. Reads namespaces and whatever
- * discovery names; deletes those objects, writes the namespace's conditions and its own finalizer.
+ * Deletes the content of a terminating namespace, pods first, and then removes its finalizer. Reads namespaces and all discovered
+ * resources; deletes those objects, and writes the namespace's conditions and finalizer.
  */
 public final class NamespaceController extends KeyedController {
     private static final String FINALIZER = "kubernetes";

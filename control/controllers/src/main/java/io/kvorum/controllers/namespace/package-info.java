@@ -1,4 +1,4 @@
-/** Empties namespaces that are being deleted. */
+/** Deletes the content of terminating namespaces. */
 @NullMarked
 package io.kvorum.controllers.namespace;
 

@@ -32,9 +32,9 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * Watches the nodes' signs of life by its own monotonic clock, so that neither a jumping wall clock nor its own restart
- * condemns a node: silence counts only from when it began to listen. Reads nodes, their leases and pods; writes node
- * conditions of silent nodes, taints, pod CIDRs, and the readiness of their pods.
+ * Monitors node heartbeats. It uses a monotonic clock and counts only from its own start, so that neither a clock jump nor a restart
+ * marks a node as unreachable. Reads nodes, their leases and pods; writes the conditions of unresponsive nodes, taints, pod CIDRs, and
+ * the readiness of their pods.
  */
 public final class NodeLifecycleController extends KeyedController {
     private static final Duration LONGEST_PERIOD = Duration.ofSeconds(5);
@@ -42,7 +42,7 @@ public final class NodeLifecycleController extends KeyedController {
     private static final String LEASES = "kube-node-lease";
     private static final List<String> CONDITIONS = List.of("Ready", "MemoryPressure", "DiskPressure", "PIDPressure");
 
-    /** The last sign of life and when it was seen. */
+    /** The last heartbeat and when it was observed. */
     private record Sign(String lease, String heartbeat, long atNanos) {}
 
     private final ControllerContext context;

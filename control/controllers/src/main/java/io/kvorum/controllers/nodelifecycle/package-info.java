@@ -1,4 +1,4 @@
-/** Notices nodes that went silent, and moves pods away from them. */
+/** Detects unresponsive nodes and evicts their pods. */
 @NullMarked
 package io.kvorum.controllers.nodelifecycle;
 

@@ -26,8 +26,8 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
 /**
- * Removes pods of nodes that no longer exist, deleted pods that never ran or whose node is out of service, and too many
- * ended ones. Reads pods and nodes.
+ * Deletes pods whose node no longer exists, terminating pods that were never scheduled or whose node is out of service, and terminated
+ * pods above the threshold. Reads pods and nodes.
  */
 public final class PodGcController extends KeyedController {
     private static final ObjectKey ROUND = ObjectKey.ofCluster("round");

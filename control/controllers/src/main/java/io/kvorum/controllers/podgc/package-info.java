@@ -1,4 +1,4 @@
-/** Removes pods that nobody else will. */
+/** The pod garbage collector. */
 @NullMarked
 package io.kvorum.controllers.podgc;
 

@@ -1,4 +1,4 @@
-/** Lets deleted claims and volumes go once nobody uses them. */
+/** Delays the deletion of claims and volumes until they are no longer in use. */
 @NullMarked
 package io.kvorum.controllers.protection;
 

@@ -31,7 +31,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
 /**
- * Keeps as many active pods as an object of one replicated kind asks for. Reads that kind and pods; writes pods and the
+ * Maintains the desired number of active pods of ReplicaSets or ReplicationControllers. Reads that kind and pods; writes pods and the
  * kind's status.
  */
 public final class ReplicaController<T extends HasMetadata> extends KeyedController {

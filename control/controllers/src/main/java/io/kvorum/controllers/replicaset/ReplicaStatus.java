@@ -2,7 +2,7 @@ package io.kvorum.controllers.replicaset;
 
 import java.util.Optional;
 
-/** The counts both kinds report, and why replicas could not be made or removed, if so. */
+/** The replica counts that both kinds report, and any failure to create or delete pods. */
 record ReplicaStatus(
         int replicas,
         int fullyLabeled,
@@ -11,6 +11,6 @@ record ReplicaStatus(
         int terminating,
         long observedGeneration,
         Optional<Failure> failure) {
-    /** Reason {@code FailedCreate} or {@code FailedDelete} with the server's words. */
+    /** The reason {@code FailedCreate} or {@code FailedDelete}, with the server's error message. */
     record Failure(String reason, String message) {}
 }

@@ -5,7 +5,7 @@ import io.fabric8.kubernetes.api.model.LabelSelector;
 import io.fabric8.kubernetes.api.model.PodTemplateSpec;
 import org.jspecify.annotations.Nullable;
 
-/** What ReplicaSets and ReplicationControllers have in common: a count, a selector, a template, a status. */
+/** The common view of ReplicaSets and ReplicationControllers: replicas, selector, template and status. */
 interface Replicated<T extends HasMetadata> {
     Class<T> kind();
 

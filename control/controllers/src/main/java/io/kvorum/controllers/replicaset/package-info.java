@@ -1,4 +1,4 @@
-/** Keeps the wanted number of pods for ReplicaSets and ReplicationControllers. */
+/** The ReplicaSet and ReplicationController controllers. */
 @NullMarked
 package io.kvorum.controllers.replicaset;
 

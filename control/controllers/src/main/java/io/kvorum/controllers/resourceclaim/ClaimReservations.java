@@ -21,8 +21,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps true which pods a ResourceClaim is reserved for. Without any its devices are free again, and a claim that was made for a pod
- * goes with it. Reads and writes claims; reads pods.
+ * Maintains the list of pods that a ResourceClaim is reserved for. When none remains, the devices are deallocated; a claim generated for
+ * a pod is deleted with it. Reads and writes claims; reads pods.
  */
 public final class ClaimReservations extends KeyedController {
     private static final String BY_CLAIM = "resource-claim";

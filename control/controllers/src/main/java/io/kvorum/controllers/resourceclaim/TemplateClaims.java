@@ -24,8 +24,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
 /**
- * Makes the ResourceClaims that pods want from templates, and writes their names into the pods' status. Reads pods, templates and
- * claims; writes claims and pods.
+ * Creates the ResourceClaims of pods from templates, and records their names in the pods' status. Reads pods, templates and claims;
+ * writes claims and pods.
  */
 public final class TemplateClaims extends KeyedController {
     private static final String ANNOTATION = "resource.kubernetes.io/pod-claim-name";
@@ -33,7 +33,7 @@ public final class TemplateClaims extends KeyedController {
     /** The server appends five characters, and cuts longer names at their end, where the claim's own name is. */
     private static final int LONGEST_PREFIX = 56;
 
-    /** A pod's claim by the name that the pod has for it. */
+    /** A claim, identified by its pod and its name in the pod's spec. */
     private record Wanted(String podUid, String name) {}
 
     private final ControllerContext context;

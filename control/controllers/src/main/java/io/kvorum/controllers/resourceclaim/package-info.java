@@ -1,4 +1,4 @@
-/** Claims of devices: made from templates for pods, and given back after them. */
+/** Creates ResourceClaims from templates, and releases them when their pods finish. */
 @NullMarked
 package io.kvorum.controllers.resourceclaim;
 

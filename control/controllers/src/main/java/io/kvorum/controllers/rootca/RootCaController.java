@@ -13,7 +13,7 @@ import io.kvorum.controllers.Values;
 import java.util.Map;
 import java.util.Optional;
 
-/** Keeps the ConfigMap {@code kube-root-ca.crt} in each living namespace. Reads namespaces; writes only that map. */
+/** Maintains the ConfigMap {@code kube-root-ca.crt} in each active namespace. Reads namespaces; writes only that ConfigMap. */
 public final class RootCaController extends KeyedController {
     private static final String NAME = "kube-root-ca.crt";
     private static final String DESCRIPTION = "kubernetes.io/description";

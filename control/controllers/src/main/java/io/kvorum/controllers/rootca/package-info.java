@@ -1,4 +1,4 @@
-/** Gives each namespace the certificate that says whom to trust. */
+/** Publishes the cluster's CA certificate in each namespace. */
 @NullMarked
 package io.kvorum.controllers.rootca;
 

@@ -11,7 +11,7 @@ import io.kvorum.controllers.ControllerContext;
 import io.kvorum.controllers.KeyedController;
 import java.util.Optional;
 
-/** Keeps a ServiceAccount {@code default} in each living namespace. Reads namespaces; writes only that account. */
+/** Maintains the ServiceAccount {@code default} in each active namespace. Reads namespaces; writes only that account. */
 public final class ServiceAccountController extends KeyedController {
     private static final String NAME = "default";
 

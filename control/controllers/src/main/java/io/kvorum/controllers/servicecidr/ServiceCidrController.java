@@ -19,8 +19,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Says that a ServiceCIDR is in use, and keeps a deleted one until no Service has an address that it alone covers. Reads
- * ServiceCIDRs and IPAddresses; writes ServiceCIDRs.
+ * Marks ServiceCIDRs as ready, and delays the deletion of one until no Service has an address that only it covers. Reads ServiceCIDRs
+ * and IPAddresses; writes ServiceCIDRs.
  */
 public final class ServiceCidrController extends KeyedController {
     private static final String FINALIZER = "networking.k8s.io/service-cidr-finalizer";

@@ -1,4 +1,4 @@
-/** Looks after the ranges that addresses of Services come from. */
+/** The ServiceCIDR controller. */
 @NullMarked
 package io.kvorum.controllers.servicecidr;
 

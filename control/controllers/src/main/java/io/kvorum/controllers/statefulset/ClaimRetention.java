@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Whom a claim of a StatefulSet belongs to by the set's {@code persistentVolumeClaimRetentionPolicy}: garbage collection
- * deletes it with its owner, and one without an owner is retained. What somebody else controls is left alone. Pure functions.
+ * Computes the owner of a StatefulSet's claim from {@code persistentVolumeClaimRetentionPolicy}. The garbage collector deletes a claim
+ * with its owner and retains one without an owner. Claims that have another controller are not changed. Pure functions.
  */
 final class ClaimRetention {
     private ClaimRetention() {}

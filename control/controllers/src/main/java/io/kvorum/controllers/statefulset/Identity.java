@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 
-/** What makes the n-th pod of a set itself: its name, host name, claims. Pure functions. */
+/** The stable identity of a StatefulSet's pod: its name, host name and claims. Pure functions. */
 final class Identity {
     private static final Pattern NUMBER = Pattern.compile("0|[1-9][0-9]{0,8}");
 

@@ -33,8 +33,8 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 
 /**
- * Keeps pods with numbers: made in order, removed and updated in reverse. Reads StatefulSets, pods, revisions; writes
- * pods, claims, revisions and the sets' status.
+ * Creates the pods of StatefulSets in ordinal order, and deletes and updates them in reverse order. Reads StatefulSets, pods and
+ * revisions; writes pods, claims, revisions and the StatefulSets' status.
  */
 public final class StatefulSetController extends KeyedController {
     private static final String BY_CLAIM_PREFIX = "statefulset-claim-prefix";
@@ -136,7 +136,7 @@ public final class StatefulSetController extends KeyedController {
         return round.minReady.nextChange(mine.values());
     }
 
-    /** One look at one set. */
+    /** One reconciliation of one StatefulSet. */
     private final class Round {
         private final ObjectKey key;
         private final StatefulSet set;

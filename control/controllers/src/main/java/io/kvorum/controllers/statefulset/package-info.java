@@ -1,4 +1,4 @@
-/** Keeps the numbered pods of StatefulSets, in order. */
+/** The StatefulSet controller. */
 @NullMarked
 package io.kvorum.controllers.statefulset;
 

@@ -13,7 +13,7 @@ import io.kvorum.controllers.Values;
 import java.time.Instant;
 import java.util.Optional;
 
-/** Deletes Jobs {@code ttlSecondsAfterFinished} after their end. Reads Jobs and deletes them. */
+/** Deletes Jobs {@code ttlSecondsAfterFinished} after they finish. */
 public final class FinishedJobController extends KeyedController {
     private final Expiry<Job> expiry;
 

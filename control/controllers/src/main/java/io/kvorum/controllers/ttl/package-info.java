@@ -1,4 +1,4 @@
-/** Removes Jobs some time after they have ended. */
+/** The TTL-after-finished controller. */
 @NullMarked
 package io.kvorum.controllers.ttl;
 

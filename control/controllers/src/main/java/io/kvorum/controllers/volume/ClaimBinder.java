@@ -25,9 +25,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Gives each claim its volume: one that is reserved for it, else the smallest free one that fits, else one that the
- * provisioner of its class is asked for. Where the class waits for the first pod, so does the claim, until the scheduler has
- * chosen the pod's node. Reads claims, volumes, classes and nodes; writes claims, and on volumes whose they are.
+ * Binds each PersistentVolumeClaim to a volume: a pre-bound one, else the smallest available one that matches, else one requested from
+ * the provisioner of its class. With WaitForFirstConsumer, binding waits until the scheduler has chosen the pod's node. Reads claims,
+ * volumes, classes and nodes; writes claims and the volumes' {@code claimRef}.
  */
 public final class ClaimBinder extends KeyedController {
     private static final String WAITS_FOR_POD = "WaitForFirstConsumer";

@@ -15,7 +15,7 @@ import io.kvorum.controllers.KeyedController;
 import io.kvorum.controllers.Owners;
 import java.util.Optional;
 
-/** Makes the claims of pods' ephemeral volumes, which go with the pod. Reads pods and claims; writes claims. */
+/** Creates the claims of generic ephemeral volumes, which are deleted with their pod. Reads pods and claims; writes claims. */
 public final class EphemeralClaims extends KeyedController {
     private final ControllerContext context;
     private final Informer<Pod> pods;

@@ -11,7 +11,7 @@ import io.kvorum.client.VolumeMatch;
 import java.util.Comparator;
 import java.util.Optional;
 
-/** Asks the provisioner of a claim's class for a volume, by the annotations that provisioners wait for. Any thread. */
+/** Requests a volume from the provisioner of a claim's class by annotating the claim. Thread-safe. */
 final class Provisioning {
     private static final String DEFAULT_CLASS = "storageclass.kubernetes.io/is-default-class";
 

@@ -14,9 +14,9 @@ import io.kvorum.controllers.KeyedController;
 import java.util.Optional;
 
 /**
- * Says of each volume whether it is available, bound, or released by a claim that is gone. One that was neither bound nor made
- * here is not released: it comes from a backup, before its claim does, and keeps its data. What a released volume holds stays untouched
- * here: who made the volume removes it, if its policy says so. Reads claims and volumes; writes volumes' status.
+ * Sets the phase of each PersistentVolume: Available, Bound, or Released after its claim was deleted. A volume that was neither bound
+ * nor provisioned in this cluster is not released, because it may have been restored from a backup before its claim. The data of a
+ * released volume is left to its provisioner, which applies the reclaim policy. Reads claims and volumes; writes the volumes' status.
  */
 public final class VolumePhases extends KeyedController {
     private static final String RETAIN = "Retain";
@@ -105,9 +105,9 @@ public final class VolumePhases extends KeyedController {
             say(volume, "Released", "");
             return;
         }
-        String why =
-                "its policy is %s, but nothing here can do that for it; delete the volume when its data is not needed"
-                        .formatted(policy);
+        String why = ("reclaim policy %s is not supported for this volume; delete the volume when its data is no "
+                        + "longer needed")
+                .formatted(policy);
         if (say(volume, "Failed", why)) {
             context.events().warning(volume, "VolumeFailed" + policy, why);
         }

@@ -1,4 +1,4 @@
-/** Claims of volumes, the volumes they get, and what becomes of a volume whose claim is gone. */
+/** Binds, provisions and releases PersistentVolumes. */
 @NullMarked
 package io.kvorum.controllers.volume;
 

@@ -69,6 +69,6 @@ class PodUseTest {
     @Test
     void podsThatRequestNothingAreNotScaled() {
         assertThatThrownBy(() -> replicas(new PodUse(OptionalDouble.of(10), 0, true)))
-                .hasMessageContaining("request none");
+                .hasMessageContaining("requests are zero");
     }
 }

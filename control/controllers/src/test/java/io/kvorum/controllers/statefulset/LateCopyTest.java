@@ -29,7 +29,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** A controller that knows a StatefulSet as it was once, and nothing of what happened to it since. */
+/** Tests a controller whose cached copy of a StatefulSet is stale. */
 @Timeout(60)
 class LateCopyTest {
     private final MemoryApi server = new MemoryApi(InstantSource.system());

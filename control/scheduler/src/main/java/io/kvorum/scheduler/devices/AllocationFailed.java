@@ -1,6 +1,6 @@
 package io.kvorum.scheduler.devices;
 
-/** Whether there are devices for a claim cannot be said; the text goes into the events of its pods. */
+/** An error that prevents device allocation. The message appears in the events of the claim's pods. */
 public final class AllocationFailed extends RuntimeException {
     private static final long serialVersionUID = 1;
 

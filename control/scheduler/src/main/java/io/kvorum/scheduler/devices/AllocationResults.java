@@ -19,7 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** A claim's devices as its status tells the driver, the kubelet and the scheduler of them. Pure functions. */
+/** Builds the allocation result in a claim's status, which the driver, the kubelet and the scheduler read. Pure functions. */
 final class AllocationResults {
     private AllocationResults() {}
 

@@ -17,10 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/**
- * Looks for devices on one node that satisfy all claims of a pod at once, by trying one after the other and going back where the
- * rest does not fit. One use, one thread; a pure function of what it is given.
- */
+/** Searches one node, with backtracking, for devices that satisfy all claims of a pod. Deterministic; used once, by one thread. */
 public final class Allocator {
     /** A search that has not ended by then would keep other pods waiting. */
     private static final int MOST_STEPS = 100_000;
@@ -115,7 +112,8 @@ public final class Allocator {
     private boolean take(Choice choice) {
         steps++;
         if (steps > MOST_STEPS) {
-            throw new AllocationFailed("too many ways to combine devices; ask for fewer, or with fewer constraints");
+            throw new AllocationFailed(
+                    "too many device combinations to search; request fewer devices or use fewer constraints");
         }
         long ofClaim =
                 chosen.stream().filter(each -> each.claim() == choice.claim()).count();
@@ -146,7 +144,7 @@ public final class Allocator {
         boolean mustMatch = constraint.getMatchAttribute() != null;
         String name = mustMatch ? constraint.getMatchAttribute() : constraint.getDistinctAttribute();
         if (name == null) {
-            throw new AllocationFailed("a constraint of the claim is not known");
+            throw new AllocationFailed("the claim has an unsupported constraint");
         }
         OfferedDevice device = choice.device();
         var value = device.named(device.device().getAttributes(), name);
@@ -168,7 +166,7 @@ public final class Allocator {
         }
         Optional<String> unfinished = wanted.isAll() ? pools.unfinished(node) : Optional.empty();
         if (unfinished.isPresent()) {
-            throw new AllocationFailed("request %s asks for all devices, and pool %s is being updated by its driver"
+            throw new AllocationFailed("request %s requires all devices, but pool %s is being updated by its driver"
                     .formatted(wanted.name(), unfinished.get()));
         }
         return offered.stream()
@@ -192,7 +190,7 @@ public final class Allocator {
     private boolean matches(OfferedDevice offered, List<DeviceSelector> all) {
         return all.stream().allMatch(selector -> {
             if (selector.getCel() == null) {
-                throw new AllocationFailed("a selector of devices is not known");
+                throw new AllocationFailed("unsupported device selector");
             }
             return selectors.matches(
                     selector.getCel().getExpression(), offered.id().driver(), offered.device());

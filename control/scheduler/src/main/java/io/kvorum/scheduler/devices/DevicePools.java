@@ -15,11 +15,11 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** The devices that drivers offer, as their ResourceSlices say. Immutable. */
+/** The devices that drivers publish in ResourceSlices. Immutable. */
 public final class DevicePools {
     public static final DevicePools NONE = new DevicePools(List.of());
 
-    /** A counter that devices of a pool draw on, such as the memory of a card that can be divided. */
+    /** A counter that the devices of a pool share, such as the memory of a partitionable GPU. */
     record Counter(String driver, String pool, String set, String name) {}
 
     /** The slices of a pool's newest generation. */

@@ -2,7 +2,7 @@ package io.kvorum.scheduler.devices;
 
 import io.fabric8.kubernetes.api.model.resource.v1.Device;
 
-/** Evaluates what claims and classes want of devices. Any thread. */
+/** Evaluates the device selectors of claims and DeviceClasses. Thread-safe. */
 @FunctionalInterface
 public interface DeviceSelectors {
     /** @throws AllocationFailed when the expression has no answer for this device */

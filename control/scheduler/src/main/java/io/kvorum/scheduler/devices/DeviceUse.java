@@ -9,7 +9,7 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 
-/** Which devices are taken, and what is left of their pools' counters. One thread. */
+/** The allocated devices and the remaining values of their pools' counters. Not thread-safe. */
 final class DeviceUse {
     private final DevicePools pools;
     private final Set<DeviceId> taken = new HashSet<>();

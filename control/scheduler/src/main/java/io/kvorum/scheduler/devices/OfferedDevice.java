@@ -15,7 +15,7 @@ import java.util.Optional;
 
 /** A device of a pool, and where it can be used. Immutable. */
 record OfferedDevice(DeviceId id, Device device, ResourceSliceSpec slice) {
-    /** Where a device is: on one node, on those that a selector means, or on all. */
+    /** The nodes that can access a device: one node, those that match a selector, or all. */
     private record Place(String node, Optional<NodeSelector> nodes, boolean everywhere) {
         static Place of(String node, NodeSelector nodes, Boolean everywhere) {
             return new Place(node == null ? "" : node, Optional.ofNullable(nodes), Boolean.TRUE.equals(everywhere));

@@ -11,10 +11,10 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What a request of a claim asks for, or one of its alternatives. Immutable.
+ * A device request of a claim, or one of its subrequests. Immutable.
  *
- * @param name as allocations name it: {@code request} or {@code request/alternative}
- * @param count ignored where all devices are wanted
+ * @param name as in allocation results: {@code request} or {@code request/subrequest}
+ * @param count ignored if all devices are requested
  */
 record Wanted(
         String name,
@@ -64,7 +64,7 @@ record Wanted(
         return switch (mode == null ? "ExactCount" : mode) {
             case "All" -> true;
             case "ExactCount" -> false;
-            default -> throw new AllocationFailed("allocation mode \"%s\" is not known".formatted(mode));
+            default -> throw new AllocationFailed("unknown allocation mode \"%s\"".formatted(mode));
         };
     }
 

@@ -1,4 +1,4 @@
-/** Which devices of which drivers a claim gets: the structured parameters of dynamic resource allocation. */
+/** Allocates devices to ResourceClaims (dynamic resource allocation with structured parameters). */
 @NullMarked
 package io.kvorum.scheduler.devices;
 

@@ -8,14 +8,14 @@ import java.util.stream.Collectors;
 
 /** The node chosen for a pod, or the reasons why there is none. */
 public sealed interface Placement {
-    /** The best node, and what those of the pod's claims get there that have no devices yet. */
+    /** The best node, and the devices allocated there for the pod's unallocated claims. */
     record On(String node, Map<ObjectKey, AllocationResult> devices) implements Placement {
         public On(String node) {
             this(node, Map.of());
         }
     }
 
-    /** An obstacle that does not depend on the nodes. */
+    /** A failure that does not depend on the nodes. */
     record Blocked(int nodes, String obstacle) implements Placement {
         /** Such as {@code 0/1 nodes are available: persistentvolumeclaim "data" not found.} */
         public String message() {

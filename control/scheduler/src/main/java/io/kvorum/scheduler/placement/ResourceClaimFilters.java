@@ -52,8 +52,9 @@ public final class ResourceClaimFilters {
             return Optional.of("resourceclaim \"" + name + "\" is in the process of being allocated");
         }
         return wantsAdmin(claim) && !mayAdmin(pod, cluster)
-                ? Optional.of("resourceclaim \"%s\" wants admin access, which needs the label %s=true on namespace %s"
-                        .formatted(name, ADMIN_LABEL, pod.getMetadata().getNamespace()))
+                ? Optional.of(
+                        "resourceclaim \"%s\" requests admin access, which requires the label %s=true on namespace %s"
+                                .formatted(name, ADMIN_LABEL, pod.getMetadata().getNamespace()))
                 : Optional.empty();
     }
 

@@ -29,7 +29,7 @@ import java.util.Set;
 final class VolumeFilters {
     static final String CLAIM_IN_USE =
             "node(s) unavailable due to PersistentVolumeClaim with ReadWriteOncePod access mode already in-use by another pod";
-    static final String DISK_IN_USE = "node(s) must not mount a disk that a pod on another node still has";
+    static final String DISK_IN_USE = "node(s) cannot mount a disk that is still in use by a pod on another node";
     static final String LIMIT_EXCEEDED = "node(s) exceed max volume count";
 
     private static final List<String> UNREACHABLE = List.of("node(s) didn't match PersistentVolume's node affinity");
@@ -191,7 +191,7 @@ final class VolumeFilters {
 
     private static String location(NodeSelector required, List<String> nodes) {
         if (nodes.isEmpty()) {
-            return "is on no node of this cluster, it needs " + NodeSelectors.text(required);
+            return "is not available on any node; it requires " + NodeSelectors.text(required);
         }
         String more = nodes.size() > NODES_NAMED ? " and " + (nodes.size() - NODES_NAMED) + " more" : "";
         return "is only on " + String.join(", ", nodes.subList(0, Math.min(nodes.size(), NODES_NAMED))) + more;

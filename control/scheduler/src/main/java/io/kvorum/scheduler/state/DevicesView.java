@@ -8,9 +8,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The resource claims, and what there is for them. Immutable.
+ * The ResourceClaims and the devices available to them. Immutable.
  *
- * @param promised which of them are shown with devices that are only being written down
+ * @param promised the claims whose allocation is assumed while it is being written
  */
 public record DevicesView(Map<ObjectKey, ResourceClaim> claims, Set<ObjectKey> promised, DeviceOffers offers) {
     public static final DevicesView NONE =

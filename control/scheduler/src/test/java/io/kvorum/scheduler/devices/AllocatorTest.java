@@ -120,7 +120,7 @@ class AllocatorTest {
 
         assertThatThrownBy(() -> allocate(List.of(cards(30)), claim))
                 .isInstanceOf(AllocationFailed.class)
-                .hasMessageContaining("too many ways");
+                .hasMessageContaining("too many device combinations");
     }
 
     private static ResourceSlice cards(int count) {

@@ -10,20 +10,20 @@ import java.util.Locale;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Events, of the core group and of events.k8s.io, which name some fields differently. */
+/** The table columns of core and events.k8s.io Events, whose field names differ. */
 public final class EventTable {
     public static final Layout LAYOUT = Layout.of(
             EventTable::cells,
-            Column.text("Last Seen", "When this was last observed."),
+            Column.text("Last Seen", "Time since the event was last observed."),
             Column.text("Type", "Normal or Warning."),
-            Column.text("Reason", "Why, in one word."),
-            Column.text("Object", "What it is about."),
-            Column.wide("Subobject", "Which part of it."),
-            Column.wide("Source", "Who reports it."),
-            Column.text("Message", "What happened."),
-            Column.wide("First Seen", "When this was first observed."),
-            Column.wide("Count", "How often this was observed."),
-            new Column("Name", "string", "name", "What the event is called.", 1));
+            Column.text("Reason", "Short reason for the event."),
+            Column.text("Object", "The object that the event is about."),
+            Column.wide("Subobject", "The field path within that object."),
+            Column.wide("Source", "The component that reported the event."),
+            Column.text("Message", "Description of the event."),
+            Column.wide("First Seen", "Time since the event was first observed."),
+            Column.wide("Count", "Number of occurrences."),
+            new Column("Name", "string", "name", "The name of the event.", 1));
 
     private EventTable() {}
 

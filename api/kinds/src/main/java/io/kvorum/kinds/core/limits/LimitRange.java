@@ -11,7 +11,7 @@ import io.kvorum.kinds.Trait;
 import java.util.Set;
 import tools.jackson.databind.node.ObjectNode;
 
-/** LimitRanges. */
+/** The LimitRange kind. */
 public final class LimitRange implements Kind {
     /** A container's default limit is its maximum, its default request its default limit or its minimum. */
     @Override

@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
-/** ResourceQuotas. */
+/** The ResourceQuota kind. */
 public final class ResourceQuota implements Kind {
     @Override
     public KindRules rules() {
@@ -28,8 +28,8 @@ public final class ResourceQuota implements Kind {
         return Layout.of(
                 ResourceQuota::cells,
                 Column.named(),
-                Column.text("Request", "What is used of what is allowed, without limits."),
-                Column.text("Limit", "What is used of what is allowed, of limits."),
+                Column.text("Request", "Usage and quota of resources other than limits."),
+                Column.text("Limit", "Usage and quota of resource limits."),
                 Column.age());
     }
 

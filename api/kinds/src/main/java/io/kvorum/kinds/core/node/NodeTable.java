@@ -12,7 +12,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Nodes. */
+/** The table columns of Nodes. */
 final class NodeTable {
     private static final String ROLE_PREFIX = "node-role.kubernetes.io/";
     private static final String ROLE = "kubernetes.io/role";
@@ -20,14 +20,14 @@ final class NodeTable {
     static final Layout LAYOUT = Layout.of(
             NodeTable::cells,
             Column.named(),
-            Column.text("Status", "Whether the node is ready, and whether it takes new pods."),
+            Column.text("Status", "Whether the node is ready and schedulable."),
             Column.text("Roles", "The node's roles, from its labels."),
             Column.age(),
-            Column.text("Version", "The version that the node's agent reports."),
-            Column.wide("Internal-IP", "The node's address inside of the cluster."),
-            Column.wide("External-IP", "The node's address from outside."),
+            Column.text("Version", "The kubelet version."),
+            Column.wide("Internal-IP", "The node's internal IP address."),
+            Column.wide("External-IP", "The node's external IP address."),
             Column.wide("OS-Image", "The node's operating system."),
-            Column.wide("Kernel-Version", "The node's kernel."),
+            Column.wide("Kernel-Version", "The node's kernel version."),
             Column.wide("Container-Runtime", "The node's container runtime and its version."));
 
     private NodeTable() {}

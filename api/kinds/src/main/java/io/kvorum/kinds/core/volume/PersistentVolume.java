@@ -22,7 +22,7 @@ import java.util.stream.Collectors;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** PersistentVolumes. */
+/** The PersistentVolume kind. */
 public final class PersistentVolume implements Kind {
     private static final String PHASE_TIME = "lastPhaseTransitionTime";
 
@@ -72,14 +72,14 @@ public final class PersistentVolume implements Kind {
         return Layout.of(
                 PersistentVolume::cells,
                 Column.named(),
-                Column.text("Capacity", "How much it holds."),
-                Column.text("Access Modes", "How it can be mounted."),
-                Column.text("Reclaim Policy", "What becomes of it when its claim goes."),
-                Column.text("Status", "Whether it is bound."),
-                Column.text("Claim", "Who has it."),
-                Column.text("StorageClass", "Its class."),
-                Column.text("VolumeAttributesClass", "The class of its changeable attributes."),
-                Column.text("Reason", "Why it is in this state."),
+                Column.text("Capacity", "The storage capacity."),
+                Column.text("Access Modes", "The access modes."),
+                Column.text("Reclaim Policy", "The policy applied when the volume's claim is deleted."),
+                Column.text("Status", "The phase of the volume."),
+                Column.text("Claim", "The claim bound to the volume."),
+                Column.text("StorageClass", "The StorageClass."),
+                Column.text("VolumeAttributesClass", "The VolumeAttributesClass."),
+                Column.text("Reason", "The reason for the current phase."),
                 Column.age(),
                 Column.wide("VolumeMode", "Filesystem or Block."));
     }

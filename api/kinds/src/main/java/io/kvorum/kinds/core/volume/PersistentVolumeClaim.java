@@ -16,7 +16,7 @@ import io.kvorum.kinds.Trait;
 import java.util.Set;
 import tools.jackson.databind.node.ObjectNode;
 
-/** PersistentVolumeClaims. */
+/** The PersistentVolumeClaim kind. */
 public final class PersistentVolumeClaim implements Kind {
     @Override
     public void setDefaults(ObjectNode claim) {
@@ -50,12 +50,12 @@ public final class PersistentVolumeClaim implements Kind {
         return Layout.of(
                 PersistentVolumeClaim::cells,
                 Column.named(),
-                Column.text("Status", "Whether it is bound."),
-                Column.text("Volume", "The volume it has got."),
-                Column.text("Capacity", "How much that holds."),
-                Column.text("Access Modes", "How it can be mounted."),
-                Column.text("StorageClass", "Its class."),
-                Column.text("VolumeAttributesClass", "The class of its changeable attributes."),
+                Column.text("Status", "The phase of the claim."),
+                Column.text("Volume", "The PersistentVolume bound to the claim."),
+                Column.text("Capacity", "The capacity of the bound volume."),
+                Column.text("Access Modes", "The access modes."),
+                Column.text("StorageClass", "The StorageClass."),
+                Column.text("VolumeAttributesClass", "The VolumeAttributesClass."),
                 Column.age(),
                 Column.wide("VolumeMode", "Filesystem or Block."));
     }

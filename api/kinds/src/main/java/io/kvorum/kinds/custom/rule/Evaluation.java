@@ -3,7 +3,7 @@ package io.kvorum.kinds.custom.rule;
 import io.kvorum.apimachinery.validation.Problems;
 import io.kvorum.cel.Budget;
 
-/** One object being checked by its expressions, which share a budget. One thread. */
+/** The evaluation of all CEL rules for one object, which share a cost budget. Not thread-safe. */
 final class Evaluation {
     private final Problems problems;
     private final Budget budget = Budget.ofRequest();

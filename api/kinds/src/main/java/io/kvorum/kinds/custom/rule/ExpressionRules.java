@@ -16,8 +16,8 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * The rules that a schema has as expressions ({@code x-kubernetes-validations}), for a value and all in it; parts of the schema without
- * rules are left out. Immutable but for what is compiled on the way, any thread.
+ * The CEL rules ({@code x-kubernetes-validations}) of a schema and its nested schemas; subtrees without rules are omitted. Rules are
+ * compiled lazily. Thread-safe.
  */
 public final class ExpressionRules {
     private final JsonNode schema;
@@ -65,7 +65,7 @@ public final class ExpressionRules {
         return ofPart.isObject() ? of(ofPart, Tree.at(structure, part), false).orElse(null) : null;
     }
 
-    /** The type of {@code self}, made when the first rule is compiled. */
+    /** The type of {@code self}, created when the first rule is compiled. */
     record SelfType(JsonNode schema, boolean isResource) {
         boolean isKnown() {
             return ValueType.of("object", schema, isResource).isPresent();
@@ -82,9 +82,9 @@ public final class ExpressionRules {
     }
 
     /**
-     * What a value was before the change.
+     * A value before the update.
      *
-     * @param old null where there was none, or none can be told
+     * @param old null if there was none or it cannot be correlated
      */
     record Before(
             JsonNode value,

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Locale;
 import tools.jackson.databind.JsonNode;
 
-/** What the rules of one schema can cost for one object, and a problem for what is more than upstream allows. One thread. */
+/** Estimates the cost of a schema's CEL rules for one object, and reports costs above upstream's limits. Not thread-safe. */
 final class RuleCosts {
     private static final double MOST_OF_RULE = 10_000_000;
     private static final double MOST_OF_SCHEMA = 100_000_000;

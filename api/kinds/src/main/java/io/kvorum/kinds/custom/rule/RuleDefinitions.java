@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** What the rules of a new or changed schema must fulfil: they are complete, and they compile. Stateless. */
+/** Validates that the CEL rules of a new or changed schema are complete and compile. Stateless. */
 public final class RuleDefinitions {
     private static final List<String> REASONS =
             List.of("FieldValueDuplicate", "FieldValueForbidden", "FieldValueInvalid", "FieldValueRequired");
@@ -29,10 +29,10 @@ public final class RuleDefinitions {
     }
 
     /**
-     * What is around a part of a schema.
+     * The context of a nested schema.
      *
-     * @param list the place of the list whose elements cannot be told from each other after a change; null for none
-     * @param copies how often the part can occur in one object; infinite where a list or map without a bound is around it
+     * @param list the path of the enclosing list whose elements cannot be correlated across an update; null for none
+     * @param copies how often the value can occur in one object; infinite inside an unbounded list or map
      */
     private record Surroundings(@Nullable Place list, double copies) {
         static final Surroundings NONE = new Surroundings(null, 1);

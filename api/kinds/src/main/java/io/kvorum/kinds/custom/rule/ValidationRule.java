@@ -18,7 +18,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.MissingNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** One rule of a schema. Compiled when it is first needed, and kept as long as the definition is served. Any thread. */
+/** One CEL rule of a schema. It is compiled on first use and cached while the definition is served. Thread-safe. */
 final class ValidationRule {
     static final String FIELD = "x-kubernetes-validations";
     private static final String OLD = "oldSelf";
