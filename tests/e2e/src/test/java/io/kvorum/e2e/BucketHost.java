@@ -9,8 +9,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * S3Proxy, a real S3 server that checks every signature, on a lab host, under the names that Amazon's buckets have. The
- * host must see the Java of this process under its path.
+ * Runs S3Proxy, an S3 server that verifies signatures, on a lab host under AWS's bucket host names. The host must see this process's JDK
+ * at the same path.
  */
 final class BucketHost {
     private static final String PASSWORD = "for-tests";
@@ -32,7 +32,7 @@ final class BucketHost {
     void start(String accessKey, String secretKey) throws IOException {
         Path home = Files.createDirectories(lab.path(host, HOME));
         Files.createDirectories(home.resolve("data").resolve(bucket));
-        makeCertificate(home);
+        createCertificate(home);
         Files.write(
                 home.resolve("s3proxy.conf"),
                 List.of(
@@ -60,7 +60,7 @@ final class BucketHost {
                         HOME + "/s3proxy.conf"));
     }
 
-    /** The class path there. */
+    /** Copies this process's jars to the host and returns their class path there. */
     private static String copyJars(Path home) throws IOException {
         Files.createDirectories(home.resolve("jars"));
         List<String> jars = new ArrayList<>();
@@ -74,7 +74,7 @@ final class BucketHost {
         return String.join(":", jars);
     }
 
-    private void makeCertificate(Path home) {
+    private void createCertificate(Path home) {
         String names = "san=dns:*.s3.amazonaws.com,dns:s3.amazonaws.com,dns:*.s3.%s.amazonaws.com".formatted(region);
         keytool(home, List.of("-genkeypair", "-keyalg", "EC", "-dname", "CN=bucket", "-ext", names, "-validity", "30"));
         keytool(home, List.of("-exportcert", "-rfc", "-file", certificate().toString()));
@@ -108,8 +108,8 @@ final class BucketHost {
     }
 
     /** Lists the objects below a prefix. */
-    List<String> names(String folder) {
-        return lab.exec(host, LIMIT, "sh", "-c", "ls -1 %s/data/%s/%s 2>/dev/null".formatted(HOME, bucket, folder))
+    List<String> names(String prefix) {
+        return lab.exec(host, LIMIT, "sh", "-c", "ls -1 %s/data/%s/%s 2>/dev/null".formatted(HOME, bucket, prefix))
                 .out()
                 .lines()
                 .toList();

@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;
 
-/** Runs the manual's storage procedures: an NFS share, and a StatefulSet whose node is lost. Not thread-safe. */
+/** Runs the manual's storage procedures: a shared file system, and a StatefulSet whose node is lost. Not thread-safe. */
 final class LostNode {
     private static final String CLAIM = """
         ---
@@ -35,8 +35,8 @@ final class LostNode {
         """;
 
     /** Runs a command of the manual on host h1, with placeholders replaced. */
-    interface Typist {
-        void type(String command, String... replaced);
+    interface CommandRunner {
+        void run(String command, String... replaced);
     }
 
     private final Machines machines;
@@ -45,7 +45,7 @@ final class LostNode {
         this.machines = machines;
     }
 
-    /** @param storage the class and its configuration, as the page has them */
+    /** @param storage the StorageClass and its ConfigMap from the manual */
     void useShare(String storage) throws IOException {
         machines.awaitWhole("h1", 2, "h3");
         for (String host : List.of("h1", "h2", "h3")) {
@@ -58,7 +58,7 @@ final class LostNode {
     }
 
     /** With servers h1 and h2, loses the agent h3 while it has the StatefulSet's only pod and its data. */
-    void giveUp(Typist page) throws IOException {
+    void loseNode(CommandRunner page) throws IOException {
         Files.writeString(machines.lab().path("h1", "/root").resolve("ledger.yaml"), SET);
         machines.kubectl("h1", "cordon h1 h2");
         machines.kubectl("h1", "apply -f /root/ledger.yaml");
@@ -67,21 +67,21 @@ final class LostNode {
         assertThat(node()).isEqualTo("h3");
         machines.root("h3", "systemctl stop k3s-agent");
 
-        page.type("kubectl taint node NAME node.kubernetes.io/out-of-service=nodeshutdown:NoExecute", "NAME", "h3");
+        page.run("kubectl taint node NAME node.kubernetes.io/out-of-service=nodeshutdown:NoExecute", "NAME", "h3");
         Await.until(
                 "a pod that names the node of its data",
                 Machines.COMMAND,
                 () -> machines.kubectl("h1", "describe pod --selector=app=ledger")
                         .contains("is only on h3"));
-        page.type("kubectl delete pvc CLAIM --wait=false", "CLAIM", "data-ledger-0");
+        page.run("kubectl delete pvc CLAIM --wait=false", "CLAIM", "data-ledger-0");
         machines.kubectl("h1", "rollout status statefulset/ledger --timeout=100s");
         assertThat(node()).isNotEqualTo("h3");
 
-        page.type("kubectl delete node NAME", "NAME", "h3");
+        page.run("kubectl delete node NAME", "NAME", "h3");
         machines.kubectl("h1", "delete statefulset ledger");
         machines.kubectl("h1", "delete pvc data-ledger-0");
         Await.until(
-                "the end of both volumes",
+                "both volumes are deleted",
                 Machines.COMMAND,
                 () -> machines.kubectl("h1", "get pv -o name").isEmpty());
     }

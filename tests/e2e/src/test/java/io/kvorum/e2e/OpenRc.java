@@ -57,9 +57,9 @@ final class OpenRc {
     static void replaceSystemd(Machines machines, String host) throws IOException {
         Map<String, String> commands =
                 Map.of("openrc-run", OPENRC_RUN, "rc-service", RC_SERVICE, "rc-update", RC_UPDATE);
-        Path folder = machines.lab().path(host, "/usr/sbin");
+        Path directory = machines.lab().path(host, "/usr/sbin");
         for (Map.Entry<String, String> command : commands.entrySet()) {
-            Path file = Files.writeString(folder.resolve(command.getKey()), command.getValue());
+            Path file = Files.writeString(directory.resolve(command.getKey()), command.getValue());
             Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwxr-xr-x"));
         }
         machines.root(host, "mkdir -p /etc/init.d; mount -t tmpfs nothing /run/systemd");

@@ -6,10 +6,12 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * The pages' commands on test machines: as they stand there, but for what readers replace, which are addresses, the token, and
- * the words that a test names. One thread.
+ * Runs the manual's commands on lab hosts, with addresses, the token and other placeholders replaced. Prints each command with its
+ * output, which is the source of the expected output in the manual. Not thread-safe.
  */
 final class PageCommands {
+    private static final int PRINTED_LINES = 20;
+
     private final Machines machines;
     private final Pages pages;
     private String token = "K10...";
@@ -23,12 +25,12 @@ final class PageCommands {
         return machines;
     }
 
-    /** The cluster's, once it is known. */
+    /** The server token, or its placeholder before {@link #useToken}. */
     String token() {
         return token;
     }
 
-    void learnToken(String found) {
+    void useToken(String found) {
         token = found;
     }
 
@@ -42,24 +44,30 @@ final class PageCommands {
         return table;
     }
 
-    /** A command as it is to be typed. */
+    /** Returns a documented command with its placeholders replaced, and marks it as used. */
     String text(String command, String... replaced) {
         return pages.take(command, substitutions(), replaced);
     }
 
-    /** The file that begins so. */
-    String file(String beginning) {
-        return pages.takeFile(beginning, substitutions());
+    /** Returns the documented file that starts with the prefix, and marks it as used. */
+    String file(String prefix) {
+        return pages.takeFile(prefix, substitutions());
     }
 
-    /** Types a command, which must succeed. */
-    String type(String host, String command, String... replaced) {
-        return machines.patiently(host, text(command, replaced));
+    /** Runs a documented command, which must succeed, and returns its standard output. */
+    String run(String host, String command, String... replaced) {
+        return printed(host, command, machines.patiently(host, text(command, replaced)));
     }
 
-    /** As above, of what says what it does on the error output. */
-    String typeAndSeeAll(String host, String command, String... replaced) {
-        return machines.tryRoot(host, INSTALL, "{ " + text(command, replaced) + "; } 2>&1")
-                .expectSuccess();
+    /** Like {@link #run}, but also returns standard error and does not retry. */
+    String runWithStderr(String host, String command, String... replaced) {
+        String script = "{ " + text(command, replaced) + "; } 2>&1";
+        return printed(host, command, machines.tryRoot(host, INSTALL, script).expectSuccess());
+    }
+
+    private static String printed(String host, String command, String output) {
+        System.out.println(host + "$ " + command);
+        output.lines().limit(PRINTED_LINES).forEach(System.out::println);
+        return output;
     }
 }

@@ -15,27 +15,27 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * What the pages tell to type: the lines between fences, and what stands in the text between backquotes and begins as a
- * command, an address or a setting does. Of a fence that is called yaml, the whole is one.
+ * Collects the commands of Markdown pages and tracks which ones a test has used. A command is a line of a code block without a language,
+ * or inline code that looks like a command, URL or variable assignment. A yaml or haproxy block counts as one file. Not thread-safe.
  */
 final class Pages {
-    /** Also what sets variables for a command, and addresses to ask. */
+    /** Also matches variable assignments and URLs. */
     private static final Pattern COMMAND =
             Pattern.compile("(?:k3s|kubectl|etcdctl|crictl|ctr|curl|systemctl|journalctl|sh|rm|cat|tar|dist/\\S+) .+"
                     + "|k3s-\\S+\\.sh|\\./(?:dev|check|quickstart)\\b.*|https?://.+|[A-Z][A-Z0-9_]+=.+");
-    /** On the page whose flags are to be tried. */
+
     private static final Pattern COMMAND_OR_FLAG = Pattern.compile(COMMAND + "|--.+");
 
-    private static final Pattern BETWEEN_BACKQUOTES = Pattern.compile("`([^`]+)`");
+    private static final Pattern INLINE_CODE = Pattern.compile("`([^`]+)`");
 
-    /** By what is to be typed, the first page that says so. */
+    /** Maps each command or file to the first page that has it. */
     private final Map<String, String> pages = new LinkedHashMap<>();
 
     private final Set<String> taken = new LinkedHashSet<>();
 
     private Pages() {}
 
-    /** @param flagsOn the one page on which a flag alone is something to try */
+    /** @param flagsOn name of the page on which a bare flag also counts as a command */
     static Pages read(List<Path> files, String flagsOn) {
         var pages = new Pages();
         for (Path file : files) {
@@ -66,7 +66,7 @@ final class Pages {
                 prose.append(line).append('\n');
             }
         }
-        Matcher span = BETWEEN_BACKQUOTES.matcher(prose);
+        Matcher span = INLINE_CODE.matcher(prose);
         while (span.find()) {
             String text = span.group(1).replaceAll("\\s+", " ").strip();
             if (wanted.matcher(text).matches()) {
@@ -83,14 +83,19 @@ final class Pages {
                         .map(line -> line.replaceFirst("(^|\\s+)# .*", "").strip())
                         .filter(line -> !line.isEmpty())
                         .forEach(line -> pages.putIfAbsent(line, page));
-            default -> {} // a drawing, an answer
+            default -> {} // expected output or an example
         }
     }
 
-    /** What stands so on a page, with words replaced in turn: each at an even place by the one that follows it. */
+    /**
+     * Marks a documented command as used and returns it with its placeholders replaced. Fails if no page has it.
+     *
+     * @param table replacements that apply where they occur
+     * @param replaced pairs of a placeholder, which must occur, and its value
+     */
     String take(String text, Map<String, String> table, String... replaced) {
         if (!pages.containsKey(text)) {
-            throw new AssertionError("no page says \"%s\"; near it:%n%s"
+            throw new AssertionError("no page has \"%s\"; similar commands:%n%s"
                     .formatted(
                             text,
                             pages.keySet().stream()
@@ -98,40 +103,37 @@ final class Pages {
                                     .collect(Collectors.joining("\n"))));
         }
         taken.add(text);
-        String typed = text;
+        String result = text;
         for (int i = 0; i < replaced.length; i += 2) {
-            if (!typed.contains(replaced[i])) {
-                throw new AssertionError("\"%s\" is not in: %s".formatted(replaced[i], Arrays.asList(typed, text)));
+            if (!result.contains(replaced[i])) {
+                throw new AssertionError("\"%s\" is not in: %s".formatted(replaced[i], Arrays.asList(result, text)));
             }
-            typed = typed.replace(replaced[i], replaced[i + 1]);
+            result = result.replace(replaced[i], replaced[i + 1]);
         }
         for (Map.Entry<String, String> one : table.entrySet()) {
-            typed = typed.replace(one.getKey(), one.getValue());
+            result = result.replace(one.getKey(), one.getValue());
         }
-        return typed;
+        return result;
     }
 
-    /** The file that begins so on a page. */
-    String takeFile(String beginning, Map<String, String> table) {
+    /** Like {@link #take}, for the file that starts with the prefix. */
+    String takeFile(String prefix, Map<String, String> table) {
         String text = pages.keySet().stream()
-                .filter(each -> each.startsWith(beginning) && each.endsWith("\n"))
+                .filter(each -> each.startsWith(prefix) && each.endsWith("\n"))
                 .findFirst()
-                .orElseThrow(() -> new AssertionError("no page has a file that begins with " + beginning));
+                .orElseThrow(() -> new AssertionError("no page has a file that starts with " + prefix));
         return take(text, table);
     }
 
-    /** What nobody took, each with its page. */
-    List<String> left() {
+    /** The commands that no test has used, each with its page. */
+    List<String> unused() {
         return pages.entrySet().stream()
                 .filter(each -> !taken.contains(each.getKey()))
                 .map(each -> each.getValue() + ": " + each.getKey())
                 .toList();
     }
 
-    /** Those on the pages that begin so. */
-    List<String> beginningWith(String beginning) {
-        return pages.keySet().stream()
-                .filter(text -> text.startsWith(beginning))
-                .toList();
+    List<String> startingWith(String prefix) {
+        return pages.keySet().stream().filter(text -> text.startsWith(prefix)).toList();
     }
 }

@@ -18,44 +18,44 @@ final class QuickStartTest {
     private static final Duration LIMIT = Duration.ofMinutes(6);
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private final Pages pages = Pages.read(List.of(Lab.repository().resolve("README.md")), "");
 
     @Test
     void oneCommandRunsAPod() throws IOException {
-        // the distribution is built already, by whatever runs this test
-        Path maven = Files.writeString(folder.resolve("mvn"), "#!/bin/sh\n");
+        // The distribution is already built, so Maven is replaced with a stub.
+        Path maven = Files.writeString(directory.resolve("mvn"), "#!/bin/sh\n");
         Files.setPosixFilePermissions(maven, PosixFilePermissions.fromString("rwx------"));
         var shell = new Shell()
                 .with("JAVA_HOME", System.getProperty("java.home"))
                 .with("LAB_NAME", "quick")
                 .with("LAB_SUBNET", "10.96.0")
-                .with("LAB_DIR", folder.resolve("lab").toString())
-                .with("PATH", folder + ":" + System.getenv("PATH"));
+                .with("LAB_DIR", directory.resolve("lab").toString())
+                .with("PATH", directory + ":" + System.getenv("PATH"));
         Shell.Outcome check = shell.run(
                 LIMIT, List.of(Lab.repository().resolve("tests/lab/lab").toString(), "check"));
         assumeTrue(check.exitCode() != 77, () -> check.err().strip());
 
-        type(shell, pages.take("./quickstart down", Map.of()));
+        run(shell, pages.take("./quickstart down", Map.of()));
         try {
-            String said = type(shell, pages.take("./quickstart one", Map.of()));
-            assertThat(said).contains("Welcome to nginx!", "deployment.apps/hello created", "Next steps");
-            assertThat(said)
+            String output = run(shell, pages.take("./quickstart one", Map.of()));
+            assertThat(output).contains("Welcome to nginx!", "deployment.apps/hello created", "Next steps");
+            assertThat(output)
                     .as("an operator has acted on a custom resource")
                     .containsPattern("website.example.com/shop created\n.*curl .*\nFresh bread from seven o'clock\n");
-            assertThat(type(
+            assertThat(run(
                             shell,
                             pages.take("export KUBECONFIG=$(./dev kubeconfig)", Map.of()) + "\n"
                                     + pages.take("dist/target/kvorum/bin/kubectl get pods -A", Map.of())))
                     .containsPattern("default +web +1/1 +Running");
         } finally {
-            assertThat(type(shell, pages.take("./quickstart down", Map.of()))).contains("everything is down");
+            assertThat(run(shell, pages.take("./quickstart down", Map.of()))).contains("everything is down");
         }
-        assertThat(folder.resolve("lab")).doesNotExist();
+        assertThat(directory.resolve("lab")).doesNotExist();
     }
 
-    private static String type(Shell shell, String command) {
+    private static String run(Shell shell, String command) {
         return shell.run(LIMIT, List.of("bash", "-ec", "cd " + Lab.repository() + "; " + command))
                 .expectSuccess();
     }

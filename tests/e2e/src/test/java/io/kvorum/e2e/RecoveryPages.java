@@ -8,9 +8,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;
 
-/** What the pages about recovery, coming from K3s and security tell, on two servers and an agent (h3). One thread. */
+/** Runs the manual's recovery, migration and rotation procedures on two servers and an agent (h3). Not thread-safe. */
 final class RecoveryPages {
-    /** Which all servers of the cluster have. */
+    /** The etcd timeouts that all servers need, as lines of config.yaml. */
     private final String timings;
 
     private final PageCommands commands;
@@ -22,26 +22,26 @@ final class RecoveryPages {
         this.machines = commands.machines();
     }
 
-    /** The server h2 is reset to itself, and h1 joins it; then the other way round. */
+    /** Resets the cluster to h2 and rejoins h1, then removes h2's member and rejoins h2. */
     void resetToOneServer() throws IOException {
-        commands.type("h1", "systemctl stop k3s");
-        commands.type("h2", "systemctl stop k3s");
-        commands.type("h2", "k3s server --cluster-reset");
-        commands.type("h2", "systemctl start k3s");
+        commands.run("h1", "systemctl stop k3s");
+        commands.run("h2", "systemctl stop k3s");
+        commands.runWithStderr("h2", "k3s server --cluster-reset");
+        commands.run("h2", "systemctl start k3s");
         machines.awaitWhole("h2", 1, "h2");
         machines.kubectl("h2", "get configmap prices -n shop");
-        // it began the cluster, so that no setting tells it whom to join
+        // h1 created the cluster, so it has no --server flag.
         rejoin("h1", "h2");
 
-        String list = commands.type("h1", "etcdctl member list");
+        String list = commands.run("h1", "etcdctl member list");
         String member = list.lines()
                 .filter(line -> line.contains(", h2-"))
                 .findFirst()
                 .orElseThrow()
                 .replaceFirst(",.*", "");
-        commands.type("h1", "etcdctl member remove ID", "ID", member);
+        commands.run("h1", "etcdctl member remove ID", "ID", member);
         assertThat(machines.members("h1")).hasSize(1);
-        // from now on a file says it all
+        // From here on, h2 is configured only by config.yaml.
         Files.writeString(
                 machines.lab().path("h2", "/etc/rancher/k3s").resolve("config.yaml"),
                 commands.file("token: ") + timings);
@@ -57,25 +57,25 @@ final class RecoveryPages {
         assertThat(machines.root("h2", "cat /etc/rancher/k3s/config.yaml")).contains(commands.token());
     }
 
-    /** A server without its member's data. */
+    /** Deletes a server's etcd data and waits until it has rejoined. */
     private void rejoin(String host, String other) {
-        commands.type(host, "systemctl stop k3s");
-        commands.type(host, "rm -rf /var/lib/rancher/k3s/server/db/etcd");
-        commands.type(host, "systemctl start k3s");
+        commands.run(host, "systemctl stop k3s");
+        commands.run(host, "rm -rf /var/lib/rancher/k3s/server/db/etcd");
+        commands.run(host, "systemctl start k3s");
         machines.awaitWhole(other, 2, host);
     }
 
-    /** The agent h3 becomes a server of its own, with what is in this snapshot of h1. */
-    void moveToNewMachine(String saved) throws IOException {
+    /** Reinstalls the agent h3 as a separate server and restores the named snapshot of h1 on it. */
+    void migrateToNewHost(String saved) throws IOException {
         LostNode lost = new LostNode(machines);
         lost.useShare(commands.file("apiVersion: storage.k8s.io/v1\nkind: StorageClass\n"));
-        lost.giveUp((command, replaced) -> commands.type("h1", command, replaced));
-        commands.type("h3", "k3s-agent-uninstall.sh");
+        lost.loseNode((command, replaced) -> commands.run("h1", command, replaced));
+        commands.run("h3", "k3s-agent-uninstall.sh");
         assertThat(machines.root("h3", "ls /usr/local/bin /var/lib/rancher /etc/systemd/system"))
                 .doesNotContain("k3s");
         machines.provideUnpacked("h3");
-        machines.copy("h1", "h3", SnapshotsPage.FOLDER + saved);
-        machines.root("h3", "mv %s /root/snapshot".formatted(SnapshotsPage.FOLDER + saved));
+        machines.copy("h1", "h3", SnapshotsPage.DIRECTORY + saved);
+        machines.root("h3", "mv %s /root/snapshot".formatted(SnapshotsPage.DIRECTORY + saved));
 
         machines.root("h3", "INSTALL_K3S_SKIP_ENABLE=true sh /media/stick/release/install.sh server");
         assertThat(machines.root("h3", "systemctl is-active k3s || true; systemctl is-enabled k3s || true"))
@@ -88,19 +88,19 @@ final class RecoveryPages {
                 .doesNotContain("starting");
         assertThat(machines.root("h3", "systemctl is-active k3s || true; systemctl is-enabled k3s"))
                 .isEqualTo("inactive\nenabled\n");
-        commands.typeAndSeeAll(
+        commands.runWithStderr(
                 "h3",
                 "k3s server --cluster-reset --cluster-reset-restore-path=/path/to/SNAPSHOT --token=TOKEN",
                 "/path/to/SNAPSHOT",
                 "/root/snapshot",
                 "TOKEN",
                 commands.token());
-        // once more, of the server's own folder
+        // Restore again, by a name prefix in the server's snapshot directory.
         machines.root(
                 "h3",
                 "rm /var/lib/rancher/k3s/server/db/reset-flag; mkdir -p %1$s; mv /root/snapshot %1$s%2$s"
-                        .formatted(SnapshotsPage.FOLDER, saved));
-        assertThat(commands.typeAndSeeAll(
+                        .formatted(SnapshotsPage.DIRECTORY, saved));
+        assertThat(commands.runWithStderr(
                         "h3",
                         "k3s server --cluster-reset --cluster-reset-restore-path=NAME [--token=...]",
                         "NAME",
@@ -108,7 +108,7 @@ final class RecoveryPages {
                         " [--token=...]",
                         ""))
                 .contains(saved);
-        commands.type("h3", "systemctl start k3s");
+        commands.run("h3", "systemctl start k3s");
         assertThat(machines.root("h3", "cat /var/lib/rancher/k3s/server/token").strip())
                 .isEqualTo(commands.token());
         machines.kubectl("h3", "get configmap prices -n shop");
@@ -116,34 +116,34 @@ final class RecoveryPages {
         assertThat(machines.root("h3", "pgrep -x containerd || echo no agent")).contains("no agent");
     }
 
-    /** On the server h3, which it stops in the end. */
-    void exchangeAuthoritiesAndTokens() {
-        String authority = machines.root("h3", "cat /var/lib/rancher/k3s/server/tls/server-ca.crt");
-        commands.type("h3", "k3s certificate rotate-ca");
+    /** Runs on the server h3, and stops it afterwards. */
+    void rotateCasKeysAndToken() {
+        String previousCa = machines.root("h3", "cat /var/lib/rancher/k3s/server/tls/server-ca.crt");
+        commands.run("h3", "k3s certificate rotate-ca");
         machines.root("h3", "systemctl restart k3s");
         assertThat(machines.root("h3", "cat /var/lib/rancher/k3s/server/tls/server-ca.crt"))
-                .isNotEqualTo(authority);
-        assertThat(commands.type("h3", "k3s secrets-encrypt status")).contains("Disabled, no configuration file found");
-        commands.type("h3", "k3s secrets-encrypt enable");
-        assertThat(commands.type("h3", "k3s secrets-encrypt rotate-keys")).contains("reencryption finished");
+                .isNotEqualTo(previousCa);
+        assertThat(commands.run("h3", "k3s secrets-encrypt status")).contains("Disabled, no configuration file found");
+        commands.run("h3", "k3s secrets-encrypt enable");
+        assertThat(commands.run("h3", "k3s secrets-encrypt rotate-keys")).contains("reencryption finished");
         assertThat(machines.root("h3", "k3s secrets-encrypt status")).contains("Enabled", "reencrypt_finished");
-        commands.type("h3", "k3s secrets-encrypt disable");
+        commands.run("h3", "k3s secrets-encrypt disable");
         String password = commands.token().replaceFirst(".*:", "");
-        commands.typeAndSeeAll(
+        commands.runWithStderr(
                 "h3", "k3s token rotate --token OLD --new-token NEW", "OLD", password, "NEW", "another-password");
         assertThat(machines.root("h3", "cat /var/lib/rancher/k3s/server/token"))
                 .endsWith("::server:another-password\n");
         machines.root("h3", "k3s etcd-snapshot save --name rotated; k3s etcd-snapshot verify rotated");
-        commands.type("h3", "k3s-killall.sh");
+        commands.run("h3", "k3s-killall.sh");
         assertThat(machines.root("h3", "systemctl is-active k3s || true").strip())
                 .isEqualTo("inactive");
     }
 
-    /** Takes the server h2 out of the cluster; then its machine has OpenRC, and what the bundles hold. */
+    /** Removes the server h2 from the cluster, switches its host to OpenRC, and restores both bundles there. */
     void restoreBundles() throws IOException {
-        commands.type("h1", "kubectl delete node NAME", "NAME", "h2");
+        commands.run("h1", "kubectl delete node NAME", "NAME", "h2");
         Await.until("its member is gone", COMMAND, () -> machines.members("h1").size() == 1);
-        commands.type("h2", "k3s-uninstall.sh");
+        commands.run("h2", "k3s-uninstall.sh");
         assertThat(machines.root("h2", "ls /usr/local/bin /var/lib/rancher /etc/systemd/system"))
                 .doesNotContain("k3s");
         machines.provideUnpacked("h2");
@@ -168,7 +168,7 @@ final class RecoveryPages {
         restoreBundle("k3s etcd-snapshot restore FILE --passphrase-file WORDS", "by-words.bundle", "WORDS", "words");
         machines.root("h2", "rc-service k3s start");
         Await.until(
-                "the restored server answers",
+                "the restored server responds",
                 INSTALL,
                 () -> machines.tryRoot("h2", "kubectl get configmap prices -n shop")
                                 .exitCode()
@@ -182,8 +182,8 @@ final class RecoveryPages {
         assertThat(machines.root("h2", "cat /etc/runlevels")).isEmpty();
     }
 
-    private void restoreBundle(String command, String bundle, String word, String file) {
-        String restore = commands.text(command, "FILE", bundle, word, file);
+    private void restoreBundle(String command, String bundle, String placeholder, String file) {
+        String restore = commands.text(command, "FILE", bundle, placeholder, file);
         machines.tryRoot("h2", INSTALL, "cd /root; " + restore).expectSuccess();
     }
 }

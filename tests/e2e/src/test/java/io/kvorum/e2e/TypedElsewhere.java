@@ -4,17 +4,18 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The commands of the pages for operators that {@link OperatingPagesTest} does not type. Stateless. */
+/** The manual's commands that {@link OperatingPagesTest} does not run. Stateless. */
 final class TypedElsewhere {
     private TypedElsewhere() {}
 
-    /** By command: why. */
+    /** Maps each command to the test that covers it, or to the reason why it is not run. */
     static Map<String, String> commands() {
-        Map<String, String> why = new LinkedHashMap<>();
-        String whole = "runs by itself for minutes, or is what runs this very test";
+        Map<String, String> reasons = new LinkedHashMap<>();
+        String suite = "takes minutes, or runs this test";
         for (String command : List.of(
                 "./check",
                 "./dev build",
+                "./dev differential",
                 "./dev fmt",
                 "./dev test -pl :mvcc",
                 "./dev simulate 1000 runs",
@@ -38,48 +39,41 @@ final class TypedElsewhere {
                 "./dev bench etcd",
                 "./dev bench kubernetes",
                 "./dev bench datastores")) {
-            why.put(command, whole);
+            reasons.put(command, suite);
         }
-        why.put("./dev release", "is what the machines here install from");
-        why.put("./dev release --url ADDRESS", "is what the machines here install from");
-        why.put("./quickstart", "five hosts for minutes: QuickStartTest types it for one server");
+        reasons.put("./dev", "OperatingPagesTest checks its usage text");
+        reasons.put("./dev release", "creates the release that the lab hosts install");
+        reasons.put("./dev release --url ADDRESS", "creates the release that the lab hosts install");
+        reasons.put("./quickstart", "needs five hosts; QuickStartTest runs it with one server");
         for (String command : List.of(
                 "./quickstart one",
                 "./quickstart down",
                 "export KUBECONFIG=$(./dev kubeconfig)",
-                "./dev kubeconfig",
                 "dist/target/kvorum/bin/kubectl get pods -A")) {
-            why.put(command, "QuickStartTest types it");
+            reasons.put(command, "QuickStartTest runs it");
         }
-        why.put("--edge-failover", "all servers have it in EdgeFailOverTest, which cuts the power");
-        why.put("CRON_TZ=Europe/Vienna", "is part of a schedule: the tests of schedules have it");
-        why.put(
-                "http://USER:PASSWORD@HOST:PORT",
-                "is a flag's value: the tests of buckets have a proxy with a password");
-        why.put(
-                "kubectl create ingress web --rule=\"shop.example/*=web:80\"",
-                "ServiceNetworkTest has an Ingress of its own");
-        why.put("kubectl describe addon -n kube-system", "OneServerTest types it");
+        reasons.put("--edge-failover", "EdgeFailOverTest sets it on all servers");
+        reasons.put("CRON_TZ=Europe/Vienna", "the snapshot schedule tests use it");
+        reasons.put("http://USER:PASSWORD@HOST:PORT", "the S3 tests use a proxy with a password");
+        reasons.put("kubectl describe addon -n kube-system", "OneServerTest runs it");
         for (String command : List.of(
                 "kubectl get helmchart -A",
                 "kubectl logs -n kube-system job/helm-install-shop",
                 "kubectl explain helmchart.spec")) {
-            why.put(command, "ApiBreadthTest types it, and has the page's HelmChart");
+            reasons.put(command, "ApiBreadthTest runs it with the page's HelmChart");
         }
-        why.put("kubectl logs -n kube-system deployment/traefik", "ServiceNetworkTest types it");
-        why.put("kubectl describe helmchartconfig -n kube-system traefik", "TraefikValuesTest types it");
-        why.put(
+        reasons.put("kubectl logs -n kube-system deployment/traefik", "ServiceNetworkTest runs it");
+        reasons.put("kubectl describe helmchartconfig -n kube-system traefik", "TraefikValuesTest runs it");
+        reasons.put(
                 "kubectl annotate node till-1 kvorum.io/servicelb-addresses=100.64.0.0/10,127.0.0.1",
-                "TraefikRoutesTest annotates a node of its own");
-        why.put(
+                "TraefikRoutesTest sets this annotation");
+        reasons.put(
                 "kubectl label node till-1 svccontroller.k3s.cattle.io/enablelb=true",
-                "ServiceNetworkTest types it for a node that it has");
-        why.put(
-                "kubectl get ingress -A -o yaml | kubectl replace -f -",
-                "is typed on a server of K3s, before one moves");
-        why.put(
+                "ServiceNetworkTest sets this label");
+        reasons.put("kubectl get ingress -A -o yaml | kubectl replace -f -", "runs on K3s, before the migration");
+        reasons.put(
                 "k3s server --cluster-reset --cluster-reset-restore-path=NAME --etcd-s3 ...",
-                "needs a bucket: what it finds there is proven with the bucket's server");
-        return why;
+                "needs a bucket; the S3 tests restore from one");
+        return reasons;
     }
 }
