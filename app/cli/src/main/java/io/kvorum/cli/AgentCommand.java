@@ -17,13 +17,15 @@ import picocli.CommandLine.Spec;
 import picocli.CommandLine.Unmatched;
 
 /** {@code agent}: a node without a control plane, until SIGTERM. */
-@Command(name = "agent", description = "Run this machine as a node of a cluster, without a control plane.")
+@Command(name = "agent", description = "Run this host as an agent node, without a control plane.")
 final class AgentCommand implements Callable<Integer> {
     private static final List<String> USAGE = List.of(
             "usage: NAME agent --server https://HOST:6443 --token TOKEN [flags]",
             "",
-            "HOST is any server or a load balancer before them; TOKEN stands in /var/lib/rancher/k3s/server/token of each",
-            "server. The command runs until it is stopped; as a service, it is installed by install.sh with the same flags.");
+            "HOST is any server, or a load balancer in front of the servers. TOKEN is in "
+                    + "/var/lib/rancher/k3s/server/token",
+            "on each server. The command runs in the foreground; to install it as a service, pass the same "
+                    + "flags to install.sh.");
 
     @Spec
     private CommandSpec spec;

@@ -30,7 +30,7 @@ import tools.jackson.databind.node.ObjectNode;
 @Command(
         name = "certificate",
         mixinStandardHelpOptions = true,
-        description = "Check this node's certificates, or have them made anew.",
+        description = "Check, rotate or trust this node's certificates.",
         subcommands = {
             CertificateCommand.Check.class,
             CertificateCommand.Rotate.class,
@@ -51,19 +51,19 @@ final class CertificateCommand implements Runnable {
         @Option(
                 names = {"-d", "--data-dir"},
                 defaultValue = "${env:K3S_DATA_DIR:-/var/lib/rancher/k3s}",
-                description = "folder that holds the node's state (default: ${DEFAULT-VALUE})")
+                description = "Data directory (default: ${DEFAULT-VALUE})")
         private Path dataFolder;
 
         @Option(
                 names = {"-s", "--service"},
                 split = ",",
-                description = "only these services, such as etcd or kubelet; may be repeated")
+                description = "Limit the command to these services, such as etcd or kubelet; repeatable")
         private List<String> services = new ArrayList<>();
 
         CertificateReport report() {
             if (!Files.isDirectory(dataFolder)) {
                 throw new OperatorError(
-                        "there is no folder %s: no server or agent has run here, or --data-dir is missing"
+                        "directory %s does not exist: no server or agent has run on this host, or --data-dir is missing"
                                 .formatted(dataFolder));
             }
             return new CertificateReport(dataFolder);
@@ -82,7 +82,7 @@ final class CertificateCommand implements Runnable {
     @Command(
             name = "check",
             mixinStandardHelpOptions = true,
-            description = "Show when certificates end; exit code 1 when one has.")
+            description = "Show when certificates expire. Exits with code 1 if any has expired.")
     static final class Check implements Callable<Integer> {
         private static final DateTimeFormatter DATE = DateTimeFormatter.ofPattern(
                         "MMM dd, yyyy HH:mm 'UTC'", Locale.ROOT)
@@ -104,7 +104,7 @@ final class CertificateCommand implements Runnable {
         @Option(
                 names = {"-o", "--output"},
                 defaultValue = "text",
-                description = "text, table, json or yaml (default: text)")
+                description = "Output format: text, table, json or yaml (default: text)")
         private Output output = Output.text;
 
         @Override
@@ -210,8 +210,9 @@ final class CertificateCommand implements Runnable {
             name = "rotate",
             mixinStandardHelpOptions = true,
             description = {
-                "Put certificates aside, so that new ones are made: by a running server within a minute",
-                "and without a restart, else at the next start. Authorities stay."
+                "Rotate certificates by moving them to a backup directory. A running server issues new ones "
+                        + "within a minute,",
+                "without a restart; a stopped node does so at its next start. The CAs do not change."
             })
     static final class Rotate implements Callable<Integer> {
         @Spec
@@ -225,7 +226,7 @@ final class CertificateCommand implements Runnable {
             List<Path> files = orWrongUse(spec, () -> choice.report().present(choice.services));
             PrintWriter out = spec.commandLine().getOut();
             if (files.isEmpty()) {
-                throw new OperatorError("there are no such certificates below " + choice.dataFolder);
+                throw new OperatorError("no matching certificates in " + choice.dataFolder);
             }
             long now = InstantSource.system().instant().getEpochSecond();
             for (Path file : files) {
@@ -238,10 +239,10 @@ final class CertificateCommand implements Runnable {
                 if (Files.exists(key)) {
                     Files.move(key, aside.resolve(name + ".key"));
                 }
-                out.println("put aside " + file);
+                out.println("backed up " + file);
             }
-            out.println("new certificates are made within a minute if this node runs, else when it starts;"
-                    + " copies of the admin kubeconfig elsewhere must be renewed by hand");
+            out.println("new certificates are issued within a minute if this node is running, otherwise at its next "
+                    + "start; update any copies of the admin kubeconfig manually");
             out.flush();
             return 0;
         }

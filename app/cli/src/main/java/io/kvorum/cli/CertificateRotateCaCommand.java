@@ -17,9 +17,10 @@ import picocli.CommandLine.Spec;
         name = "rotate-ca",
         mixinStandardHelpOptions = true,
         description = {
-            "Give the cluster other authorities: those in the folder PATH/tls, named as in a server's own",
-            "(server-ca.crt, server-ca.key, client-ca.crt, ..., etcd/peer-ca.key), or new ones without --path.",
-            "Then restart the servers one after the other, and agents last."
+            "Replace the cluster's CAs with those in PATH/tls, which must use the server's file names",
+            "(server-ca.crt, server-ca.key, client-ca.crt, ..., etcd/peer-ca.key). Without --path, generate "
+                    + "new CAs.",
+            "Then restart the servers one at a time, followed by the agents."
         })
 final class CertificateRotateCaCommand implements Callable<Integer> {
     @Spec
@@ -28,22 +29,23 @@ final class CertificateRotateCaCommand implements Callable<Integer> {
     @Option(
             names = {"-d", "--data-dir"},
             defaultValue = "${env:K3S_DATA_DIR:-/var/lib/rancher/k3s}",
-            description = "folder that holds the server's state (default: ${DEFAULT-VALUE})")
+            description = "Data directory (default: ${DEFAULT-VALUE})")
     private Path dataFolder;
 
     @Option(
             names = {"-s", "--server"},
             defaultValue = "https://127.0.0.1:6443",
-            description = "server to tell (default: ${DEFAULT-VALUE})")
+            description = "URL of the server (default: ${DEFAULT-VALUE})")
     private URI server;
 
-    @Option(names = "--path", description = "folder that holds tls/ with the authorities (default: new ones are made)")
+    @Option(names = "--path", description = "Directory that contains tls/ with the new CAs (default: generate new CAs)")
     private @Nullable Path path;
 
     @Option(
             names = "--force",
-            description = "take them even if no present authority vouches for them; all nodes must then be restarted at"
-                    + " the same time, and join again with a new token")
+            description =
+                    "Accept CAs that are not signed by the current CAs. All nodes must then restart at the same time "
+                            + "and rejoin with a new token")
     private boolean isForced;
 
     @Override
@@ -58,8 +60,9 @@ final class CertificateRotateCaCommand implements Callable<Integer> {
         }
         spec.commandLine()
                 .getOut()
-                .println("certificates saved to datastore; restart the servers one after the other, then the agents. "
-                        + "The token in server/token is another afterwards: use that one from then on.");
+                .println(
+                        "certificates saved to datastore; restart the servers one at a time, then the agents. The token "
+                                + "in server/token changes after the restart: use the new token from then on.");
         return 0;
     }
 }

@@ -27,8 +27,8 @@ import picocli.CommandLine.Spec;
         name = "trust",
         mixinStandardHelpOptions = true,
         description = {
-            "Let this machine's programs believe the cluster's certificates: its authorities go into the system's",
-            "list, so that `curl https://ADDRESS:2379/health` works without --cacert. --remove takes them out again."
+            "Add the cluster's CAs to this host's system trust store,",
+            "so that `curl https://ADDRESS:2379/health` works without --cacert."
         })
 final class CertificateTrustCommand implements Callable<Integer> {
     private static final int LIMIT_SECONDS = 60;
@@ -47,13 +47,16 @@ final class CertificateTrustCommand implements Callable<Integer> {
     @Option(
             names = {"-d", "--data-dir"},
             defaultValue = "${env:K3S_DATA_DIR:-/var/lib/rancher/k3s}",
-            description = "folder that holds the node's state (default: ${DEFAULT-VALUE})")
+            description = "Data directory (default: ${DEFAULT-VALUE})")
     private Path dataFolder;
 
-    @Option(names = "--remove", description = "trust them no more")
+    @Option(names = "--remove", description = "Remove the CAs from the trust store")
     private boolean isRemoval;
 
-    @Option(names = "--anchors", hidden = true, description = "another folder of anchors, which nothing is run for")
+    @Option(
+            names = "--anchors",
+            hidden = true,
+            description = "Use this trust anchor directory, and do not run the system's update command")
     private Path otherFolder;
 
     @Override
@@ -67,7 +70,7 @@ final class CertificateTrustCommand implements Callable<Integer> {
                 put(anchors, out);
             }
         } catch (AccessDeniedException e) {
-            throw new OperatorError("cannot change %s: run this as root".formatted(anchors.folder()), e);
+            throw new OperatorError("cannot modify %s: run this command as root".formatted(anchors.folder()), e);
         }
         renew(anchors);
         out.flush();
@@ -79,8 +82,8 @@ final class CertificateTrustCommand implements Callable<Integer> {
                 .filter(one -> Files.isDirectory(one.folder()))
                 .findFirst()
                 .orElseThrow(() -> new OperatorError(
-                        "this system keeps its trusted authorities in no place known here; install the package"
-                                + " ca-certificates, or give --cacert to each program"));
+                        "cannot find the system trust store; install the package ca-certificates, or pass --cacert to "
+                                + "each client"));
     }
 
     /** By the name that each gets: what this node has, a server more than an agent. */
@@ -94,11 +97,11 @@ final class CertificateTrustCommand implements Callable<Integer> {
                 addIfThere(found, "kvorum-server-ca.crt", dataFolder.resolve("agent/server-ca.crt"));
             }
         } catch (AccessDeniedException e) {
-            throw new OperatorError("cannot read %s: run this as root".formatted(dataFolder), e);
+            throw new OperatorError("cannot read %s: run this command as root".formatted(dataFolder), e);
         }
         if (found.isEmpty()) {
             throw new OperatorError(
-                    "there are no authorities below %s: no server or agent has run here, or --data-dir is missing"
+                    "no CA certificates in %s: no server or agent has run on this host, or --data-dir is missing"
                             .formatted(dataFolder));
         }
         return found;
@@ -128,7 +131,7 @@ final class CertificateTrustCommand implements Callable<Integer> {
         }
         for (Path file : ours) {
             Files.delete(file);
-            out.println("trusted no more: " + file);
+            out.println("no longer trusted: " + file);
         }
     }
 
@@ -148,11 +151,11 @@ final class CertificateTrustCommand implements Callable<Integer> {
         }
         if (!process.waitFor(LIMIT_SECONDS, TimeUnit.SECONDS)) {
             process.destroyForcibly();
-            throw new OperatorError("%s did not end within %d s; run it again".formatted(name, LIMIT_SECONDS));
+            throw new OperatorError("%s timed out after %d s; run it again".formatted(name, LIMIT_SECONDS));
         }
         if (process.exitValue() != 0) {
-            throw new OperatorError(
-                    "%s failed with exit code %d; run it to see why".formatted(name, process.exitValue()));
+            throw new OperatorError("%s failed with exit code %d; run it manually to see the error"
+                    .formatted(name, process.exitValue()));
         }
     }
 }

@@ -14,12 +14,14 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "check-config",
         mixinStandardHelpOptions = true,
-        description = "Check that this machine has what a node needs.")
+        description = "Check that this host meets the requirements of a node.")
 final class CheckConfigCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
-    @Option(names = "--prefer-bundled-bin", description = "Check as for a node that is started with this flag.")
+    @Option(
+            names = "--prefer-bundled-bin",
+            description = "Check the bundled binaries, as for a node started with this flag.")
     private boolean prefersBundledPrograms;
 
     @Override

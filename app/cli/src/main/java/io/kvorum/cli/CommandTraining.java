@@ -23,7 +23,7 @@ final class CommandTraining {
         for (String[] command : commands.subList(0, commands.size() - 1)) {
             int exitCode = run(args[0], command, System.getenv(), System.out, System.err);
             if (exitCode != 0) {
-                System.err.println("ended with " + exitCode + ": " + args[0] + " " + String.join(" ", command));
+                System.err.println("exited with code " + exitCode + ": " + args[0] + " " + String.join(" ", command));
             }
         }
         switch (args[0]) {

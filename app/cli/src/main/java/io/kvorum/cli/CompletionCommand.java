@@ -21,8 +21,8 @@ import picocli.CommandLine.Spec;
         name = "completion",
         mixinStandardHelpOptions = true,
         description = {
-            "Print a script that completes this command's words in bash or zsh.",
-            "For this shell: `source <(k3s completion bash)`. With -i, for every new one."
+            "Print a shell completion script for bash or zsh.",
+            "For the current shell, run `source <(k3s completion bash)`. Use -i to enable it in new shells."
         })
 final class CompletionCommand implements Callable<Integer> {
     enum ShellName {
@@ -36,7 +36,7 @@ final class CompletionCommand implements Callable<Integer> {
     @Parameters(index = "0", paramLabel = "SHELL", description = "bash or zsh")
     private ShellName shell = ShellName.bash;
 
-    @Option(names = "-i", description = "add it to the shell's start file, ~/.bashrc or ~/.zshrc")
+    @Option(names = "-i", description = "Add the script to ~/.bashrc or ~/.zshrc")
     private boolean isForGood;
 
     @Override

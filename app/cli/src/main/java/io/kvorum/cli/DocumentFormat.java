@@ -22,7 +22,7 @@ enum DocumentFormat {
             case "table", "" -> TABLE;
             case "json" -> JSON;
             case "yaml", "yml" -> YAML;
-            default -> throw new PicocliException("-o is table, json or yaml, not \"%s\"".formatted(text));
+            default -> throw new PicocliException("-o must be table, json or yaml, not \"%s\"".formatted(text));
         };
     }
 

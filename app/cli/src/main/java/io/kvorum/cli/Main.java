@@ -15,10 +15,10 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "kvorum",
         versionProvider = VersionLine.class,
-        description = "A highly available Kubernetes for the edge.",
+        description = "A highly available Kubernetes distribution for the edge.",
         footer = {
             "",
-            "Called by the names k3s, kubectl, crictl, ctr or etcdctl, it acts as that tool;",
+            "When invoked as k3s, kubectl, crictl, ctr or etcdctl, it behaves as that tool;",
             "`kvorum kubectl ...`, `kvorum crictl ...` and so on do the same."
         })
 public final class Main implements Runnable {
@@ -37,14 +37,14 @@ public final class Main implements Runnable {
     @Option(
             names = {"-h", "--help"},
             usageHelp = true,
-            description = "Show this and end.")
+            description = "Show this help and exit.")
     private boolean isHelp;
 
     @SuppressWarnings("UnusedVariable") // picocli acts on it
     @Option(
             names = {"-v", "-V", "--version"},
             versionHelp = true,
-            description = "Show the version and end.")
+            description = "Show the version and exit.")
     private boolean isVersion;
 
     public static void main(String[] args) {

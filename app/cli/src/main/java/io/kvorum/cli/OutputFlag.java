@@ -8,7 +8,7 @@ final class OutputFlag {
             names = {"-o", "--output"},
             paramLabel = "FORMAT",
             defaultValue = "table",
-            description = "table, json or yaml.")
+            description = "Output format: table, json or yaml.")
     private String format;
 
     DocumentFormat format() {

@@ -43,7 +43,7 @@ final class ProgramPages {
         try {
             release(unchanged(Files.readAllLines(Path.of("/proc/self/smaps"))));
         } catch (IOException e) {
-            LOG.atDebug().setCause(e).log("the program's pages stay mapped");
+            LOG.atDebug().setCause(e).log("failed to release the pages of mapped program files");
         }
     }
 
@@ -80,7 +80,7 @@ final class ProgramPages {
                         advise.invokeExact(MemorySegment.ofAddress(area.start()), area.end() - area.start(), DONTNEED);
             }
         } catch (Throwable e) {
-            LOG.atDebug().setCause(e).log("the program's pages stay mapped");
+            LOG.atDebug().setCause(e).log("failed to release the pages of mapped program files");
         }
     }
 }

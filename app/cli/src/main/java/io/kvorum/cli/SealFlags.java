@@ -18,16 +18,16 @@ final class SealFlags {
     @Option(
             names = "--passphrase-file",
             paramLabel = "FILE",
-            description = "File whose first line is the bundle's passphrase; - for standard input.")
+            description = "File whose first line is the bundle's passphrase; use - for standard input.")
     private @Nullable String passphraseFile;
 
     @Option(
             names = "--recipient",
             paramLabel = "FILE",
-            description = "Public key or certificate (PEM) of whoever may open the bundle.")
+            description = "Public key or certificate (PEM) to encrypt the bundle for.")
     private @Nullable Path recipient;
 
-    @Option(names = "--identity", paramLabel = "FILE", description = "Private key (PEM) that opens the bundle.")
+    @Option(names = "--identity", paramLabel = "FILE", description = "Private key (PEM) that decrypts the bundle.")
     private @Nullable Path identity;
 
     boolean isGiven() {
@@ -38,14 +38,14 @@ final class SealFlags {
         return passphrase()
                 .or(() ->
                         Optional.ofNullable(recipient).map(file -> new Seal.Recipient(read(() -> Pem.publicKey(file)))))
-                .orElseThrow(() ->
-                        new SnapshotRefused("a bundle holds the token: seal it by --passphrase-file or --recipient"));
+                .orElseThrow(() -> new SnapshotRefused(
+                        "a bundle contains the token and must be encrypted: pass --passphrase-file or --recipient"));
     }
 
     Seal toOpen() {
         return passphrase()
                 .or(() -> Optional.ofNullable(identity).map(file -> new Seal.Holder(read(() -> Pem.privateKey(file)))))
-                .orElseThrow(() -> new SnapshotRefused("a bundle is opened by --passphrase-file or --identity"));
+                .orElseThrow(() -> new SnapshotRefused("to decrypt the bundle, pass --passphrase-file or --identity"));
     }
 
     private Optional<Seal> passphrase() {
@@ -60,7 +60,7 @@ final class SealFlags {
                     : Files.readString(Path.of(file));
             return text.lines().findFirst().orElse("").strip();
         } catch (IOException e) {
-            throw new SnapshotRefused("the passphrase cannot be read: " + e, e);
+            throw new SnapshotRefused("cannot read the passphrase: " + e, e);
         }
     }
 

@@ -20,14 +20,14 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "secrets-encrypt",
         mixinStandardHelpOptions = true,
-        description = "Tell whether Secrets are encrypted in the store and by which key, and change that.",
+        description = "Show and change the encryption of Secrets at rest.",
         footer = {
             "",
-            "status       what is encrypted by which key, and whether all servers have it",
-            "enable       encrypt Secrets from now on, and those that are there",
-            "disable      decrypt them; the keys stay",
-            "rotate-keys  a new key, every Secret by it, the old key dropped; goes on where another one ended",
-            "prepare, rotate, reencrypt  the same in three steps"
+            "status       show the encryption status, the active key, and whether all servers have it",
+            "enable       encrypt new and existing Secrets",
+            "disable      decrypt all Secrets and keep the keys",
+            "rotate-keys  add a key, re-encrypt all Secrets and remove the old key; resumes an interrupted rotation",
+            "prepare, rotate, reencrypt  rotate the keys in three separate steps"
         })
 final class SecretsEncryptCommand implements Callable<Integer> {
     private static final List<String> MAY_FORCE = List.of("prepare", "rotate", "reencrypt");
@@ -38,36 +38,39 @@ final class SecretsEncryptCommand implements Callable<Integer> {
     @Option(
             names = {"--data-dir", "-d"},
             defaultValue = "${env:K3S_DATA_DIR:-/var/lib/rancher/k3s}",
-            description = "Folder that holds the server's state (default ${DEFAULT-VALUE})")
+            description = "Data directory (default ${DEFAULT-VALUE})")
     private Path dataDir;
 
     @Option(
             names = {"--server", "-s"},
             defaultValue = "${env:K3S_URL:-https://127.0.0.1:6443}",
-            description = "Server to ask (default ${DEFAULT-VALUE})")
+            description = "URL of the server (default ${DEFAULT-VALUE})")
     private URI server;
 
     @Option(
             names = {"--token", "-t"},
             defaultValue = "${env:K3S_TOKEN}",
-            description = "Server token (default: the one of the server on this machine)")
+            description = "Server token (default: the token of the server on this host)")
     private @Nullable String token;
 
     @Option(
             names = {"--output", "-o"},
             defaultValue = "text",
-            description = "Of status: text or json (default ${DEFAULT-VALUE})")
+            description = "Output format of status: text or json (default ${DEFAULT-VALUE})")
     private String output;
 
     @Option(
             names = {"--force", "-f"},
-            description = "Of prepare, rotate, reencrypt: whatever the stage is, and without waiting for other servers")
+            description =
+                    "With prepare, rotate or reencrypt: ignore the current stage and do not wait for other servers")
     private boolean isForced;
 
-    @Option(names = "--skip", description = "Of reencrypt: keep the other keys and the stage")
+    @Option(names = "--skip", description = "With reencrypt: keep the old keys and the current stage")
     private boolean keepsKeys;
 
-    @Parameters(paramLabel = "status|enable|disable|prepare|rotate|reencrypt|rotate-keys", description = "what to do")
+    @Parameters(
+            paramLabel = "status|enable|disable|prepare|rotate|reencrypt|rotate-keys",
+            description = "One of the actions above")
     private String act;
 
     @Override
@@ -75,7 +78,8 @@ final class SecretsEncryptCommand implements Callable<Integer> {
         Logging.start(false);
         if ((isForced && !MAY_FORCE.contains(act)) || (keepsKeys && !act.equals("reencrypt"))) {
             throw new ParameterException(
-                    spec.commandLine(), "--force is for prepare, rotate and reencrypt, --skip for reencrypt");
+                    spec.commandLine(),
+                    "--force applies only to prepare, rotate and reencrypt, and --skip only to reencrypt");
         }
         var admin = new SecretsEncryptionClient(dataDir.resolve("server"), server, token);
         PrintWriter out = spec.commandLine().getOut();
@@ -104,7 +108,8 @@ final class SecretsEncryptCommand implements Callable<Integer> {
                 admin.stage("rotate_keys", false, false);
                 yield "keys rotated, reencryption finished\n";
             }
-            default -> throw new ParameterException(spec.commandLine(), "secrets-encrypt has no \"%s\"".formatted(act));
+            default ->
+                throw new ParameterException(spec.commandLine(), "secrets-encrypt has no action \"%s\"".formatted(act));
         };
     }
 }

@@ -20,17 +20,17 @@ import picocli.CommandLine.Spec;
 import picocli.CommandLine.Unmatched;
 
 /** {@code server}: the control plane and the node agent, until SIGTERM. */
-@Command(name = "server", description = "Run the control plane and this machine's node agent.")
+@Command(name = "server", description = "Run the control plane and a kubelet on this host.")
 final class ServerCommand implements Callable<Integer> {
     private static final List<String> USAGE = List.of(
             "usage: NAME server [flags]",
             "",
-            "  NAME server                                               one server that stays alone",
-            "  NAME server --cluster-init                                the first of several",
-            "  NAME server --server https://FIRST:6443 --token TOKEN     each further one",
+            "  NAME server                                               start a single server",
+            "  NAME server --cluster-init                                start the first of several servers",
+            "  NAME server --server https://FIRST:6443 --token TOKEN     join an additional server",
             "",
-            "TOKEN stands in /var/lib/rancher/k3s/server/token of the first. The command runs until it is stopped; as a",
-            "service, it is installed by install.sh with the same flags.");
+            "TOKEN is in /var/lib/rancher/k3s/server/token on the first server. The command runs in the foreground;",
+            "to install it as a service, pass the same flags to install.sh.");
 
     @Spec
     private CommandSpec spec;

@@ -20,9 +20,10 @@ final class SettingsHelp {
     static void print(OptionTable table, List<String> usage, String name, PrintWriter out) {
         usage.forEach(line -> out.println(line.replace("NAME", name)));
         out.println();
+        out.println("You can also set each flag in /etc/rancher/k3s/config.yaml, without the dashes (tls-san: "
+                + "[shop.local]), or in");
         out.println(
-                "Each flag can also stand in /etc/rancher/k3s/config.yaml, without its dashes (tls-san: [shop.local]), or in");
-        out.println("the variable that its line names. A flag counts before the file, the file before the variable.");
+                "the environment variable shown. Flags override the file, and the file overrides environment variables.");
         for (OptionTable.Group group : table.groups()) {
             List<Option> acting = with(Standing.ACTS, List.of(group));
             if (!acting.isEmpty()) {
@@ -32,7 +33,7 @@ final class SettingsHelp {
             }
         }
         out.println();
-        out.println("Taken so that K3s's settings keep working, but each does nothing:");
+        out.println("Accepted for compatibility with K3s, but ignored:");
         printNames(with(Standing.ACCEPTED, table.groups()), out);
         out.flush();
     }

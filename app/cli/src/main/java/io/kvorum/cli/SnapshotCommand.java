@@ -10,12 +10,12 @@ import picocli.CommandLine.Spec;
         name = "etcd-snapshot",
         mixinStandardHelpOptions = true,
         description =
-                "Save, list, verify and delete snapshots, which hold the whole cluster but for the data of volumes.",
+                "Save, list, verify and delete snapshots. A snapshot contains all cluster state, but no volume data.",
         footer = {
             "",
-            "To go back to a snapshot, stop all servers, and run on one of them:",
+            "To restore a snapshot, stop all servers and run this on one of them:",
             "  k3s server --cluster-reset --cluster-reset-restore-path=NAME",
-            "It ends by saying how to go on."
+            "The command prints the next steps when it finishes."
         })
 final class SnapshotCommand implements Runnable {
     /** The commands below it. */

@@ -14,7 +14,7 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /** {@code etcd-snapshot delete}. */
-@Command(name = "delete", mixinStandardHelpOptions = true, description = "Delete snapshots by their names.")
+@Command(name = "delete", mixinStandardHelpOptions = true, description = "Delete snapshots by name.")
 final class SnapshotDeleteCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
@@ -39,7 +39,7 @@ final class SnapshotDeleteCommand implements Callable<Integer> {
         PrintWriter err = spec.commandLine().getErr();
         names.stream()
                 .filter(each -> !deleted.contains(each))
-                .forEach(each -> err.println("no snapshot is called " + each));
+                .forEach(each -> err.println("no snapshot is named " + each));
         err.flush();
         int bucket = SnapshotFlags.bucketOutcome(result, err);
         return deleted.containsAll(names) ? bucket : 1;

@@ -14,7 +14,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "diff",
         mixinStandardHelpOptions = true,
-        description = "Show which keys two snapshots differ in. Needs no server.")
+        description = "Show the keys that differ between two snapshots. Works without a running server.")
 final class SnapshotDiffCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;

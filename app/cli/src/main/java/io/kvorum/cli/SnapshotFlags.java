@@ -30,13 +30,13 @@ final class SnapshotFlags {
             names = {"--data-dir", "-d"},
             paramLabel = "FOLDER",
             defaultValue = "${env:K3S_DATA_DIR:-/var/lib/rancher/k3s}",
-            description = "Folder that holds the server's state.")
+            description = "Data directory.")
     private Path dataDir;
 
     @Option(
             names = {"--dir", "--etcd-snapshot-dir"},
             paramLabel = "FOLDER",
-            description = "Folder of snapshots (default: the server's).")
+            description = "Snapshot directory (default: the server's setting).")
     private @Nullable Path folder;
 
     @Spec(Spec.Target.MIXEE)
@@ -46,21 +46,21 @@ final class SnapshotFlags {
             names = {"--server", "--etcd-server"},
             paramLabel = "URL",
             defaultValue = "https://127.0.0.1:6443",
-            description = "The server to ask.")
+            description = "URL of the server.")
     private URI server;
 
     @Option(
             names = {"--token", "--etcd-token", "-t"},
             paramLabel = "TOKEN",
             defaultValue = "${env:K3S_TOKEN}",
-            description = "Token of the cluster (default: the one in the data folder).")
+            description = "Cluster token (default: the token in the data directory).")
     private @Nullable String token;
 
     @Option(
             names = {"--s3", "--etcd-s3"},
             arity = "0..1",
             fallbackValue = "true",
-            description = "Use the bucket too (default: as the server is set); --etcd-s3=false surely does not.")
+            description = "Also use S3 (default: the server's setting). Set to false to disable.")
     private @Nullable Boolean isForS3;
 
     @Mixin
@@ -84,7 +84,7 @@ final class SnapshotFlags {
             names = {"--config", "-c"},
             paramLabel = "FILE",
             defaultValue = "${env:K3S_CONFIG_FILE}",
-            description = "The server's configuration, which says where its bucket is.")
+            description = "Server configuration file to read the S3 settings from.")
     private @Nullable Path config;
 
     /** A request with the folder in it, if one was named. */
@@ -156,7 +156,7 @@ final class SnapshotFlags {
                     ? Files.readString(dataDir.resolve("server/token")).strip()
                     : given;
         } catch (IOException e) {
-            throw new SnapshotRefused("the cluster's token cannot be read: " + e, e);
+            throw new SnapshotRefused("cannot read the cluster token: " + e, e);
         }
     }
 

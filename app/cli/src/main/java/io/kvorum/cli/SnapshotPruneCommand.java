@@ -15,7 +15,7 @@ import tools.jackson.databind.node.ObjectNode;
 @Command(
         name = "prune",
         mixinStandardHelpOptions = true,
-        description = "Delete all but the newest snapshots of a name.")
+        description = "Delete the oldest snapshots that exceed the retention count.")
 final class SnapshotPruneCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
@@ -23,13 +23,13 @@ final class SnapshotPruneCommand implements Callable<Integer> {
     @Mixin
     private SnapshotFlags flags;
 
-    @Option(names = "--name", paramLabel = "NAME", description = "First part of the names (default on-demand).")
+    @Option(names = "--name", paramLabel = "NAME", description = "Name prefix of the snapshots (default on-demand).")
     private @Nullable String name;
 
     @Option(
             names = {"--snapshot-retention", "--etcd-snapshot-retention"},
             paramLabel = "COUNT",
-            description = "How many to keep (default: the server's setting).")
+            description = "Number of snapshots to keep (default: the server's setting).")
     private @Nullable Integer retention;
 
     @Override

@@ -25,8 +25,8 @@ import tools.jackson.databind.node.ObjectNode;
         name = "restore",
         mixinStandardHelpOptions = true,
         description = {
-            "Restore a bundle on a bare machine, or one namespace into the running cluster (--namespace).",
-            "With --dry-run, show what restoring a snapshot would bring; the restore of a whole cluster is "
+            "Restore a bundle on a new host, or one namespace into the running cluster (--namespace).",
+            "With --dry-run, show what would be restored. To restore a whole cluster from a snapshot, use "
                     + "server --cluster-reset."
         })
 final class SnapshotRestoreCommand implements Callable<Integer> {
@@ -39,16 +39,17 @@ final class SnapshotRestoreCommand implements Callable<Integer> {
     @Mixin
     private SealFlags seal;
 
-    @Option(names = "--dry-run", description = "Change nothing.")
+    @Option(names = "--dry-run", description = "Show what would be restored without changing anything.")
     private boolean isDryRun;
 
     @Option(
             names = {"--namespace", "-n"},
             paramLabel = "NAME",
-            description = "Bring the objects of this namespace into the running cluster; what is there stays as it is.")
+            description =
+                    "Restore this namespace's objects into the running cluster. Existing objects are not changed.")
     private @Nullable String namespace;
 
-    @Parameters(paramLabel = "SNAPSHOT", description = "A file, a name, the beginning of one, or a date; or a bundle.")
+    @Parameters(paramLabel = "SNAPSHOT", description = "Snapshot file, name, name prefix or date, or a bundle file.")
     private String snapshot;
 
     @Override
@@ -76,7 +77,7 @@ final class SnapshotRestoreCommand implements Callable<Integer> {
         PrintWriter out = spec.commandLine().getOut();
         String done = isDryRun ? "would be created" : "created";
         result.path("created").forEach(each -> out.println(each.asString() + " " + done));
-        result.path("present").forEach(each -> out.println(each.asString() + " is there already"));
+        result.path("present").forEach(each -> out.println(each.asString() + " already exists"));
         result.path("failed").forEach(each -> out.println(each.asString()));
         out.flush();
         return result.path("failed").isEmpty() ? 0 : 1;
@@ -86,7 +87,7 @@ final class SnapshotRestoreCommand implements Callable<Integer> {
         PrintWriter out = spec.commandLine().getOut();
         if (isDryRun) {
             var content = new Bundle(file).content(seal.toOpen());
-            out.println("The bundle opens. It would bring its snapshot and:");
+            out.println("The bundle can be decrypted. It would restore its snapshot and these files:");
             content.files().keySet().forEach(each -> out.println("  " + each));
             out.flush();
             return 0;

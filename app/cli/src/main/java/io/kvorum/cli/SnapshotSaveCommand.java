@@ -25,27 +25,29 @@ final class SnapshotSaveCommand implements Callable<Integer> {
     @Mixin
     private SnapshotFlags flags;
 
-    @Option(names = "--name", paramLabel = "NAME", description = "First part of its name (default on-demand).")
+    @Option(names = "--name", paramLabel = "NAME", description = "Name prefix of the snapshot (default on-demand).")
     private @Nullable String name;
 
     @Option(
             names = {"--snapshot-compress", "--etcd-snapshot-compress"},
             arity = "0..1",
             fallbackValue = "true",
-            description = "Compress it.")
+            description = "Compress the snapshot.")
     private @Nullable Boolean isCompressed;
 
     @Option(
             names = {"--snapshot-retention", "--etcd-snapshot-retention"},
             paramLabel = "COUNT",
-            description = "How many of this name to keep (default 10, or the server's setting if that is more).")
+            description =
+                    "Number of snapshots with this prefix to keep (default 10, or the server's setting if higher).")
     private @Nullable Integer retention;
 
     @Option(
             names = "--bundle",
             paramLabel = "FILE",
             description =
-                    "Also write all that a bare machine needs into one file: snapshot, token, configuration, manifests.")
+                    "Also write a bundle for restoring on a new host: snapshot, token, configuration and manifests "
+                            + "in one file.")
     private @Nullable Path bundle;
 
     @Mixin

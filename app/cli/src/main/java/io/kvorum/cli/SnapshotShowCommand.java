@@ -14,7 +14,7 @@ import tools.jackson.databind.JsonNode;
 @Command(
         name = "show",
         mixinStandardHelpOptions = true,
-        description = "Show what a restore of a snapshot would bring. Needs no server.")
+        description = "Show a summary of a snapshot's contents. Works without a running server.")
 final class SnapshotShowCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
@@ -25,7 +25,7 @@ final class SnapshotShowCommand implements Callable<Integer> {
     @Mixin
     private OutputFlag output;
 
-    @Parameters(paramLabel = "SNAPSHOT", description = "A file, a name, the beginning of one, or a date.")
+    @Parameters(paramLabel = "SNAPSHOT", description = "Snapshot file, name, name prefix or date.")
     private String snapshot;
 
     @Override
@@ -55,7 +55,7 @@ final class SnapshotShowCommand implements Callable<Integer> {
         line(out, "bytes", seen.path("bytes").asString());
         line(out, "leases", seen.path("leases").asString());
         line(out, "nodes", list(seen.path("nodes")));
-        line(out, "authorities inside", seen.path("bootstrapData").isEmpty() ? "no" : "yes, sealed to the token");
+        line(out, "contains CAs", seen.path("bootstrapData").isEmpty() ? "no" : "yes, encrypted with the token");
         line(out, "token", seen.path("token").asString());
         line(out, "objects", atMost(seen) + seen.path("objectCount").asString());
         seen.path("objects")

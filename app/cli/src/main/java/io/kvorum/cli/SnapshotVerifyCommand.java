@@ -16,8 +16,8 @@ import tools.jackson.databind.JsonNode;
         name = "verify",
         mixinStandardHelpOptions = true,
         description = {
-            "Read a snapshot through: its checksum, its pages, every record of it, and try the token. Needs no server.",
-            "Exit code 1 when it is damaged, or needs another token than this machine's or the one given."
+            "Verify a snapshot's checksum, pages and records, and check the token. Works without a running server.",
+            "Exits with code 1 if the snapshot is corrupt or does not match the given token or this host's token."
         })
 final class SnapshotVerifyCommand implements Callable<Integer> {
     @Spec
@@ -29,7 +29,7 @@ final class SnapshotVerifyCommand implements Callable<Integer> {
     @Mixin
     private OutputFlag output;
 
-    @Parameters(paramLabel = "SNAPSHOT", description = "A file, a name, the beginning of one, or a date.")
+    @Parameters(paramLabel = "SNAPSHOT", description = "Snapshot file, name, name prefix or date.")
     private String snapshot;
 
     @Override
@@ -42,7 +42,7 @@ final class SnapshotVerifyCommand implements Callable<Integer> {
             seen = flags.inspect(found, err);
             switch (chosen) {
                 case TABLE -> {
-                    out.println("%s is whole.".formatted(found.file().getFileName()));
+                    out.println("%s is intact.".formatted(found.file().getFileName()));
                     SnapshotShowCommand.table(seen, out);
                 }
                 case JSON, YAML -> out.println(chosen.text(seen));

@@ -55,8 +55,8 @@ final class StopSignal implements AutoCloseable {
                 throw e;
             }
             // what an interrupt makes fail sounds like a fault, and is none
-            LOG.atDebug().setCause(e).log("the start was interrupted");
-            LOG.atInfo().log("asked to stop before the start was done");
+            LOG.atDebug().setCause(e).log("startup was interrupted");
+            LOG.atInfo().log("received a stop signal during startup");
             return Optional.empty();
         } finally {
             end();

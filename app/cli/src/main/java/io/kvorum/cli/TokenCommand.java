@@ -28,10 +28,11 @@ import tools.jackson.databind.node.ObjectNode;
 @Command(
         name = "token",
         mixinStandardHelpOptions = true,
-        description = "Make, list and delete tokens by which agents may join for a time, and change the server token.",
+        description = "Create, list and delete bootstrap tokens for agents, and rotate the server token.",
         footer = {
             "",
-            "Servers join by the server token alone. It stands in /var/lib/rancher/k3s/server/token of each server."
+            "Servers can join only with the server token, which is in /var/lib/rancher/k3s/server/token on "
+                    + "each server."
         })
 final class TokenCommand implements Runnable {
     /** The commands below it. */
@@ -51,19 +52,19 @@ final class TokenCommand implements Runnable {
         @Option(
                 names = {"--data-dir", "-d"},
                 defaultValue = "${env:K3S_DATA_DIR:-/var/lib/rancher/k3s}",
-                description = "Folder that holds the server's state (default ${DEFAULT-VALUE})")
+                description = "Data directory (default ${DEFAULT-VALUE})")
         private Path dataDir;
 
         @Option(
                 names = {"--server", "-s"},
                 defaultValue = "${env:K3S_URL:-https://127.0.0.1:6443}",
-                description = "Server to ask (default ${DEFAULT-VALUE})")
+                description = "URL of the server (default ${DEFAULT-VALUE})")
         private URI server;
 
         @Option(
                 names = "--kubeconfig",
                 description =
-                        "Ask the server of this file, as its user (default: this machine's server, as its administrator)")
+                        "Kubeconfig file with the server and credentials to use (default: the local server, as administrator)")
         private @Nullable Path kubeconfig;
 
         TokenClient open() {
@@ -81,7 +82,10 @@ final class TokenCommand implements Runnable {
     }
 
     /** {@code token create}: lets agents in for a time. */
-    @Command(name = "create", mixinStandardHelpOptions = true, description = "Make a token by which agents may join.")
+    @Command(
+            name = "create",
+            mixinStandardHelpOptions = true,
+            description = "Create a bootstrap token that agents can join with.")
     static final class Create implements Callable<Integer> {
         @Spec
         private CommandSpec spec;
@@ -89,30 +93,33 @@ final class TokenCommand implements Runnable {
         @Mixin
         private Where where;
 
-        @Option(names = "--description", defaultValue = "", description = "A note for the list, such as who gets it")
+        @Option(
+                names = "--description",
+                defaultValue = "",
+                description = "Description of the token, shown by token list")
         private String description;
 
         @Option(
                 names = "--groups",
                 split = ",",
                 defaultValue = "system:bootstrappers:k3s:default-node-token",
-                description = "Groups that its holder belongs to (default ${DEFAULT-VALUE})")
+                description = "Groups that the token authenticates as (default ${DEFAULT-VALUE})")
         private List<String> groups = new ArrayList<>();
 
         @Option(
                 names = "--usages",
                 split = ",",
                 defaultValue = "signing,authentication",
-                description = "What it may be used for (default ${DEFAULT-VALUE})")
+                description = "Allowed usages of the token (default ${DEFAULT-VALUE})")
         private List<String> usages = new ArrayList<>();
 
         @Option(
                 names = "--ttl",
                 defaultValue = "24h0m0s",
-                description = "How long it is valid, such as 1h; 0 for ever (default 24h)")
+                description = "Time until the token expires, such as 1h; 0 for never (default 24h)")
         private String ttl;
 
-        @Parameters(arity = "0..1", description = "<6 letters or digits>.<16 letters or digits>; made up if not given")
+        @Parameters(arity = "0..1", description = "<6 letters or digits>.<16 letters or digits> (default: random)")
         private @Nullable String token;
 
         @Override
@@ -126,7 +133,7 @@ final class TokenCommand implements Runnable {
     }
 
     /** {@code token delete}: ends tokens. */
-    @Command(name = "delete", mixinStandardHelpOptions = true, description = "Delete tokens by their ids.")
+    @Command(name = "delete", mixinStandardHelpOptions = true, description = "Delete bootstrap tokens.")
     static final class Delete implements Callable<Integer> {
         @Spec
         private CommandSpec spec;
@@ -134,7 +141,7 @@ final class TokenCommand implements Runnable {
         @Mixin
         private Where where;
 
-        @Parameters(arity = "1..*", description = "Ids, or whole tokens")
+        @Parameters(arity = "1..*", description = "Token IDs or full tokens")
         private List<String> tokens = new ArrayList<>();
 
         @Override
@@ -157,7 +164,7 @@ final class TokenCommand implements Runnable {
     @Command(
             name = "generate",
             mixinStandardHelpOptions = true,
-            description = "Print a random token, which lets nobody in before it is created with `token create`.")
+            description = "Print a random token. It is not valid until you create it with `token create`.")
     static final class Generate implements Callable<Integer> {
         @Spec
         private CommandSpec spec;
@@ -174,7 +181,7 @@ final class TokenCommand implements Runnable {
     }
 
     /** {@code token list}: the tokens that are good now. */
-    @Command(name = "list", mixinStandardHelpOptions = true, description = "List the tokens by which agents may join.")
+    @Command(name = "list", mixinStandardHelpOptions = true, description = "List bootstrap tokens.")
     static final class Listing implements Callable<Integer> {
         @Spec
         private CommandSpec spec;
@@ -190,7 +197,7 @@ final class TokenCommand implements Runnable {
         @Option(
                 names = {"-o", "--output"},
                 defaultValue = "text",
-                description = "text or json (default: text)")
+                description = "Output format: text or json (default: text)")
         private Output output = Output.text;
 
         @Override
@@ -244,7 +251,7 @@ final class TokenCommand implements Runnable {
     @Command(
             name = "rotate",
             mixinStandardHelpOptions = true,
-            description = "Give the cluster another server token. Keep the old one for snapshots taken before.")
+            description = "Rotate the server token. Keep the old token to restore earlier snapshots.")
     static final class Rotate implements Callable<Integer> {
         @Spec
         private CommandSpec spec;
@@ -254,10 +261,10 @@ final class TokenCommand implements Runnable {
 
         @Option(
                 names = {"--token", "-t"},
-                description = "The present token (default: the one on this server's disk)")
+                description = "Current token (default: the token in the data directory)")
         private @Nullable String token;
 
-        @Option(names = "--new-token", description = "The new one (default: a random one)")
+        @Option(names = "--new-token", description = "New token (default: random)")
         private @Nullable String newToken;
 
         @Override
@@ -273,8 +280,9 @@ final class TokenCommand implements Runnable {
                 }
                 spec.commandLine()
                         .getOut()
-                        .println("Token rotated; the new one stands in server/token of every server. "
-                                + "Nodes that have joined go on without a restart.");
+                        .println(
+                                "Token rotated; the new token is in server/token on every server. Nodes that have already joined "
+                                        + "need no restart.");
             }
             return 0;
         }

@@ -140,6 +140,6 @@ final class CertificateCommandTest {
                 "certificate", "trust", "--data-dir", data.resolve("elsewhere").toString());
 
         assertThat(said.exitCode()).isEqualTo(1);
-        assertThat(said.err()).contains("no server or agent has run here");
+        assertThat(said.err()).contains("no server or agent has run on this host");
     }
 }

@@ -25,7 +25,7 @@ final class SettingsHelpTest {
     @Test
     void settingsThatDoNothingAreNamedApart() {
         List<String> lines = help("server");
-        int apart = lines.indexOf("Taken so that K3s's settings keep working, but each does nothing:");
+        int apart = lines.indexOf("Accepted for compatibility with K3s, but ignored:");
 
         assertThat(lines.subList(0, apart)).noneMatch(line -> line.contains("--rootless"));
         assertThat(lines.subList(apart, lines.size())).anyMatch(line -> line.contains("--rootless"));

@@ -117,7 +117,7 @@ class SnapshotInBucketTest {
         assertThat(verified.exitCode()).describedAs(verified.err()).isZero();
         assertThat(verified.err()).contains("means " + NEW);
         assertThat(verified.out())
-                .contains(NEW + " is whole.", "s3://backups/edge/site-01/" + NEW)
+                .contains(NEW + " is intact.", "s3://backups/edge/site-01/" + NEW)
                 .containsPattern("configmaps +2");
     }
 

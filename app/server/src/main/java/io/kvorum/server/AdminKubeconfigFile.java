@@ -28,7 +28,7 @@ final class AdminKubeconfigFile {
 
     static void write(AdminKubeconfig place, String serverCaPem, Identity admin, int port) {
         if (Files.isDirectory(place.file())) {
-            throw new OperatorError("cannot write the admin's kubeconfig: %s is a folder".formatted(place.file()));
+            throw new OperatorError("cannot write the admin kubeconfig: %s is a directory".formatted(place.file()));
         }
         try {
             makeFolder(place.file());
@@ -36,7 +36,7 @@ final class AdminKubeconfigFile {
             AtomicFile.write(place.file(), text(serverCaPem, admin, port), mode);
         } catch (UncheckedIOException e) {
             throw new OperatorError(
-                    "cannot write the admin's kubeconfig %s: %s".formatted(place.file(), e.getCause()), e);
+                    "cannot write the admin kubeconfig %s: %s".formatted(place.file(), e.getCause()), e);
         }
         giveTo(place, place.group());
     }
@@ -61,7 +61,7 @@ final class AdminKubeconfigFile {
             Files.createDirectories(
                     folder, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwxr-xr-x")));
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot make " + folder, e);
+            throw new UncheckedIOException("cannot create " + folder, e);
         }
     }
 
@@ -74,9 +74,9 @@ final class AdminKubeconfigFile {
             Files.getFileAttributeView(place.file(), PosixFileAttributeView.class, LinkOption.NOFOLLOW_LINKS)
                     .setGroup(lookup.lookupPrincipalByGroupName(group));
         } catch (UserPrincipalNotFoundException e) {
-            throw new OperatorError("--write-kubeconfig-group: there is no group \"%s\"".formatted(group), e);
+            throw new OperatorError("--write-kubeconfig-group: group \"%s\" does not exist".formatted(group), e);
         } catch (IOException e) {
-            throw new OperatorError("cannot give %s to group %s".formatted(place.file(), group), e);
+            throw new OperatorError("cannot change the group of %s to %s".formatted(place.file(), group), e);
         }
     }
 

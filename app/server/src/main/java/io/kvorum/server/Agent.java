@@ -93,7 +93,7 @@ public final class Agent implements AutoCloseable {
     }
 
     private void startParts() throws InterruptedException {
-        parts.started("data folder lock", DataFolderLock.take(config.dataDir()));
+        parts.started("data directory lock", DataFolderLock.take(config.dataDir()));
         JoiningNode node = new JoiningNode(
                 config.node().name(),
                 List.of(config.node().address()),
@@ -107,7 +107,7 @@ public final class Agent implements AutoCloseable {
                 "container runtime", AgentStart.startRuntime(config.dataDir(), config.node(), lastNetwork));
         ServerToken token = token();
         List<X509Certificate> authorities = new ServerAuthority(node, token, asked).find();
-        say("the cluster's authority is known");
+        say("retrieved the cluster CA");
 
         @Nullable LoadBalancer balancer = config.isBalanced() ? balancer(node, authorities) : null;
         URI servers = balancer == null
@@ -119,16 +119,16 @@ public final class Agent implements AutoCloseable {
         PodNetwork network = AgentStart.podNetwork(settings.flannelBackend());
         NodeRuntime runtime = network == lastNetwork
                 ? begun
-                : parts.started("container runtime in the cluster's network", begun.restartedIn(network));
+                : parts.started("container runtime with the cluster's pod network", begun.restartedIn(network));
         AgentKubeconfigs.write(config.agentFolder(), servers);
-        say("this machine is a node");
+        say("joined the cluster");
 
         var clients = new AgentStart.Clients(
-                parts.started("node agent's client", client("kubelet", servers, credentials, credentials.kubelet())),
+                parts.started("kubelet client", client("kubelet", servers, credentials, credentials.kubelet())),
                 parts.started(
-                        "service proxy's client", client("kube-proxy", servers, credentials, credentials.kubeProxy())));
+                        "service proxy client", client("kube-proxy", servers, credentials, credentials.kubeProxy())));
         NodeAgent agent =
-                parts.started("node agent", AgentStart.start(order(credentials, settings), clients, runtime, clock));
+                parts.started("kubelet", AgentStart.start(order(credentials, settings), clients, runtime, clock));
         parts.started("node shutdown", new NodeShutdown(agent));
         if (settings.sharesImages()) {
             new ImageSharing(
@@ -143,7 +143,7 @@ public final class Agent implements AutoCloseable {
         if (tunnels != null) {
             tunnels.servers(List.of(ServerAddress.of(config.server())));
         }
-        parts.started("list of servers", new ServerListFeed(clients.proxy(), list -> {
+        parts.started("server list", new ServerListFeed(clients.proxy(), list -> {
                     if (balancer != null) {
                         balancer.servers(list);
                     }
@@ -165,7 +165,7 @@ public final class Agent implements AutoCloseable {
                 return;
             }
         }
-        LOG.atWarn().addKeyValue("waited", RUNNING_LIMIT).log("the node does not run new pods yet");
+        LOG.atWarn().addKeyValue("waited", RUNNING_LIMIT).log("the kubelet is not ready to run new pods yet");
     }
 
     private ServerToken token() {
@@ -177,8 +177,8 @@ public final class Agent implements AutoCloseable {
     }
 
     private LoadBalancer balancer(JoiningNode node, List<X509Certificate> authorities) {
-        PingCheck check =
-                parts.started("checks of servers", new PingCheck(new PinnedServerTrust(authorities), CHECK_DEADLINE));
+        PingCheck check = parts.started(
+                "server health checks", new PingCheck(new PinnedServerTrust(authorities), CHECK_DEADLINE));
         var listen = new InetSocketAddress(InetAddress.getLoopbackAddress(), config.balancerPort());
         LoadBalancer balancer = parts.started(
                 "load balancer",

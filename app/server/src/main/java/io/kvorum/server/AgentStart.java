@@ -85,7 +85,7 @@ final class AgentStart {
     }
 
     private static OperatorError unavailable(ContainerdUnavailable e) {
-        return new OperatorError(e.getMessage() == null ? "containerd cannot be started" : e.getMessage(), e);
+        return new OperatorError(e.getMessage() == null ? "cannot start containerd" : e.getMessage(), e);
     }
 
     /**
@@ -204,8 +204,8 @@ final class AgentStart {
             case "host-gw" -> Optional.of(OverlayConfig.Backend.HOST_GATEWAY);
             case "none" -> Optional.empty();
             default ->
-                throw new OperatorError("--flannel-backend is vxlan, host-gw or none in this version, not \"%s\""
-                        .formatted(flannelBackend));
+                throw new OperatorError(
+                        "--flannel-backend must be vxlan, host-gw or none, not \"%s\"".formatted(flannelBackend));
         };
     }
 

@@ -49,7 +49,7 @@ public final class BundleRestore {
         try {
             Folders.createPrivate(folder);
         } catch (IOException e) {
-            throw new SnapshotRefused("the folder of %s cannot be made: %s".formatted(snapshot, e), e);
+            throw new SnapshotRefused("cannot create the directory for %s: %s".formatted(snapshot, e), e);
         }
         bundle.extract(snapshot);
         bundle.putFiles(content, folders(configFile, dataFolder), notes);

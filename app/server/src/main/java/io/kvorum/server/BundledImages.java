@@ -28,7 +28,7 @@ final class BundledImages {
                 }
             }
         } catch (IOException e) {
-            LOG.atWarn().addKeyValue("folder", agentImages).setCause(e).log("cannot provide the bundled images");
+            LOG.atWarn().addKeyValue("folder", agentImages).setCause(e).log("cannot install the bundled images");
         }
     }
 

@@ -51,13 +51,13 @@ final class ChangeOver {
     Optional<String> obstacle(Instant now, long roomBytes, long dataBytes) {
         if (hasFailedLately(now)) {
             return Optional.of(
-                    "it tried a short while ago and failed, as its log says; it can be asked again %d minutes later"
+                    "a recent attempt failed (see the server's log); the next attempt is allowed %d minutes after it"
                             .formatted(PAUSE.toMinutes()));
         }
         long needed = 2 * dataBytes + SPARE_BYTES;
         return roomBytes < needed
                 ? Optional.of(
-                        "its disk has no room for a copy of the data, which takes up to %d MiB".formatted(needed >> 20))
+                        "not enough free disk space to copy the data, which needs up to %d MiB".formatted(needed >> 20))
                 : Optional.empty();
     }
 

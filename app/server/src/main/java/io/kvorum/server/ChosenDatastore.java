@@ -59,7 +59,7 @@ record ChosenDatastore(
             if (isNamed) {
                 LOG.atWarn()
                         .addKeyValue("folder", StoreOrigin.storeFolder(server))
-                        .log("this server keeps its data in its embedded etcd, and --datastore-endpoint is not used");
+                        .log("ignoring --datastore-endpoint because this server already uses embedded etcd");
             }
             return Optional.empty();
         }
@@ -85,11 +85,10 @@ record ChosenDatastore(
         }
         Optional<Path> own = presentFile(config)
                 .filter(_ -> Files.exists(config.serverFolder().resolve("db/server/cluster-id")));
-        own.ifPresent(
-                file -> LOG.atWarn()
-                        .addKeyValue("file", file)
-                        .log(
-                                "this server has a cluster of its own, and --server is not used; to join another, delete the file"));
+        own.ifPresent(file -> LOG.atWarn()
+                .addKeyValue("file", file)
+                .log("ignoring --server because this server has its own cluster in SQLite; to join another cluster, "
+                        + "delete the file"));
         return own.isEmpty();
     }
 
@@ -157,9 +156,9 @@ record ChosenDatastore(
                             config.serverFolder(),
                             config.node().name());
                     return new ChosenDatastore(
-                            "the outside etcd",
+                            "external etcd",
                             true,
-                            "save that one by etcdctl snapshot save, and keep server/token with it",
+                            "back it up with etcdctl snapshot save, and keep server/token with the backup",
                             null,
                             clock -> OutsideEtcd.open(etcd, clock));
                 });
@@ -192,7 +191,7 @@ record ChosenDatastore(
                 new ChosenDatastore(
                         "SQLite",
                         false,
-                        "copy %1$s while it runs by: sqlite3 %1$s \".backup FILE\", and keep server/token with it"
+                        "back up %1$s online with: sqlite3 %1$s \".backup FILE\", and keep server/token with the backup"
                                 .formatted(sqlite.file()),
                         sqlite.file(),
                         clock -> SqlStore.open(sqlite, fileSettings(config), clock));
@@ -200,14 +199,14 @@ record ChosenDatastore(
                 new ChosenDatastore(
                         "PostgreSQL",
                         true,
-                        "save the database by pg_dump, and keep server/token with it",
+                        "back up the database with pg_dump, and keep server/token with the backup",
                         null,
                         opening);
             case Datastore.MySql _ ->
                 new ChosenDatastore(
                         "MySQL",
                         true,
-                        "save the database by mysqldump --single-transaction, and keep server/token with it",
+                        "back up the database with mysqldump --single-transaction, and keep server/token with the backup",
                         null,
                         opening);
         };

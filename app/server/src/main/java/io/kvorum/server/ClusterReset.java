@@ -67,19 +67,19 @@ public final class ClusterReset {
         } catch (SnapshotDamaged | SnapshotInaccessible e) {
             throw new OperatorError(String.valueOf(e.getMessage()), e);
         } catch (IOException e) {
-            throw new UncheckedIOException("the reset failed", e);
+            throw new UncheckedIOException("cluster reset failed", e);
         }
     }
 
     private void run() throws IOException {
         if (folders.finish(clock.instant())) {
-            notes.accept("a restore that had been cut off is finished; to restore again, run this once more");
+            notes.accept("completed an interrupted restore; to start a new restore, run this command again");
             return;
         }
         if (Files.exists(folders.resetFlag())) {
             throw new OperatorError(
-                    ("the cluster was reset already: start the server without --cluster-reset; to reset it once more"
-                                    + " before that, delete %s first")
+                    ("the cluster has already been reset: start the server without --cluster-reset, or delete %s to "
+                                    + "reset it again")
                             .formatted(folders.resetFlag()));
         }
         String wanted = config.recovery().snapshot();
@@ -87,7 +87,7 @@ public final class ClusterReset {
         if (wanted == null) {
             storageVersion.rejectNewer();
             if (ChosenDatastore.presentFile(config).isPresent()) {
-                notes.accept("the cluster goes from its SQLite file into an embedded etcd with this server alone");
+                notes.accept("migrating the cluster from SQLite to embedded etcd with this server as the only member");
                 new ChangeOver(config.serverFolder()).order();
                 new DatastoreMove(config, clock, folders).run();
             } else {
@@ -105,7 +105,7 @@ public final class ClusterReset {
         // an empty folder would get a SQLite file: there is nothing to reset yet
         ChosenDatastore.of(config).filter(datastore -> datastore.file() == null).ifPresent(datastore -> {
             throw new OperatorError(
-                    "this server keeps its data in %s, which has no members to forget; start it without --cluster-reset"
+                    "this server stores its data in %s, which has no membership to reset; start it without --cluster-reset"
                             .formatted(datastore.name()));
         });
     }
@@ -124,9 +124,9 @@ public final class ClusterReset {
 
     private void restore(Path file) throws IOException {
         try (PlainSnapshot plain = PlainSnapshot.of(file)) {
-            notes.accept("reading %s through".formatted(file));
+            notes.accept("verifying %s".formatted(file));
             Inspection seen = Inspection.of(plain.file());
-            notes.accept("it holds revision %d with %d objects and %d nodes"
+            notes.accept("the snapshot contains revision %d with %d objects and %d nodes"
                     .formatted(
                             seen.status().revision().value(),
                             seen.objectCount(),
@@ -150,7 +150,7 @@ public final class ClusterReset {
                 SnapshotRestore.into(restoring.resolve("member/state"), snapshot, SnapshotRestore.REVISION_JUMP);
         MemberIdentity member = makeMember(config, restoring);
         notes.accept(
-                "restored; the new cluster %016x begins at revision %d".formatted(member.clusterId(), reached.value()));
+                "restored; the new cluster %016x starts at revision %d".formatted(member.clusterId(), reached.value()));
     }
 
     /** Makes the folder, which has a state already, that of the only member of a new cluster. */
@@ -175,19 +175,18 @@ public final class ClusterReset {
             case SealedAuthorities.Absent _ -> {
                 if (!Files.exists(present)) {
                     throw new OperatorError(
-                            "the snapshot holds no authorities (certificates and keys) and this machine has none;"
-                                    + " restore it where the cluster ran");
+                            "neither the snapshot nor this host has the cluster's CA certificates and keys; restore the "
+                                    + "snapshot on a server of the original cluster");
                 }
                 yield Optional.empty();
             }
             case SealedAuthorities.Closed _ ->
                 throw new OperatorError(
-                        "the snapshot's authorities are sealed to the cluster's token; give it by --token or"
-                                + " K3S_TOKEN");
+                        "the CAs in the snapshot are encrypted with the cluster token; pass it with --token or K3S_TOKEN");
             case SealedAuthorities.Unfit unfit ->
                 throw new OperatorError(
-                        ("the token does not fit this snapshot, which was made under another one (%s, not %s);"
-                                        + " give the token of that time by --token%s")
+                        ("the token does not match this snapshot, which was taken with a different token (%s, not %s); "
+                                        + "pass the original token with --token%s")
                                 .formatted(
                                         String.join(", ", unfit.present()),
                                         unfit.tried(),

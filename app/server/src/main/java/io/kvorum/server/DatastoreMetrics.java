@@ -14,13 +14,13 @@ final class DatastoreMetrics {
     static void register(SqlStore store, PrometheusRegistry registry) {
         register(
                 "kvorum_datastore_size_bytes",
-                "What the database that holds the cluster takes on its disk.",
+                "Size of the datastore's database on disk, in bytes.",
                 store,
                 DatabaseStatus::sizeBytes,
                 registry);
         register(
                 "kvorum_datastore_compaction_lag_revisions",
-                "Revisions that are compacted and still lie in the database.",
+                "Number of compacted revisions that have not been deleted from the database yet.",
                 store,
                 DatabaseStatus::compactionLag,
                 registry);

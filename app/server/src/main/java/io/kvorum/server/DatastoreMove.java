@@ -71,7 +71,7 @@ final class DatastoreMove {
     private void move(ChosenDatastore source) {
         // afterwards there is no way back
         ServerPorts.refuseTaken(config.node().address(), ControlPlaneSettings.PEER_PORT);
-        LOG.atInfo().addKeyValue("from", source.name()).log("moving the cluster to embedded etcd");
+        LOG.atInfo().addKeyValue("from", source.name()).log("migrating the cluster to embedded etcd");
         try (Store store = source.opening().open(clock)) {
             new SharedBootstrapData(store, config.serverFolder(), config.agentFolder())
                     .take(config.admission().token(), clock.instant());
@@ -84,7 +84,7 @@ final class DatastoreMove {
             if (copied.keys() == 0) {
                 folders.discard();
                 new DatastoreNote(config.serverFolder()).rejectEmpty(source);
-                LOG.atInfo().addKeyValue("from", source.name()).log("there was nothing to move: a new cluster begins");
+                LOG.atInfo().addKeyValue("from", source.name()).log("no data to migrate, creating a new cluster");
                 return;
             }
             ClusterReset.makeMember(config, restoring);
@@ -100,10 +100,11 @@ final class DatastoreMove {
                     .addKeyValue("from", source.name())
                     .addKeyValue("keys", copied.keys())
                     .addKeyValue("revision", copied.revision())
-                    .log("the cluster is in the embedded etcd");
+                    .log("migrated the cluster to embedded etcd");
         } catch (StoreException e) {
             throw new OperatorError(
-                    "%s cannot be read, so that the cluster stays there; start again when it answers: %s"
+                    ("cannot read from %s, so the cluster was not migrated; restart the server when the datastore is "
+                                    + "available: %s")
                             .formatted(source.name(), e.getMessage()),
                     e);
         }
@@ -138,7 +139,7 @@ final class DatastoreMove {
             Folders.sync(folder);
             Files.delete(mark);
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot set aside the SQLite file that was moved", e);
+            throw new UncheckedIOException("cannot rename the migrated SQLite file", e);
         }
     }
 }

@@ -57,10 +57,9 @@ record DatastoreNote(Path serverFolder) {
             return;
         }
         try {
-            throw new OperatorError(
-                    ("this server's cluster is in another datastore (%s): name it by --datastore-endpoint or"
-                                    + " K3S_DATASTORE_ENDPOINT; to begin a new cluster instead, delete %s")
-                            .formatted(Files.readString(file()).strip(), file()));
+            throw new OperatorError(("this server's cluster is in another datastore (%s): set --datastore-endpoint or "
+                            + "K3S_DATASTORE_ENDPOINT; to start a new cluster instead, delete %s")
+                    .formatted(Files.readString(file()).strip(), file()));
         } catch (IOException e) {
             throw new UncheckedIOException("cannot read " + file(), e);
         }

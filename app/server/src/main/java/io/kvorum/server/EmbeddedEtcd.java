@@ -69,13 +69,13 @@ final class EmbeddedEtcd implements ServerStore {
         // a reset that was cut off may have reached the log alone
         MemberIdentity member = files.member().movedTo(opened.log().clusterId(), folder());
         String address = config.node().address();
-        parts.started("search for members", StoreStart.search(config.controlPlane(), member, opened.log()));
+        parts.started("member discovery", StoreStart.search(config.controlPlane(), member, opened.log()));
         if (join != null) {
             join.takeIn(config.node().name(), member, EtcdStart.peerUrl(address), EtcdStart.clientUrl(address));
         }
         awaitLeader();
         parts.started(
-                "etcd's API",
+                "etcd API",
                 EtcdStart.start(
                         EtcdStart.config(
                                 config.controlPlane(),
@@ -94,7 +94,7 @@ final class EmbeddedEtcd implements ServerStore {
         } else {
             LOG.atWarn()
                     .addKeyValue("waited", LEADER_LIMIT)
-                    .log("a majority of the servers is not running, so nothing can be written until they are");
+                    .log("no quorum: writes fail until a majority of the servers is running");
         }
     }
 

@@ -82,7 +82,7 @@ final class ExternalDatastore implements ServerStore {
                 note.confirm();
                 return note;
             });
-            parts.started("note of the newest change", note.start());
+            parts.started("last seen change file", note.start());
         }
         // K3s takes a file in db/etcd for a sign of embedded etcd
         MemberIdentity self = MemberIdentity.ensure(
@@ -124,14 +124,14 @@ final class ExternalDatastore implements ServerStore {
             } catch (StoreException e) {
                 String reason = String.valueOf(e.getMessage());
                 if (System.nanoTime() > end) {
-                    throw new OperatorError("%s has not answered for %d s: %s"
+                    throw new OperatorError("%s has not responded for %d s: %s"
                             .formatted(datastore.name(), CONTACT_LIMIT.toSeconds(), reason));
                 }
                 if (!reason.equals(told)) {
                     LOG.atWarn()
                             .addKeyValue("datastore", datastore.name())
                             .addKeyValue("reason", reason)
-                            .log("the datastore does not answer yet, trying again");
+                            .log("the datastore is not available yet, retrying");
                     told = reason;
                 }
                 Thread.sleep(PAUSE);
@@ -156,10 +156,10 @@ final class ExternalDatastore implements ServerStore {
     String letOthersJoin() {
         return changeOver()
                 .map(
-                        "others can join this server once it has changed over from SQLite to embedded etcd, and it cannot: "
+                        "other servers cannot join because this server cannot migrate from SQLite to embedded etcd: "
                                 ::concat)
-                .orElse("this server changes over from SQLite to embedded etcd, so that others can join it; that takes"
-                        + " a moment");
+                .orElse(
+                        "this server is migrating from SQLite to embedded etcd so that other servers can join; retry shortly");
     }
 
     /**
@@ -175,7 +175,7 @@ final class ExternalDatastore implements ServerStore {
         } else if (!reason.equals(toldObstacle)) {
             LOG.atWarn()
                     .addKeyValue("reason", reason)
-                    .log("another server or a client wants this one to change over to embedded etcd, and it cannot");
+                    .log("cannot migrate to embedded etcd as requested by another server or a client");
         }
         toldObstacle = reason;
         return obstacle;
@@ -205,11 +205,13 @@ final class ExternalDatastore implements ServerStore {
         var shim = new EtcdShim(served, source, this::changeOver);
         try {
             shim.start();
-            parts.started("etcd's API", shim);
+            parts.started("etcd API", shim);
         } catch (UncheckedIOException e) {
             missingPorts = Stream.concat(served.listen().stream(), served.healthListen().stream())
                     .toList();
-            LOG.atWarn().addKeyValue("reason", e.getMessage()).log("this server goes on without etcd's API");
+            LOG.atWarn()
+                    .addKeyValue("reason", e.getMessage())
+                    .log("failed to start the etcd API, continuing without it");
         }
     }
 
@@ -241,7 +243,7 @@ final class ExternalDatastore implements ServerStore {
             Folders.createPrivate(scratch());
             return new DatabaseContent(store(), sizeBytes(), scratch());
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot make a folder for a snapshot", e);
+            throw new UncheckedIOException("cannot create a directory for the snapshot", e);
         }
     }
 

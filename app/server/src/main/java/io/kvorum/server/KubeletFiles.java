@@ -76,7 +76,7 @@ final class KubeletFiles {
                     LOG.atWarn()
                             .addKeyValue("setting", name)
                             .addKeyValue("file", file)
-                            .log("this setting of the kubelet does nothing in this version");
+                            .log("kubelet setting is accepted but does nothing in this version");
                 }
             });
         }
@@ -101,7 +101,7 @@ final class KubeletFiles {
                         .sorted()
                         .forEach(files::add);
             } catch (IOException e) {
-                throw new OperatorError("the kubelet's settings in %s cannot be read: %s".formatted(folder, e), e);
+                throw new OperatorError("cannot read the kubelet configuration in %s: %s".formatted(folder, e), e);
             }
         }
         return files;
@@ -118,12 +118,12 @@ final class KubeletFiles {
                             settings.put(String.valueOf(name), value);
                         }
                     });
-                default -> throw new OperatorError(file + " has to hold a KubeletConfiguration");
+                default -> throw new OperatorError(file + " must contain a KubeletConfiguration");
             }
             return settings;
         } catch (IOException | YamlEngineException e) {
             throw new OperatorError(
-                    "the kubelet's settings in %s cannot be read: %s".formatted(file, e.getMessage()), e);
+                    "cannot read the kubelet configuration in %s: %s".formatted(file, e.getMessage()), e);
         }
     }
 

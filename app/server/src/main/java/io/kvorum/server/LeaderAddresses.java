@@ -42,7 +42,7 @@ final class LeaderAddresses implements AutoCloseable {
         List<InetAddress> always =
                 Stream.ofNullable(ofApi).map(InetAddress::ofLiteral).toList();
         addresses = parts.started(
-                "virtual addresses", new VirtualAddresses(nodeAddress, () -> isLeading ? due.get() : List.of()));
+                "virtual IPs", new VirtualAddresses(nodeAddress, () -> isLeading ? due.get() : List.of()));
         follow(parts.started("client", client.get()), always, pool);
         store.onLeadership(fence -> {
             isLeading = fence != null;

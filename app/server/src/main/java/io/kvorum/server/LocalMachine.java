@@ -49,7 +49,7 @@ public final class LocalMachine {
                     .strip()
                     .toLowerCase(Locale.ROOT);
         } catch (IOException e) {
-            throw new OperatorError("cannot read this machine's name; set --node-name", e);
+            throw new OperatorError("cannot read the hostname; set --node-name", e);
         }
     }
 
@@ -67,7 +67,7 @@ public final class LocalMachine {
             return text;
         } catch (IOException | UncheckedIOException e) {
             throw new OperatorError(
-                    "cannot keep this machine's id in %s (%s); start without --with-node-id".formatted(file, e), e);
+                    "cannot store the node ID in %s (%s); start without --with-node-id".formatted(file, e), e);
         }
     }
 
@@ -75,7 +75,7 @@ public final class LocalMachine {
         return addressOfDefaultRoute()
                 .or(LocalMachine::firstAddress)
                 .orElseThrow(
-                        () -> new OperatorError("this machine has no IPv4 address besides loopback; set --node-ip"));
+                        () -> new OperatorError("this host has no IPv4 address other than loopback; set --node-ip"));
     }
 
     /** Connecting a datagram socket asks the kernel for the route and sends nothing. */
@@ -102,7 +102,7 @@ public final class LocalMachine {
                     .or(() -> addresses.stream().findFirst());
         } catch (CommandFailed e) {
             throw new OperatorError(
-                    "the addresses of the network card %s cannot be listed; set --node-ip: %s"
+                    "cannot list the addresses of network interface %s; set --node-ip: %s"
                             .formatted(card, e.getMessage()),
                     e);
         }

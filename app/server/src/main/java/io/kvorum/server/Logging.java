@@ -104,7 +104,7 @@ public final class Logging {
             Files.writeString(file, "", StandardOpenOption.CREATE, StandardOpenOption.APPEND);
         } catch (IOException e) {
             throw new OperatorError(
-                    "cannot log into %s (%s); give --log a file that can be written".formatted(file, e), e);
+                    "cannot write the log to %s (%s); set --log to a writable file".formatted(file, e), e);
         }
     }
 

@@ -53,8 +53,10 @@ record NameServerFiles(Path pods, Path clusterDns) {
         LOG.atWarn()
                 .addKeyValue("files", candidates)
                 .addKeyValue("instead", "8.8.8.8")
-                .addKeyValue("remedy", "name your server's other address there, or in a file given with --resolv-conf")
-                .log("no name server of this machine can be reached from pods with dnsPolicy Default");
+                .addKeyValue(
+                        "remedy",
+                        "add a non-loopback address of your name server to that file, or to a file passed with --resolv-conf")
+                .log("pods with dnsPolicy Default cannot reach any of this host's name servers");
         return new NameServerFiles(substitute, own);
     }
 

@@ -60,7 +60,7 @@ final class NodeShutdown implements AutoCloseable {
         } catch (CommandFailed | IOException failure) {
             LOG.atWarn()
                     .addKeyValue("why", failure.getMessage())
-                    .log("cannot tell if the host is shutting down; pods keep running");
+                    .log("cannot determine whether the host is shutting down; pods keep running");
             return false;
         }
     }

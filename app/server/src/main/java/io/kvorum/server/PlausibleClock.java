@@ -29,7 +29,7 @@ final class PlausibleClock {
         while (clock.instant().isBefore(EARLIEST)) {
             if (System.nanoTime() - deadline > 0 || Thread.currentThread().isInterrupted()) {
                 throw new OperatorError(
-                        "cannot create the cluster's CAs: the clock says %s; set the date or configure NTP"
+                        "cannot create the cluster's CAs: the system time is %s; set the date or configure NTP"
                                 .formatted(found));
             }
             LockSupport.parkNanos(POLL_INTERVAL.toNanos());

@@ -45,7 +45,7 @@ public final class SecondCompiler {
                     .map(thread -> Integer.valueOf(thread.getFileName().toString()))
                     .toList();
         } catch (IOException e) {
-            LOG.atDebug().setCause(e).log("this process's threads cannot be listed");
+            LOG.atDebug().setCause(e).log("cannot list the threads of this process");
             return List.of();
         }
     }
@@ -74,7 +74,7 @@ public final class SecondCompiler {
                 int _ = (int) setPriority.invokeExact(BY_THREAD, thread, niceness);
             }
         } catch (Throwable e) {
-            LOG.atDebug().setCause(e).log("the second compiler could not be made to give way to others");
+            LOG.atDebug().setCause(e).log("failed to lower the priority of the C2 compiler threads");
         }
     }
 }

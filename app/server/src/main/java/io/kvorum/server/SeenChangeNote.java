@@ -75,7 +75,7 @@ final class SeenChangeNote implements AutoCloseable {
         } catch (UncheckedIOException e) {
             LOG.atWarn()
                     .addKeyValue("reason", e.getMessage())
-                    .log("the newest change cannot be noted; after a restore, start the agents again");
+                    .log("failed to record the last seen change; restart the agents after restoring the database");
         }
     }
 

@@ -129,7 +129,7 @@ public final class Server implements AutoCloseable {
 
     private void startParts() throws InterruptedException {
         SecondCompiler.giveWay();
-        parts.started("data folder lock", DataFolderLock.take(config.dataDir()));
+        parts.started("data directory lock", DataFolderLock.take(config.dataDir()));
         var storageVersion = new StorageVersion(config.serverFolder());
         storageVersion.rejectNewer();
         StoreFolders folders = finishWhatWasCutOff();
@@ -143,10 +143,10 @@ public final class Server implements AutoCloseable {
         this.store = store;
         @Nullable NodeRuntime runtime = config.runsAgent() ? startRuntime() : null;
         ServerFiles files = store.prepare();
-        say("keys and certificates are there");
+        say("loaded keys and certificates");
         var plane = new ControlPlane(config.controlPlane(), files.certificates(), parts, clock);
         ClusterMembership membership = store.open(plane, files);
-        say("the store is open");
+        say("opened the datastore");
         if (isUpgrade) {
             UpgradeSnapshot.save(
                     config.snapshots(),
@@ -157,7 +157,7 @@ public final class Server implements AutoCloseable {
         }
         storageVersion.write();
         Serving serving = serve(plane, files, membership);
-        say("the API answers");
+        say("the API server is listening");
         config.failOver().announce();
         startVirtualAddresses(files.certificates(), serving.api());
         @Nullable NodeAgent agent = runtime == null ? null : startAgent(files.certificates(), serving, runtime);
@@ -208,7 +208,7 @@ public final class Server implements AutoCloseable {
                 .of(token::password, api, upkeep::joinedBy, tunnels, List.of(membership, secrets, snapshots, upkeep));
         listen(certificates, upkeep.servingKeys(), supervisor);
         if (tunnels != null) {
-            parts.started("nodes' tunnels", tunnels);
+            parts.started("node tunnels", tunnels);
         }
         writeKubeconfig(certificates);
         upkeep.start();
@@ -220,7 +220,7 @@ public final class Server implements AutoCloseable {
         @Nullable String ofApi = config.listener().virtualAddress();
         if (ofApi != null || !config.listener().servicePool().isEmpty()) {
             parts.started(
-                    "virtual addresses",
+                    "virtual IPs",
                     new LeaderAddresses(
                             serverStore().store(),
                             config.node().address(),
@@ -239,7 +239,7 @@ public final class Server implements AutoCloseable {
         while (!whileStoreServes(BOOTSTRAP_LIMIT, api::awaitBootstrap)) {
             LOG.atWarn()
                     .addKeyValue("afterMillis", afterMillis())
-                    .log("nothing can be written to the cluster's store yet; waiting for it, see above for the reason");
+                    .log("waiting for the datastore to accept writes; see earlier messages for the reason");
         }
     }
 
@@ -248,7 +248,7 @@ public final class Server implements AutoCloseable {
         if (agent != null
                 && !whileStoreServes(
                         AGENT_LIMIT, limit -> serverStore().isToChange() || agent.awaitRunningPods(limit))) {
-            LOG.atWarn().addKeyValue("waited", AGENT_LIMIT).log("the node agent does not run pods yet");
+            LOG.atWarn().addKeyValue("waited", AGENT_LIMIT).log("the kubelet is not ready to run pods yet");
         }
     }
 
@@ -256,7 +256,7 @@ public final class Server implements AutoCloseable {
         Consumer<String> warning = message ->
                 serving.events().record(thisNode(), EventRecorder.WARNING, UnreachableMembers.REASON, message);
         return (tasks, client, informers) -> {
-            tasks.started("members of the store", serving.membership().lead(client, informers, warning, clock));
+            tasks.started("datastore membership", serving.membership().lead(client, informers, warning, clock));
             new PackagedParts(config, clock).lead(tasks, client, informers);
         };
     }
@@ -372,10 +372,10 @@ public final class Server implements AutoCloseable {
         String name = config.node().name();
         var clients = new AgentStart.Clients(
                 parts.started(
-                        "node agent's client",
+                        "kubelet client",
                         client("kubelet", api, certificates.live(certificates.kubelet(name, folder)))),
                 parts.started(
-                        "service proxy's client",
+                        "service proxy client",
                         client("kube-proxy", api, certificates.live(certificates.kubeProxy(folder)))));
         KubernetesClient supervisor = parts.started(
                 "supervisor's client", client("k3s-supervisor", api, certificates.live(certificates.supervisor())));
@@ -387,7 +387,7 @@ public final class Server implements AutoCloseable {
                         serving.membership().etcdAnnotations(config.node().address())));
         parts.started("DNS service", new DnsService(supervisor, config.network().clusterDns()))
                 .start();
-        NodeAgent agent = parts.started("node agent", AgentStart.start(config, certificates, clients, runtime, clock));
+        NodeAgent agent = parts.started("kubelet", AgentStart.start(config, certificates, clients, runtime, clock));
         parts.started("node shutdown", new NodeShutdown(agent));
         if (config.cluster().sharesImages()) {
             new ImageSharing(
@@ -427,7 +427,7 @@ public final class Server implements AutoCloseable {
         while (!waiting.isOver(STORE_CHECK)) {
             serverStore().refuseStopped();
             if (stopAsked != null && stopAsked.getCount() == 0) {
-                throw new OperatorError("asked to stop before the start was done");
+                throw new OperatorError("received a stop request during startup");
             }
             if (System.nanoTime() > end) {
                 return false;
@@ -460,7 +460,7 @@ public final class Server implements AutoCloseable {
 
     /** Within this process, as a restart would do it: containers run on. */
     private void startAnew(CountDownLatch asked) {
-        LOG.atInfo().log("this server changes over to embedded etcd, which a client or another server wants to use");
+        LOG.atInfo().log("restarting to migrate to embedded etcd, as requested by a client or another server");
         Objects.requireNonNull(listener).refuseNew();
         meanwhile = UnavailableApi.open(config);
         parts.close();
@@ -473,7 +473,7 @@ public final class Server implements AutoCloseable {
             if (asked.getCount() > 0) {
                 throw e;
             }
-            LOG.atInfo().addKeyValue("reason", e.getMessage()).log("the server stops before it was started anew");
+            LOG.atInfo().addKeyValue("reason", e.getMessage()).log("the server was stopped during its restart");
         }
     }
 

@@ -37,7 +37,7 @@ final class ServerPorts {
             probe(new InetSocketAddress(nodeAddress, 0));
         } catch (IOException e) {
             throw new OperatorError(
-                    "the node's address %s is not this machine's (%s); name another by --node-ip"
+                    "node IP %s is not assigned to this host (%s); set --node-ip to a local address"
                             .formatted(nodeAddress, e.getMessage()),
                     e);
         }
@@ -49,8 +49,9 @@ final class ServerPorts {
             probe(address);
             return Optional.empty();
         } catch (IOException e) {
-            return Optional.of("port %d on %s is in use by another process, or the address is not this machine's (%s)"
-                    .formatted(address.getPort(), address.getHostString(), e.getMessage()));
+            return Optional.of(
+                    "port %d on %s is in use by another process, or the address is not assigned to this host (%s)"
+                            .formatted(address.getPort(), address.getHostString(), e.getMessage()));
         }
     }
 
@@ -74,7 +75,7 @@ final class ServerPorts {
             LOG.atWarn()
                     .addKeyValue("address", address)
                     .addKeyValue("reason", e.getMessage())
-                    .log("this address is taken: the API is served at its others");
+                    .log("address is in use, serving the API on the remaining addresses");
         }
     }
 

@@ -63,14 +63,14 @@ public final class ServiceManager {
         try {
             send(socket, message);
         } catch (Throwable e) {
-            LOG.atWarn().setCause(e).addKeyValue("socket", socket).log("the service manager could not be told");
+            LOG.atWarn().setCause(e).addKeyValue("socket", socket).log("failed to notify the service manager");
         }
     }
 
     private static void send(String socket, String message) throws Throwable {
         byte[] path = socket.getBytes(StandardCharsets.UTF_8);
         if (path.length > MOST_PATH_BYTES) {
-            throw new IllegalArgumentException("NOTIFY_SOCKET is longer than an address may be: " + socket);
+            throw new IllegalArgumentException("NOTIFY_SOCKET is too long for a socket address: " + socket);
         }
         if (path[0] == '@') {
             path[0] = 0;
@@ -90,7 +90,7 @@ public final class ServiceManager {
                                     ValueLayout.JAVA_INT))
                     .invokeExact(AF_UNIX, SOCK_DGRAM_CLOEXEC, 0);
             if (descriptor < 0) {
-                throw new IllegalStateException("no socket");
+                throw new IllegalStateException("cannot create a socket");
             }
             try {
                 long sent = (long) function(
@@ -105,7 +105,7 @@ public final class ServiceManager {
                                         ValueLayout.JAVA_INT))
                         .invokeExact(descriptor, content, (long) bytes.length, 0, address, (int) address.byteSize());
                 if (sent != bytes.length) {
-                    throw new IllegalStateException("nobody takes messages there");
+                    throw new IllegalStateException("cannot send to the socket");
                 }
             } finally {
                 int _ = (int) function("close", FunctionDescriptor.of(ValueLayout.JAVA_INT, ValueLayout.JAVA_INT))

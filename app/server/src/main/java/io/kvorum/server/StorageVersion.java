@@ -34,7 +34,7 @@ record StorageVersion(Path serverFolder) {
         Matcher found = LINE.matcher(line);
         if (!found.matches()) {
             throw new OperatorError(
-                    "%s is damaged; delete it if no newer release has run on this host".formatted(file()));
+                    "%s is corrupt; delete it if no newer release has run on this host".formatted(file()));
         }
         if (Integer.parseInt(found.group(1)) > SUPPORTED) {
             throw new OperatorError(

@@ -58,7 +58,7 @@ final class StoreFolders {
             Folders.createPrivate(restoring);
             return restoring;
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot make a folder for the restore in " + db, e);
+            throw new UncheckedIOException("cannot create the restore directory in " + db, e);
         }
     }
 
@@ -67,7 +67,7 @@ final class StoreFolders {
         try {
             Folders.delete(db.resolve("etcd-restoring"));
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot delete the folder for the restore in " + db, e);
+            throw new UncheckedIOException("cannot delete the restore directory in " + db, e);
         }
     }
 
@@ -110,7 +110,7 @@ final class StoreFolders {
             afterStep.run();
             return true;
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot put the restored store into " + db, e);
+            throw new UncheckedIOException("cannot move the restored data into " + db, e);
         }
     }
 

@@ -28,7 +28,7 @@ final class StoreReset {
         Path folder = StoreOrigin.storeFolder(config.serverFolder());
         if (!Files.exists(folder.resolve("member/wal"))) {
             throw new OperatorError(
-                    "there is no store in %s that could be reset; name a snapshot by --cluster-reset-restore-path"
+                    "no etcd data to reset in %s; to restore a snapshot, set --cluster-reset-restore-path"
                             .formatted(folder));
         }
         MemberIdentity member = MemberIdentity.ensure(folder, config.node().name(), null);
@@ -41,7 +41,7 @@ final class StoreReset {
                 store.resetToSelf(cluster, LIMIT);
             }
         } catch (LogUnavailable | LogUnusable | LogCorrupt | BackendException e) {
-            throw new OperatorError("the store could not be reset: " + e.getMessage(), e);
+            throw new OperatorError("cannot reset embedded etcd: " + e.getMessage(), e);
         }
         member.movedTo(cluster, folder);
         StoreOrigin.markVoted(folder);

@@ -19,7 +19,7 @@ import java.nio.file.Path;
 final class UnavailableApi implements Endpoint {
     private static final byte[] STATUS = """
             {"kind":"Status","apiVersion":"v1","metadata":{},"status":"Failure","reason":"ServiceUnavailable","code":503,\
-            "message":"this server changes over from SQLite to embedded etcd; try again in a moment"}
+            "message":"this server is migrating from SQLite to embedded etcd; retry shortly"}
             """.getBytes(StandardCharsets.UTF_8);
 
     /**

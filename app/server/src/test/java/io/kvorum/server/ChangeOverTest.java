@@ -54,7 +54,7 @@ class ChangeOverTest {
         assertThat(changeOver.obstacle(NOW, 1000 * MIB, 600 * MIB))
                 .get()
                 .asString()
-                .contains("no room");
+                .contains("not enough free disk space");
         assertThat(changeOver.obstacle(NOW, 1000 * MIB, 400 * MIB)).isEmpty();
     }
 }

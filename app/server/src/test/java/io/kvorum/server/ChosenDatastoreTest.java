@@ -38,7 +38,7 @@ class ChosenDatastoreTest {
         assertThat(chosen(POSTGRES)).contains("PostgreSQL");
         assertThat(chosen("--datastore-endpoint=mysql://user:pass@tcp(db:3306)/k3s"))
                 .contains("MySQL");
-        assertThat(chosen("--datastore-endpoint=https://a:2379,https://b:2379")).contains("the outside etcd");
+        assertThat(chosen("--datastore-endpoint=https://a:2379,https://b:2379")).contains("external etcd");
     }
 
     @Test

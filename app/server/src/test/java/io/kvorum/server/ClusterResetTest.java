@@ -25,7 +25,7 @@ class ClusterResetTest {
     void anEmptyFolderHasNothingToReset() {
         assertThatThrownBy(this::reset)
                 .isInstanceOf(OperatorError.class)
-                .hasMessageContaining("there is no store in")
+                .hasMessageContaining("no etcd data to reset in")
                 .hasMessageContaining("--cluster-reset-restore-path");
         assertThat(folder.resolve("server/db/state.db")).doesNotExist();
     }
@@ -34,7 +34,7 @@ class ClusterResetTest {
     void aClusterInADatabaseServerHasNoMembersToForget() {
         assertThatThrownBy(() -> reset("--datastore-endpoint=postgres://user:pass@db:5432/k3s"))
                 .isInstanceOf(OperatorError.class)
-                .hasMessageContaining("PostgreSQL, which has no members to forget");
+                .hasMessageContaining("PostgreSQL, which has no membership to reset");
     }
 
     private String reset(String... flags) {

@@ -42,6 +42,6 @@ class LoggingTest {
     void aFileThatCannotBeWrittenIsRefusedByName() {
         assertThatThrownBy(() -> Logging.start(false, Optional.of(folder), false))
                 .isInstanceOf(OperatorError.class)
-                .hasMessageContaining("cannot log into " + folder);
+                .hasMessageContaining("cannot write the log to " + folder);
     }
 }

@@ -25,6 +25,6 @@ class PlausibleClockTest {
     void clockThatStaysIn1970IsReported() {
         assertThatThrownBy(() -> PlausibleClock.await(() -> Instant.EPOCH, Duration.ZERO))
                 .isInstanceOf(OperatorError.class)
-                .hasMessageContaining("the clock says 1970");
+                .hasMessageContaining("the system time is 1970");
     }
 }

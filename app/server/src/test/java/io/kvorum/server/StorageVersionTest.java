@@ -42,6 +42,6 @@ class StorageVersionTest {
 
     @Test
     void damagedFileIsRejected() throws IOException {
-        assertThatThrownBy(with("\0\0")::rejectNewer).hasMessageContaining("db/version is damaged");
+        assertThatThrownBy(with("\0\0")::rejectNewer).hasMessageContaining("db/version is corrupt");
     }
 }

@@ -16,13 +16,13 @@ public final class AgentConfigReader {
         var shared = new ServerConfigReader(settings, machine);
         @Nullable URI server = shared.server();
         if (server == null) {
-            settings.problem("--server is required: one of the cluster's servers, such as https://10.0.0.1:6443"
-                    + " (or set K3S_URL)");
+            settings.problem(
+                    "--server is required: the URL of a server, such as https://10.0.0.1:6443 (or set K3S_URL)");
         }
         @Nullable String token = shared.secret("token");
         if (token == null) {
-            settings.problem("--token is required: what stands in server/token of a server"
-                    + " (or set K3S_TOKEN, or --token-file)");
+            settings.problem(
+                    "--token is required: the content of server/token on a server (or set K3S_TOKEN or --token-file)");
         }
         NodeSettings node = shared.node();
         int port = shared.balancerPort();

@@ -17,7 +17,7 @@ final class CommandLineFlags {
         while (rest.hasNext()) {
             String argument = rest.next();
             if (!argument.startsWith("-") || argument.equals("-")) {
-                problems.add("\"%s\" is not a flag; flags begin with --".formatted(argument));
+                problems.add("\"%s\" is not a flag; flags start with --".formatted(argument));
                 continue;
             }
             int equals = argument.indexOf('=');

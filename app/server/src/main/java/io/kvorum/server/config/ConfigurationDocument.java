@@ -46,7 +46,7 @@ final class ConfigurationDocument {
             case null -> Map.of();
             case ScalarNode scalar when isNull(scalar) -> Map.of();
             case MappingNode mapping -> entries(mapping);
-            default -> throw wrong("%s must hold keys and values, such as \"token: secret\"".formatted(file));
+            default -> throw wrong("%s must contain keys and values, such as \"token: secret\"".formatted(file));
         };
     }
 
@@ -78,7 +78,7 @@ final class ConfigurationDocument {
                 throw wrong("%s: a key must be the name of a setting".formatted(file));
             }
             if (entries.put(key.getValue(), tuple.getValueNode()) != null) {
-                warnings.add("%s: %s is given more than once; the last one counts".formatted(file, key.getValue()));
+                warnings.add("%s: %s is set more than once; using the last value".formatted(file, key.getValue()));
             }
         }
         return entries;
@@ -94,7 +94,7 @@ final class ConfigurationDocument {
         List<String> texts = new ArrayList<>();
         for (Node item : items) {
             if (!(item instanceof ScalarNode scalar)) {
-                throw wrong("%s: %s must be a text or a list of texts".formatted(file, key));
+                throw wrong("%s: %s must be a string or a list of strings".formatted(file, key));
             }
             if (!isNull(scalar)) {
                 texts.add(scalar.getValue());

@@ -190,11 +190,12 @@ public final class ServerConfigReader {
         }
         String address = address(VIRTUAL_IP, "");
         if (address.equals(node.address()) || node.externalAddresses().contains(address)) {
-            settings.problem("--virtual-ip %s is this node's own address%s; give an address that no machine has"
-                    .formatted(address, address.equals(node.address()) ? "" : " by --node-external-ip"));
+            settings.problem(
+                    "--virtual-ip %s is this node's own address%s; use an address that is not assigned to any host"
+                            .formatted(address, address.equals(node.address()) ? "" : " (--node-external-ip)"));
         }
         if (!bindAddress.equals(EVERY_ADDRESS)) {
-            settings.problem("--virtual-ip needs an API that listens on every address; leave out --bind-address");
+            settings.problem("--virtual-ip requires the API server to listen on all addresses; remove --bind-address");
         }
         return address;
     }
@@ -213,10 +214,10 @@ public final class ServerConfigReader {
                 .filter(pool::contains)
                 .distinct()
                 .toList()) {
-            settings.problem("--virtual-ip-pool has %s in it, which is in use already".formatted(taken));
+            settings.problem("--virtual-ip-pool contains %s, which is already in use".formatted(taken));
         }
         if (!pool.isEmpty() && settings.isOn("disable-agent")) {
-            settings.problem("--virtual-ip-pool needs servers that are nodes; leave out --disable-agent");
+            settings.problem("--virtual-ip-pool requires servers that run a kubelet; remove --disable-agent");
         }
         return pool;
     }
@@ -320,14 +321,14 @@ public final class ServerConfigReader {
         String address = address("node-ip", "");
         card.filter(name -> !machine.addressOfCard().apply(name).equals(Optional.of(address)))
                 .ifPresent(name -> settings.warning(
-                        "--%s %s does nothing beside --node-ip %s: the pod network runs over the card of that address"
+                        "--%s %s does nothing with --node-ip %s: the pod network uses the interface that has that address"
                                 .formatted(CARD, name, address)));
         return address;
     }
 
     private String addressOf(String card) {
         return machine.addressOfCard().apply(card).orElseGet(() -> {
-            settings.problem("--%s %s: this machine has no such network card with an IPv4 address; see `ip address`"
+            settings.problem("--%s %s: this host has no such network interface with an IPv4 address; see `ip address`"
                     .formatted(CARD, card));
             return "";
         });
@@ -338,8 +339,8 @@ public final class ServerConfigReader {
             settings.problem("--node-label must be key=value, not \"%s\"".formatted(label));
         } else if (!NodeLabels.mayBeSetByNode(label.substring(0, label.indexOf('=')))) {
             settings.problem(
-                    ("--node-label %1$s: a node may not give itself this label; leave it out and let an administrator"
-                                    + " do it: kubectl label node %2$s %1$s")
+                    ("--node-label %1$s: a node may not set this label on itself; remove the flag and run as an "
+                                    + "administrator: kubectl label node %2$s %1$s")
                             .formatted(label, node));
         }
     }
@@ -458,7 +459,7 @@ public final class ServerConfigReader {
             }
             return text;
         } catch (IOException e) {
-            settings.problem("--%s-file %s cannot be read: %s".formatted(name, file.get(), e));
+            settings.problem("cannot read --%s-file %s: %s".formatted(name, file.get(), e));
             return null;
         }
     }

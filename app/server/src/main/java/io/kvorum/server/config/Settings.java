@@ -121,7 +121,7 @@ public final class Settings {
     public boolean isOn(String name) {
         return text(name)
                 .map(value -> GoBoolean.parse(value).orElseGet(() -> {
-                    problem("--%s is true or false, not \"%s\"".formatted(name, value));
+                    problem("--%s must be true or false, not \"%s\"".formatted(name, value));
                     return false;
                 }))
                 .orElse(false);

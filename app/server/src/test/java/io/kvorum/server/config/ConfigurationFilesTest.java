@@ -49,7 +49,7 @@ class ConfigurationFilesTest {
         assertThat(settings().warnings())
                 .singleElement()
                 .asString()
-                .endsWith("config.yaml: kubelet-arg is given more than once; the last one counts");
+                .endsWith("config.yaml: kubelet-arg is set more than once; using the last value");
     }
 
     @Test
@@ -75,8 +75,8 @@ class ConfigurationFilesTest {
     void keysWhereATextBelongsAreAProblem() throws IOException {
         write("config.yaml", "node-label:\n  - rack: 7\ntoken: {a: b}\n");
         assertThatThrownBy(() -> settings().refuseIfProblematic())
-                .hasMessageContaining("node-label must be a text or a list of texts")
-                .hasMessageContaining("token must be a text or a list of texts");
+                .hasMessageContaining("node-label must be a string or a list of strings")
+                .hasMessageContaining("token must be a string or a list of strings");
     }
 
     private void write(String name, String text) throws IOException {

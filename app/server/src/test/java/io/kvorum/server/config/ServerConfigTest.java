@@ -56,10 +56,10 @@ class ServerConfigTest {
                         List.of("--node-ip", "10.0.0.1", "--virtual-ip", "10.0.0.1", "--bind-address", "10.0.0.1"),
                         Map.of()))
                 .hasMessageContaining("--virtual-ip 10.0.0.1 is this node's own address")
-                .hasMessageContaining("leave out --bind-address");
+                .hasMessageContaining("remove --bind-address");
         assertThatThrownBy(() ->
                         read(List.of("--virtual-ip", "fd00::7", "--node-external-ip", "192.0.2.7,fd00:0::7"), Map.of()))
-                .hasMessageContaining("is this node's own address by --node-external-ip");
+                .hasMessageContaining("is this node's own address (--node-external-ip)");
     }
 
     @Test
@@ -80,9 +80,9 @@ class ServerConfigTest {
                                 "--node-external-ip",
                                 "10.0.0.3"),
                         Map.of()))
-                .hasMessageContaining("has 10.0.0.1 in it")
-                .hasMessageContaining("has 10.0.0.2 in it")
-                .hasMessageContaining("has 10.0.0.3 in it");
+                .hasMessageContaining("contains 10.0.0.1,")
+                .hasMessageContaining("contains 10.0.0.2,")
+                .hasMessageContaining("contains 10.0.0.3,");
         assertThatThrownBy(() -> read(List.of("--virtual-ip-pool", "shop", "--disable-agent"), Map.of()))
                 .hasMessageContaining("not \"shop\"");
     }
@@ -142,7 +142,7 @@ class ServerConfigTest {
                         .address())
                 .isEqualTo("10.9.0.7");
         assertThatThrownBy(() -> read(List.of("--flannel-iface", "eth9"), Map.of()))
-                .hasMessageContaining("--flannel-iface eth9: this machine has no such network card");
+                .hasMessageContaining("--flannel-iface eth9: this host has no such network interface");
     }
 
     @Test
@@ -217,7 +217,8 @@ class ServerConfigTest {
     void aLabelThatANodeMayNotGiveItselfIsNamed() {
         assertThatThrownBy(() -> read(List.of("--node-label", "node-role.kubernetes.io/control=yes"), Map.of()))
                 .isInstanceOf(ConfigurationProblems.class)
-                .hasMessageContaining("--node-label node-role.kubernetes.io/control=yes: a node may not give itself")
+                .hasMessageContaining(
+                        "--node-label node-role.kubernetes.io/control=yes: a node may not set this label on itself")
                 .hasMessageContaining("kubectl label node box node-role.kubernetes.io/control=yes");
         assertThat(read(List.of("--node-label", "topology.kubernetes.io/zone=cellar,shop.example/till=1"), Map.of())
                         .node()

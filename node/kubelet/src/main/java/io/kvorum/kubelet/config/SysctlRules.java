@@ -46,7 +46,8 @@ public record SysctlRules(List<String> allowedUnsafe) {
             String name = withDots(sysctl.getName());
             if (!isAllowed(name)) {
                 throw forbidden(
-                        name, "not allowlisted; allow it on this node by --kubelet-arg=allowed-unsafe-sysctls=" + name);
+                        name,
+                        "not allowlisted; to allow it on this node, set --kubelet-arg=allowed-unsafe-sysctls=" + name);
             }
             if (name.startsWith("net.") && Boolean.TRUE.equals(spec.getHostNetwork())) {
                 throw forbidden(name, "not allowed with host net enabled");

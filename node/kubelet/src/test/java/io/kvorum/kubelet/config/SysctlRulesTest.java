@@ -48,7 +48,7 @@ class SysctlRulesTest {
         assertForbidden(
                 SysctlRules.usual(),
                 pod,
-                "\"net.core.somaxconn\" not allowlisted; allow it on this node by --kubelet-arg");
+                "\"net.core.somaxconn\" not allowlisted; to allow it on this node, set --kubelet-arg");
         assertAllowed(new SysctlRules(List.of("net.core.somaxconn")), "net.core.somaxconn");
         assertAllowed(new SysctlRules(List.of("kernel.msg*", "net.*")), "net/core/somaxconn");
         assertForbidden(new SysctlRules(List.of("net.core")), pod, "not allowlisted");
