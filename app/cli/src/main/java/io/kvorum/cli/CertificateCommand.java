@@ -50,7 +50,7 @@ final class CertificateCommand implements Runnable {
     static final class Choice {
         @Option(
                 names = {"-d", "--data-dir"},
-                defaultValue = "${env:K3S_DATA_DIR:-/var/lib/rancher/k3s}",
+                defaultValue = NodeSettings.DATA_DIR,
                 description = "Data directory (default: ${DEFAULT-VALUE})")
         private Path dataFolder;
 

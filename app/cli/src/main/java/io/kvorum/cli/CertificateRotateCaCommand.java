@@ -28,7 +28,7 @@ final class CertificateRotateCaCommand implements Callable<Integer> {
 
     @Option(
             names = {"-d", "--data-dir"},
-            defaultValue = "${env:K3S_DATA_DIR:-/var/lib/rancher/k3s}",
+            defaultValue = NodeSettings.DATA_DIR,
             description = "Data directory (default: ${DEFAULT-VALUE})")
     private Path dataFolder;
 

@@ -1,8 +1,11 @@
 package io.kvorum.cli;
 
 import io.kvorum.server.config.ConfigurationFiles;
+import io.kvorum.server.config.NodeOptions;
 import io.kvorum.server.config.OptionTable;
+import io.kvorum.server.config.ServerOptions;
 import io.kvorum.server.config.Settings;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -36,7 +39,11 @@ final class ConfiguredDefaults implements IDefaultValueProvider {
     public @Nullable String defaultValue(ArgSpec argument) {
         return argument instanceof OptionSpec option
                 ? switch (option.longestName()) {
-                    case "--data-dir" -> settings().text("data-dir").orElse(null);
+                    case "--data-dir" ->
+                        settings()
+                                .find(NodeOptions.DATA_DIR)
+                                .map(Path::toString)
+                                .orElse(null);
                     case "--server", "--etcd-server" -> server().orElse(null);
                     default -> null;
                 }
@@ -47,7 +54,7 @@ final class ConfiguredDefaults implements IDefaultValueProvider {
     private Optional<String> server() {
         return environment.containsKey("K3S_URL")
                 ? Optional.empty()
-                : settings().text("https-listen-port").map(port -> "https://127.0.0.1:" + port);
+                : settings().find(ServerOptions.HTTPS_LISTEN_PORT).map(port -> "https://127.0.0.1:" + port);
     }
 
     private Settings settings() {

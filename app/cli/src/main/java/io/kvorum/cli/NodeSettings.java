@@ -2,6 +2,7 @@ package io.kvorum.cli;
 
 import io.kvorum.server.Logging;
 import io.kvorum.server.config.ConfigurationFiles;
+import io.kvorum.server.config.NodeOptions;
 import io.kvorum.server.config.OptionTable;
 import io.kvorum.server.config.Settings;
 import java.nio.file.Path;
@@ -11,7 +12,10 @@ import org.slf4j.LoggerFactory;
 
 /** Where the settings of this machine's server or agent come from. Stateless. */
 final class NodeSettings {
-    static final Path CONFIG_FILE = Path.of("/etc/rancher/k3s/config.yaml");
+    static final Path CONFIG_FILE = NodeOptions.CONFIG.defaultValue();
+
+    /** The default of {@code --data-dir}, in picocli's syntax. */
+    static final String DATA_DIR = "${env:K3S_DATA_DIR:-" + NodeOptions.DEFAULT_DATA_DIR + "}";
 
     private NodeSettings() {}
 
@@ -21,7 +25,7 @@ final class NodeSettings {
 
     /** Logs as the settings want it, at first what is odd about them. */
     static void startLogging(Settings settings, boolean isVerbose, Class<?> command) {
-        Logging.start(isVerbose, settings.text("log").map(Path::of), settings.isOn("alsologtostderr"));
+        Logging.start(isVerbose, settings.find(NodeOptions.LOG), settings.isOn(NodeOptions.ALSOLOGTOSTDERR));
         Logger log = LoggerFactory.getLogger(command);
         settings.warnings().forEach(warning -> log.atWarn().log(warning));
     }

@@ -37,7 +37,7 @@ final class SecretsEncryptCommand implements Callable<Integer> {
 
     @Option(
             names = {"--data-dir", "-d"},
-            defaultValue = "${env:K3S_DATA_DIR:-/var/lib/rancher/k3s}",
+            defaultValue = NodeSettings.DATA_DIR,
             description = "Data directory (default ${DEFAULT-VALUE})")
     private Path dataDir;
 

@@ -29,7 +29,7 @@ final class SnapshotFlags {
     @Option(
             names = {"--data-dir", "-d"},
             paramLabel = "FOLDER",
-            defaultValue = "${env:K3S_DATA_DIR:-/var/lib/rancher/k3s}",
+            defaultValue = NodeSettings.DATA_DIR,
             description = "Data directory.")
     private Path dataDir;
 

@@ -51,7 +51,7 @@ final class TokenCommand implements Runnable {
     static final class Where {
         @Option(
                 names = {"--data-dir", "-d"},
-                defaultValue = "${env:K3S_DATA_DIR:-/var/lib/rancher/k3s}",
+                defaultValue = NodeSettings.DATA_DIR,
                 description = "Data directory (default ${DEFAULT-VALUE})")
         private Path dataDir;
 

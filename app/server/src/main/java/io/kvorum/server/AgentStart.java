@@ -5,6 +5,9 @@ import io.kvorum.controlplane.ClusterNetwork;
 import io.kvorum.controlplane.FailOverProfile;
 import io.kvorum.kubelet.NodeAgent;
 import io.kvorum.kubelet.NodeRuntime;
+import io.kvorum.kubelet.config.KubeletFiles;
+import io.kvorum.kubelet.config.KubeletOptions;
+import io.kvorum.kubelet.config.KubeletSettings;
 import io.kvorum.kubelet.config.NodeAgentConfig;
 import io.kvorum.kubelet.config.NodePaths;
 import io.kvorum.kubelet.containerd.ContainerdUnavailable;
@@ -33,7 +36,6 @@ import javax.net.ssl.X509TrustManager;
 final class AgentStart {
     static final int KUBELET_PORT = 10250;
     private static final int HEALTH_PORT = 10248;
-    private static final String PAUSE_IMAGE = "docker.io/rancher/mirrored-pause:3.6";
     private static final Duration PULL_LIMIT = Duration.ofMinutes(5);
 
     /** Who the parts of the agent are to the API. */
@@ -55,9 +57,9 @@ final class AgentStart {
             return NodeRuntime.start(new NodeRuntime.Plan(
                     paths,
                     programs,
-                    IsolationArguments.cgroupDriver(kubeletSettings(node, paths)),
+                    kubeletSettings(node, paths).get(KubeletOptions.CGROUP_DRIVER),
                     network,
-                    pauseImage(node),
+                    node.pauseImage(),
                     node.containers(),
                     registries(node),
                     distribution().resolve("images/on-demand"),
@@ -78,10 +80,6 @@ final class AgentStart {
     private static RegistryHosts registries(NodeSettings node) {
         RegistryHosts registries = RegistryHosts.of(node.registriesFile());
         return node.usesMirrorsAlone() ? registries.withMirrorsAlone() : registries;
-    }
-
-    private static String pauseImage(NodeSettings node) {
-        return node.pauseImage() == null ? PAUSE_IMAGE : node.pauseImage();
     }
 
     private static OperatorError unavailable(ContainerdUnavailable e) {
@@ -161,22 +159,22 @@ final class AgentStart {
                         Version.CURRENT.kubernetes(),
                         providerId(order, arguments),
                         !order.hasCloudController()
-                                && arguments.text("cloud-provider", "").equals("external"),
+                                && arguments.get(KubeletOptions.CLOUD_PROVIDER).equals("external"),
                         labels(node.labels()),
                         node.startAnnotations(),
                         taints(node.taints()),
                         List.of()),
                 paths,
                 order.network(),
-                new NodeAgentConfig.Images(pauseImage(node), PULL_LIMIT),
-                KubeletArguments.apply(NodeAgentConfig.Limits.usual(), arguments)
-                        .withLeaseRenewal(order.failOver().leaseRenewal()),
+                new NodeAgentConfig.Images(node.pauseImage(), PULL_LIMIT),
+                NodeAgentConfig.Limits.of(arguments, order.failOver().leaseRenewal()),
                 order.door());
     }
 
     private static String providerId(Order order, KubeletSettings arguments) {
-        String usual = order.hasCloudController() ? "k3s://" + order.node().name() : "";
-        return arguments.text("provider-id", usual);
+        return order.hasCloudController() && !arguments.isSet(KubeletOptions.PROVIDER_ID)
+                ? "k3s://" + order.node().name()
+                : arguments.get(KubeletOptions.PROVIDER_ID);
     }
 
     static NodeAgentConfig.Network network(

@@ -3,7 +3,6 @@ package io.kvorum.server.config;
 import io.kvorum.server.config.AgentConfig.JoinSecret;
 import io.kvorum.server.config.ServerConfig.NodeSettings;
 import java.net.URI;
-import java.nio.file.Path;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -19,20 +18,20 @@ public final class AgentConfigReader {
             settings.problem(
                     "--server is required: the URL of a server, such as https://10.0.0.1:6443 (or set K3S_URL)");
         }
-        @Nullable String token = shared.secret("token");
+        @Nullable String token = shared.secret(ServerOptions.TOKEN, ServerOptions.TOKEN_FILE);
         if (token == null) {
             settings.problem(
                     "--token is required: the content of server/token on a server (or set K3S_TOKEN or --token-file)");
         }
         NodeSettings node = shared.node();
         int port = shared.balancerPort();
-        boolean isVerbose = settings.isOn("debug");
+        boolean isVerbose = settings.isOn(NodeOptions.DEBUG);
         settings.refuseIfProblematic();
         return new AgentConfig(
-                Path.of(settings.text("data-dir", "/var/lib/rancher/k3s")).toAbsolutePath(),
+                settings.get(NodeOptions.DATA_DIR).toAbsolutePath(),
                 Objects.requireNonNull(server),
                 new JoinSecret(Objects.requireNonNull(token)),
-                !settings.isOn("disable-apiserver-lb"),
+                !settings.isOn(NodeOptions.DISABLE_APISERVER_LB),
                 port,
                 node,
                 isVerbose);

@@ -23,7 +23,7 @@ final class CommandLineFlags {
             int equals = argument.indexOf('=');
             String flag =
                     argument.substring(argument.startsWith("--") ? 2 : 1, equals < 0 ? argument.length() : equals);
-            Option option = table.find(flag).orElse(null);
+            Option<?> option = table.find(flag).orElse(null);
             if (option == null) {
                 problems.add(unknown(table, flag));
                 skipValue(equals, rest);
@@ -54,7 +54,7 @@ final class CommandLineFlags {
         }
     }
 
-    private static void add(Map<String, List<String>> values, Option option, String value) {
+    private static void add(Map<String, List<String>> values, Option<?> option, String value) {
         if (option.isRepeatable()) {
             values.computeIfAbsent(option.name(), name -> new ArrayList<>()).addAll(Settings.split(option, value));
         } else if (value.isEmpty()) {

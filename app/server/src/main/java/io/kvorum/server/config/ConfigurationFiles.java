@@ -80,7 +80,7 @@ public final class ConfigurationFiles {
         private void add(Path file, ConfigurationDocument document, String key, Node value) {
             boolean appends = key.endsWith("+");
             String name = appends ? key.substring(0, key.length() - 1) : key;
-            Option option = table.find(name).orElse(null);
+            Option<?> option = table.find(name).orElse(null);
             if (option == null) {
                 // as K3s: the same file may serve servers, agents and other versions
                 warnings.add("%s: %s"
@@ -105,7 +105,7 @@ public final class ConfigurationFiles {
             }
         }
 
-        private void set(Option option, List<String> given, boolean appends) {
+        private void set(Option<?> option, List<String> given, boolean appends) {
             List<String> all = new ArrayList<>();
             if (appends && option.isRepeatable()) {
                 all.addAll(values.getOrDefault(option.name(), List.of()));

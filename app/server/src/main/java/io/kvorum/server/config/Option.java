@@ -1,123 +1,108 @@
 package io.kvorum.server.config;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * One setting that can be given as a flag, in the configuration file or by a variable.
+ * Declaration of one option of {@code server} or {@code agent}, which can be set as a flag, in the configuration file or in the
+ * environment. See {@link ServerOptions} and {@link NodeOptions}. Immutable.
  *
- * @param name the long flag without dashes, which is also the key in the file
- * @param aliases further flags: one letter stands behind one dash
- * @param variables of the environment; the first one set counts
- * @param standing whether it acts in this version
- * @param acting which of its values, or keys of its arguments, do something
- * @param consequence what it means that the setting, or such a value, does nothing; empty where that needs no words
+ * @param name the flag without dashes, which is also the key in the configuration file
+ * @param aliases other names of the flag
+ * @param variable the environment variable that sets it
+ * @param defaultText the default, in the flag's syntax; empty if there is none or the reader computes it
+ * @param shownDefault the default as the help shows it; empty for none
+ * @param isEffective tests whether a value, or the key of a component argument, has an effect
+ * @param ignoredBecause why the option or such a value has no effect; may be empty
  */
-public record Option(
+public record Option<T>(
         String name,
         List<String> aliases,
-        List<String> variables,
-        Kind kind,
+        Optional<String> variable,
+        OptionType<T> type,
+        Optional<String> defaultText,
+        String shownDefault,
         String help,
-        Standing standing,
-        Predicate<String> acting,
-        String consequence) {
-    /** What values it takes. */
+        Support onServer,
+        Support onAgent,
+        Predicate<String> isEffective,
+        String ignoredBecause) {
+    /** Syntax of an option's value. */
     public enum Kind {
-        /** One value; the last one given counts. */
+        /** One value; the last one applies. */
         VALUE,
         /** Like VALUE, but never shown. */
         SECRET,
         /** True when given without a value. */
         SWITCH,
-        /** Several values: repeated, or separated by commas. */
+        /** Several values, repeated or separated by commas. */
         LIST,
-        /** Several values that may hold commas: repeated only. */
+        /** Several values that may contain commas, so they can only be repeated. */
         ARGUMENTS
     }
 
-    /** Whether a setting does something. */
-    public enum Standing {
-        ACTS,
-        /** Taken so that existing set-ups start, with a warning that it does nothing yet. */
-        ACCEPTED
+    /** A command's handling of an option. */
+    public enum Support {
+        SUPPORTED,
+        /** Accepted with a warning, so that existing K3s configurations start. */
+        IGNORED,
+        /** Rejected as an unknown flag. */
+        UNKNOWN
     }
 
     public Option {
         aliases = List.copyOf(aliases);
-        variables = List.copyOf(variables);
     }
 
-    static Option acting(String name, Kind kind, String help, String... variables) {
-        return of(name, kind, help, Standing.ACTS, variables);
+    public Kind kind() {
+        return type.kind();
     }
 
-    static Option accepted(String name, Kind kind, String help, String... variables) {
-        return of(name, kind, help, Standing.ACCEPTED, variables);
+    /** @throws java.util.NoSuchElementException if the option declares no default */
+    public T defaultValue() {
+        return type.parser().apply(defaultText.orElseThrow());
     }
 
-    private static Option of(String name, Kind kind, String help, Standing standing, String... variables) {
-        return new Option(name, List.of(), List.of(variables), kind, help, standing, value -> true, "");
+    /** Returns the aliases as flags, such as {@code -c}. */
+    public List<String> aliasFlags() {
+        return aliases.stream()
+                .map(alias -> (alias.length() == 1 ? "-" : "--") + alias)
+                .toList();
     }
 
-    Option alias(String alias) {
-        return new Option(name, List.of(alias), variables, kind, help, standing, acting, consequence);
-    }
-
-    /** Only these values, or keys of arguments, act; a whole {@code key=value} is one that asks for what is so anyway. */
-    Option understanding(String... keys) {
-        return new Option(name, aliases, variables, kind, help, standing, List.of(keys)::contains, consequence);
-    }
-
-    /** Only this value does nothing. */
-    Option ignoring(String value) {
-        return new Option(
-                name,
-                aliases,
-                variables,
-                kind,
-                help,
-                standing,
-                Predicate.<String>isEqual(value).negate(),
-                consequence);
-    }
-
-    Option meaning(String consequence) {
-        return new Option(name, aliases, variables, kind, help, standing, acting, consequence);
+    /** Returns the description of a valid value, which completes "must be". */
+    String expected() {
+        return type.expected().replace(OptionType.DEFAULT, shownDefault);
     }
 
     boolean isNamed(String flag) {
         return name.equals(flag) || aliases.contains(flag);
     }
 
-    /** What to warn of when these are its values. */
-    List<String> warnings(List<String> values) {
-        String end =
-                " is accepted but does nothing in this version" + (consequence.isEmpty() ? "" : ": " + consequence);
-        return switch (standing) {
-            case ACCEPTED -> List.of("--" + name + end);
-            case ACTS ->
-                values.stream()
-                        .filter(value -> !acting.test(bare(value)))
-                        .map(this::keyOf)
-                        .filter(acting.negate())
-                        .distinct()
-                        .map(key -> "--" + name + "=" + key + end)
-                        .toList();
-        };
+    boolean isRepeatable() {
+        return kind() == Kind.LIST || kind() == Kind.ARGUMENTS;
     }
 
-    private static String bare(String value) {
-        return value.startsWith("--") ? value.substring(2) : value;
+    /** Returns a warning for the option if it is ignored, or else for each of its values that has no effect. */
+    List<String> warnings(Support support, List<String> values) {
+        String end = " is accepted but does nothing in this version"
+                + (ignoredBecause.isEmpty() ? "" : ": " + ignoredBecause);
+        if (support == Support.IGNORED) {
+            return List.of("--" + name + end);
+        }
+        return values.stream()
+                .map(value -> value.startsWith("--") ? value.substring(2) : value)
+                .filter(isEffective.negate())
+                .map(this::keyOf)
+                .filter(isEffective.negate())
+                .distinct()
+                .map(key -> "--" + name + "=" + key + end)
+                .toList();
     }
 
     private String keyOf(String value) {
-        String bare = bare(value);
-        int equals = bare.indexOf('=');
-        return kind == Kind.ARGUMENTS && equals > 0 ? bare.substring(0, equals) : bare;
-    }
-
-    boolean isRepeatable() {
-        return kind == Kind.LIST || kind == Kind.ARGUMENTS;
+        int equals = value.indexOf('=');
+        return kind() == Kind.ARGUMENTS && equals > 0 ? value.substring(0, equals) : value;
     }
 }

@@ -118,24 +118,6 @@ public record ServerConfig(
             String flannelBackend,
             boolean leadsServices,
             SortedMap<String, String> critical) {
-        /** The switch for {@link #isEdgeFailOver}. */
-        public static final String EDGE_FAIL_OVER = "edge-failover";
-        /** The flags for {@link #secretsEncryption}. */
-        public static final String SECRETS_ENCRYPTION = "secrets-encryption";
-
-        public static final String SECRETS_PROVIDER = "secrets-encryption-provider";
-        /** The flag for {@link #isTunnelled}. */
-        public static final String EGRESS = "egress-selector-mode";
-
-        /** The switch against {@link #enforcesPolicies}. */
-        public static final String NO_POLICIES = "disable-network-policy";
-
-        /** The switch against {@link #hasCloudController}. */
-        public static final String NO_CLOUD_CONTROLLER = "disable-cloud-controller";
-
-        /** The switch for {@link #sharesImages}. */
-        public static final String EMBEDDED_REGISTRY = "embedded-registry";
-
         public Cluster {
             critical = Collections.unmodifiableSortedMap(new TreeMap<>(critical));
         }
@@ -146,34 +128,40 @@ public record ServerConfig(
 
         /** Whether servers reach kubelets by tunnels that nodes open, where they cannot connect themselves. */
         public boolean isTunnelled() {
-            return !"disabled".equals(critical.get(EGRESS));
+            return !"disabled".equals(critical.get(ServerOptions.EGRESS_SELECTOR_MODE.name()));
         }
 
         /** Whether Secrets are encrypted in the store, and how: aescbc or secretbox. */
         public Optional<String> secretsEncryption() {
-            return Boolean.parseBoolean(critical.get(SECRETS_ENCRYPTION))
-                    ? Optional.of(critical.getOrDefault(SECRETS_PROVIDER, "aescbc"))
+            return isOn(ServerOptions.SECRETS_ENCRYPTION)
+                    ? Optional.of(critical.getOrDefault(
+                            ServerOptions.SECRETS_ENCRYPTION_PROVIDER.name(),
+                            ServerOptions.SECRETS_ENCRYPTION_PROVIDER.defaultValue()))
                     : Optional.empty();
         }
 
         /** Whether nodes enforce NetworkPolicies. */
         public boolean enforcesPolicies() {
-            return !Boolean.parseBoolean(critical.get(NO_POLICIES));
+            return !isOn(ServerOptions.DISABLE_NETWORK_POLICY);
         }
 
         /** Whether servers do what a cloud's controller does for nodes; otherwise somebody else's may. */
         public boolean hasCloudController() {
-            return !Boolean.parseBoolean(critical.get(NO_CLOUD_CONTROLLER));
+            return !isOn(ServerOptions.DISABLE_CLOUD_CONTROLLER);
         }
 
         /** Whether nodes give each other the images that they have. */
         public boolean sharesImages() {
-            return Boolean.parseBoolean(critical.get(EMBEDDED_REGISTRY));
+            return isOn(ServerOptions.EMBEDDED_REGISTRY);
         }
 
         /** Whether pods of a dead node are to run elsewhere within half a minute. */
         public boolean isEdgeFailOver() {
-            return Boolean.parseBoolean(critical.get(EDGE_FAIL_OVER));
+            return isOn(ServerOptions.EDGE_FAILOVER);
+        }
+
+        private boolean isOn(Option<Boolean> option) {
+            return Boolean.parseBoolean(critical.get(option.name()));
         }
     }
 
@@ -197,7 +185,7 @@ public record ServerConfig(
             List<String> externalAddresses,
             List<String> labels,
             List<String> taints,
-            @Nullable String pauseImage,
+            String pauseImage,
             ContainerDefaults containers,
             @Nullable Path resolvConf,
             Map<String, String> kubeletArguments,

@@ -6,6 +6,7 @@ import io.kvorum.externaletcd.OutsideEtcdConfig;
 import io.kvorum.kubelet.containerd.ContainerDefaults;
 import io.kvorum.model.IpNetwork;
 import io.kvorum.model.OperatorError;
+import io.kvorum.server.config.OptionType.PortRange;
 import io.kvorum.server.config.ServerConfig.AdminKubeconfig;
 import io.kvorum.server.config.ServerConfig.Admission;
 import io.kvorum.server.config.ServerConfig.Cluster;
@@ -17,14 +18,10 @@ import io.kvorum.servicelb.AddressPool;
 import io.kvorum.sql.Datastore;
 import io.kvorum.sql.DatastoreFlags;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermission;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -50,19 +47,16 @@ public final class ServerConfigReader {
     private static final Set<String> REPEATED = Set.of("oidc-required-claim");
 
     private static final String EVERY_ADDRESS = "0.0.0.0";
-    private static final String CARD = "flannel-iface";
-    private static final String VIRTUAL_IP = "virtual-ip";
-    private static final String VIRTUAL_IP_POOL = "virtual-ip-pool";
 
-    private static final List<String> CRITICAL_SWITCHES = List.of(
-            Cluster.NO_CLOUD_CONTROLLER,
-            "disable-helm-controller",
-            Cluster.NO_POLICIES,
-            Cluster.EDGE_FAIL_OVER,
-            Cluster.EMBEDDED_REGISTRY,
-            "flannel-external-ip",
-            "flannel-ipv6-masq",
-            Cluster.SECRETS_ENCRYPTION);
+    private static final List<Option<Boolean>> CRITICAL_SWITCHES = List.of(
+            ServerOptions.DISABLE_CLOUD_CONTROLLER,
+            ServerOptions.DISABLE_HELM_CONTROLLER,
+            ServerOptions.DISABLE_NETWORK_POLICY,
+            ServerOptions.EDGE_FAILOVER,
+            ServerOptions.EMBEDDED_REGISTRY,
+            ServerOptions.FLANNEL_EXTERNAL_IP,
+            ServerOptions.FLANNEL_IPV6_MASQ,
+            ServerOptions.SECRETS_ENCRYPTION);
 
     private final Settings settings;
     private final Machine machine;
@@ -81,38 +75,39 @@ public final class ServerConfigReader {
 
     private ServerConfig read() {
         NodeSettings node = node();
-        Map<String, String> apiServerArguments = arguments("kube-apiserver-arg");
+        Map<String, String> apiServerArguments = arguments(ServerOptions.KUBE_APISERVER_ARG);
         ClusterNetwork network = network(apiServerArguments);
-        Path dataDir =
-                Path.of(settings.text("data-dir", "/var/lib/rancher/k3s")).toAbsolutePath();
+        Path dataDir = settings.get(NodeOptions.DATA_DIR).toAbsolutePath();
         return new ServerConfig(
                 dataDir,
                 listener(node),
-                new Admission(secret("token"), secret("agent-token")),
+                new Admission(
+                        secret(ServerOptions.TOKEN, ServerOptions.TOKEN_FILE),
+                        secret(ServerOptions.AGENT_TOKEN, ServerOptions.AGENT_TOKEN_FILE)),
                 cluster(network),
                 datastore(dataDir),
                 kubeconfig(),
                 network,
                 node,
-                !settings.isOn("disable-agent"),
+                !settings.isOn(ServerOptions.DISABLE_AGENT),
                 leftOut(),
                 localVolumes(dataDir),
                 helmJobs(),
                 apiServerArguments,
-                arguments("etcd-arg"),
-                arguments("kube-controller-manager-arg"),
-                arguments("kube-scheduler-arg"),
-                settings.isOn("debug"),
+                arguments(ServerOptions.ETCD_ARG),
+                arguments(ServerOptions.KUBE_CONTROLLER_MANAGER_ARG),
+                arguments(ServerOptions.KUBE_SCHEDULER_ARG),
+                settings.isOn(NodeOptions.DEBUG),
                 new SnapshotSettingsReader(settings).read(),
                 recovery());
     }
 
     private List<String> leftOut() {
-        List<String> names = new ArrayList<>(settings.list("disable"));
-        if (settings.isOn(Cluster.NO_CLOUD_CONTROLLER)) {
+        List<String> names = new ArrayList<>(settings.list(ServerOptions.DISABLE));
+        if (settings.isOn(ServerOptions.DISABLE_CLOUD_CONTROLLER)) {
             names.add("servicelb");
         }
-        if (settings.isOn("disable-helm-controller")) {
+        if (settings.isOn(ServerOptions.DISABLE_HELM_CONTROLLER)) {
             names.add("helm-controller");
         }
         return names;
@@ -120,14 +115,14 @@ public final class ServerConfigReader {
 
     private HelmJobs helmJobs() {
         return new HelmJobs(
-                settings.text("helm-job-image").orElse(null),
-                settings.text("system-default-registry").orElse(null),
-                arguments("helm-controller-arg").get("job-resources"));
+                settings.find(ServerOptions.HELM_JOB_IMAGE).orElse(null),
+                settings.find(NodeOptions.SYSTEM_DEFAULT_REGISTRY).orElse(null),
+                arguments(ServerOptions.HELM_CONTROLLER_ARG).get("job-resources"));
     }
 
     private Path localVolumes(Path dataDir) {
-        Path folder = Path.of(settings.text(
-                        "default-local-storage-path", dataDir.resolve("storage").toString()))
+        Path folder = settings.find(ServerOptions.DEFAULT_LOCAL_STORAGE_PATH)
+                .orElse(dataDir.resolve("storage"))
                 .normalize();
         if (!folder.isAbsolute() || folder.getNameCount() == 0) {
             settings.problem("--default-local-storage-path must be an absolute path such as /data/volumes, not \"%s\""
@@ -138,10 +133,10 @@ public final class ServerConfigReader {
 
     private DatastoreFlags datastore(Path dataDir) {
         var flags = new DatastoreFlags(
-                settings.text("datastore-endpoint", ""),
-                settings.text("datastore-cafile", ""),
-                settings.text("datastore-certfile", ""),
-                settings.text("datastore-keyfile", ""));
+                settings.find(ServerOptions.DATASTORE_ENDPOINT).orElse(""),
+                settings.find(ServerOptions.DATASTORE_CAFILE).orElse(""),
+                settings.find(ServerOptions.DATASTORE_CERTFILE).orElse(""),
+                settings.find(ServerOptions.DATASTORE_KEYFILE).orElse(""));
         try {
             if (Datastore.parse(flags, dataDir.resolve("server")).isEmpty()) {
                 OutsideEtcdConfig.of(flags.endpoint(), OutsideEtcdConfig.TlsFiles.NONE, "");
@@ -153,8 +148,9 @@ public final class ServerConfigReader {
     }
 
     private Recovery recovery() {
-        boolean isReset = settings.isOn("cluster-reset");
-        String snapshot = settings.text("cluster-reset-restore-path").orElse(null);
+        boolean isReset = settings.isOn(ServerOptions.CLUSTER_RESET);
+        String snapshot =
+                settings.find(ServerOptions.CLUSTER_RESET_RESTORE_PATH).orElse(null);
         if (snapshot != null && !isReset) {
             settings.problem("--cluster-reset-restore-path needs --cluster-reset");
         }
@@ -162,33 +158,33 @@ public final class ServerConfigReader {
     }
 
     private Listener listener(NodeSettings node) {
-        int port = settings.port("https-listen-port", 6443);
-        String bindAddress = address("bind-address", EVERY_ADDRESS);
+        int port = settings.get(ServerOptions.HTTPS_LISTEN_PORT);
+        String bindAddress = settings.get(ServerOptions.BIND_ADDRESS);
         @Nullable String virtualAddress = virtualAddress(node, bindAddress);
         return new Listener(
                 bindAddress,
                 port,
-                address("advertise-address", node.address()),
-                settings.port("advertise-port", port),
+                settings.find(ServerOptions.ADVERTISE_ADDRESS).orElse(node.address()),
+                settings.find(ServerOptions.ADVERTISE_PORT).orElse(port),
                 balancerPort(),
                 virtualAddress,
                 servicePool(node, virtualAddress),
-                Stream.concat(settings.list("tls-san").stream(), Stream.ofNullable(virtualAddress))
+                Stream.concat(settings.list(ServerOptions.TLS_SAN).stream(), Stream.ofNullable(virtualAddress))
                         .toList(),
-                isStrictAboutNames(),
-                settings.isOn("etcd-expose-metrics"));
+                settings.isOn(ServerOptions.TLS_SAN_SECURITY),
+                settings.isOn(ServerOptions.ETCD_EXPOSE_METRICS));
     }
 
     /** Of the loopback, where each node's own programs find the API. */
     int balancerPort() {
-        return settings.port("lb-server-port", 6444);
+        return settings.get(NodeOptions.LB_SERVER_PORT);
     }
 
     private @Nullable String virtualAddress(NodeSettings node, String bindAddress) {
-        if (!settings.isSet(VIRTUAL_IP)) {
+        if (!settings.isSet(ServerOptions.VIRTUAL_IP)) {
             return null;
         }
-        String address = address(VIRTUAL_IP, "");
+        String address = settings.find(ServerOptions.VIRTUAL_IP).orElse("");
         if (address.equals(node.address()) || node.externalAddresses().contains(address)) {
             settings.problem(
                     "--virtual-ip %s is this node's own address%s; use an address that is not assigned to any host"
@@ -203,7 +199,7 @@ public final class ServerConfigReader {
     private AddressPool servicePool(NodeSettings node, @Nullable String virtualAddress) {
         AddressPool pool = AddressPool.NONE;
         try {
-            pool = AddressPool.of(settings.list(VIRTUAL_IP_POOL));
+            pool = AddressPool.of(settings.list(ServerOptions.VIRTUAL_IP_POOL));
         } catch (IllegalArgumentException e) {
             settings.problem(
                     "--virtual-ip-pool must be IPv4 addresses such as 10.0.0.200-10.0.0.220 or 10.0.0.192/28, not \"%s\""
@@ -216,80 +212,66 @@ public final class ServerConfigReader {
                 .toList()) {
             settings.problem("--virtual-ip-pool contains %s, which is already in use".formatted(taken));
         }
-        if (!pool.isEmpty() && settings.isOn("disable-agent")) {
+        if (!pool.isEmpty() && settings.isOn(ServerOptions.DISABLE_AGENT)) {
             settings.problem("--virtual-ip-pool requires servers that run a kubelet; remove --disable-agent");
         }
         return pool;
     }
 
-    /** K3s's switch, which here also takes the word that it means. */
-    private boolean isStrictAboutNames() {
-        return settings.text("tls-san-security")
-                .filter(value -> value.equals("strict") || value.equals("true"))
-                .isPresent();
-    }
-
     private Cluster cluster(ClusterNetwork network) {
-        String backend = settings.text("flannel-backend", "vxlan");
         return new Cluster(
                 server(),
-                settings.isOn("cluster-init"),
-                backend,
-                !settings.isOn("disable-kube-proxy"),
-                critical(network, backend));
+                settings.isOn(ServerOptions.CLUSTER_INIT),
+                settings.get(ServerOptions.FLANNEL_BACKEND),
+                !settings.isOn(ServerOptions.DISABLE_KUBE_PROXY),
+                critical(network));
     }
 
     /** The server to join; null for none. */
     @Nullable
     URI server() {
-        return settings.isSet("server")
-                ? settings.parsed(
-                        "server", ServerConfigReader::serverUrl, "a URL such as https://10.0.0.1:6443", NOWHERE)
+        return settings.isSet(ServerOptions.SERVER)
+                ? settings.find(ServerOptions.SERVER).orElse(NOWHERE)
                 : null;
     }
 
-    private static URI serverUrl(String text) {
-        URI url = URI.create(text.strip());
-        if (!"https".equals(url.getScheme()) || url.getHost() == null) {
-            throw new IllegalArgumentException(text);
-        }
-        return url.getPort() < 0
-                ? URI.create("https://" + url.getHost() + ":443")
-                : URI.create("https://" + url.getAuthority());
-    }
-
     /** K3s's list: servers that differ in one of these would not be one cluster. */
-    private SortedMap<String, String> critical(ClusterNetwork network, String backend) {
+    private SortedMap<String, String> critical(ClusterNetwork network) {
         SortedMap<String, String> critical = new TreeMap<>();
-        critical.put("cluster-cidr", network.clusterCidr().toString());
-        critical.put("service-cidr", network.serviceCidr().toString());
-        critical.put("cluster-dns", network.clusterDns());
-        critical.put("cluster-domain", network.clusterDomain());
-        critical.put("flannel-backend", backend);
-        critical.put(Cluster.EGRESS, settings.text(Cluster.EGRESS, "agent"));
-        critical.put(Cluster.SECRETS_PROVIDER, settings.text(Cluster.SECRETS_PROVIDER, "aescbc"));
+        critical.put(ServerOptions.CLUSTER_CIDR.name(), network.clusterCidr().toString());
+        critical.put(ServerOptions.SERVICE_CIDR.name(), network.serviceCidr().toString());
+        critical.put(ServerOptions.CLUSTER_DNS.name(), network.clusterDns());
+        for (Option<String> option : List.of(
+                ServerOptions.CLUSTER_DOMAIN,
+                ServerOptions.FLANNEL_BACKEND,
+                ServerOptions.EGRESS_SELECTOR_MODE,
+                ServerOptions.SECRETS_ENCRYPTION_PROVIDER)) {
+            critical.put(option.name(), settings.get(option));
+        }
         critical.put(
-                "disable=servicelb", Boolean.toString(settings.list("disable").contains("servicelb")));
-        for (String flag : CRITICAL_SWITCHES) {
-            critical.put(flag, Boolean.toString(settings.isOn(flag)));
+                "disable=servicelb",
+                Boolean.toString(settings.list(ServerOptions.DISABLE).contains("servicelb")));
+        for (Option<Boolean> option : CRITICAL_SWITCHES) {
+            critical.put(option.name(), Boolean.toString(settings.isOn(option)));
         }
         return critical;
     }
 
     NodeSettings node() {
-        String name = settings.text("node-name", machine.hostName()).toLowerCase(Locale.ROOT);
-        if (settings.isOn("with-node-id")) {
+        String name =
+                settings.find(NodeOptions.NODE_NAME).orElse(machine.hostName()).toLowerCase(Locale.ROOT);
+        if (settings.isOn(NodeOptions.WITH_NODE_ID)) {
             name = name + "-" + machine.nodeId().get();
         }
         if (!HOST_NAME.matcher(name).matches()) {
             settings.problem(
                     "--node-name must be lower-case letters, digits, \"-\" and \".\", not \"%s\"".formatted(name));
         }
-        List<String> labels = settings.list("node-label");
+        List<String> labels = settings.list(NodeOptions.NODE_LABEL);
         for (String label : labels) {
             check(label, name);
         }
-        List<String> taints = settings.list("node-taint");
+        List<String> taints = settings.list(NodeOptions.NODE_TAINT);
         taints.stream()
                 .filter(taint -> !TAINT.matcher(taint).matches())
                 .forEach(taint -> settings.problem(
@@ -298,38 +280,37 @@ public final class ServerConfigReader {
         return new NodeSettings(
                 name,
                 nodeAddress(),
-                addresses("node-external-ip"),
+                settings.list(NodeOptions.NODE_EXTERNAL_IP),
                 labels,
                 taints,
-                settings.text("pause-image").orElse(null),
-                new ContainerDefaults(
-                        settings.text("default-runtime", ContainerDefaults.USUAL.runtime()),
-                        settings.text("snapshotter", ContainerDefaults.USUAL.snapshotter())),
-                settings.text("resolv-conf").map(Path::of).orElse(null),
-                arguments("kubelet-arg"),
-                Path.of(settings.text("private-registry", "/etc/rancher/k3s/registries.yaml")),
-                settings.isOn("disable-default-registry-endpoint"),
-                settings.isOn("prefer-bundled-bin"),
+                settings.get(NodeOptions.PAUSE_IMAGE),
+                new ContainerDefaults(settings.get(NodeOptions.DEFAULT_RUNTIME), settings.get(NodeOptions.SNAPSHOTTER)),
+                settings.find(NodeOptions.RESOLV_CONF).orElse(null),
+                arguments(NodeOptions.KUBELET_ARG),
+                settings.get(NodeOptions.PRIVATE_REGISTRY),
+                settings.isOn(NodeOptions.DISABLE_DEFAULT_REGISTRY_ENDPOINT),
+                settings.isOn(NodeOptions.PREFER_BUNDLED_BIN),
                 settings.startAnnotations());
     }
 
     private String nodeAddress() {
-        Optional<String> card = settings.text(CARD);
-        if (!settings.isSet("node-ip")) {
+        Optional<String> card = settings.find(NodeOptions.FLANNEL_IFACE);
+        if (!settings.isSet(NodeOptions.NODE_IP)) {
             return card.map(this::addressOf).orElseGet(machine.address());
         }
-        String address = address("node-ip", "");
-        card.filter(name -> !machine.addressOfCard().apply(name).equals(Optional.of(address)))
+        String address = settings.find(NodeOptions.NODE_IP).orElse("");
+        card.filter(name -> !machine.addressOfInterface().apply(name).equals(Optional.of(address)))
                 .ifPresent(name -> settings.warning(
-                        "--%s %s does nothing with --node-ip %s: the pod network uses the interface that has that address"
-                                .formatted(CARD, name, address)));
+                        "--flannel-iface %s does nothing with --node-ip %s: the pod network uses the interface that has that address"
+                                .formatted(name, address)));
         return address;
     }
 
     private String addressOf(String card) {
-        return machine.addressOfCard().apply(card).orElseGet(() -> {
-            settings.problem("--%s %s: this host has no such network interface with an IPv4 address; see `ip address`"
-                    .formatted(CARD, card));
+        return machine.addressOfInterface().apply(card).orElseGet(() -> {
+            settings.problem(
+                    "--flannel-iface %s: this host has no such network interface with an IPv4 address; see `ip address`"
+                            .formatted(card));
             return "";
         });
     }
@@ -346,132 +327,65 @@ public final class ServerConfigReader {
     }
 
     private ClusterNetwork network(Map<String, String> apiServerArguments) {
-        IpNetwork pods = settings.parsed(
-                "cluster-cidr",
-                ServerConfigReader::ipv4Network,
-                "an IPv4 range such as 10.42.0.0/16",
-                IpNetwork.parse("10.42.0.0/16"));
-        IpNetwork services = settings.parsed(
-                "service-cidr",
-                ServerConfigReader::ipv4Network,
-                "an IPv4 range such as 10.43.0.0/16",
-                IpNetwork.parse("10.43.0.0/16"));
-        int[] ports = nodePorts(apiServerArguments);
-        String dns = address("cluster-dns", services.addressAt(10));
+        IpNetwork pods = settings.get(ServerOptions.CLUSTER_CIDR);
+        IpNetwork services = settings.get(ServerOptions.SERVICE_CIDR);
+        PortRange ports = nodePorts(apiServerArguments);
+        String dns = settings.find(ServerOptions.CLUSTER_DNS).orElse(services.addressAt(10));
         if (!IpNetwork.address(dns).map(services::contains).orElse(false)) {
             settings.problem("--cluster-dns %s must be inside --service-cidr %s".formatted(dns, services));
         }
         return new ClusterNetwork(
-                pods, services, ports[0], ports[1], dns, settings.text("cluster-domain", "cluster.local"));
+                pods, services, ports.first(), ports.last(), dns, settings.get(ServerOptions.CLUSTER_DOMAIN));
     }
 
-    /** The argument of the API server overrides the flag, as in K3s. */
-    private int[] nodePorts(Map<String, String> apiServerArguments) {
-        String name = "service-node-port-range";
-        String expected = "a range such as 30000-32767";
-        int[] ofFlag = settings.parsed(name, ServerConfigReader::portRange, expected, new int[] {30000, 32767});
-        String argument = apiServerArguments.get(name);
+    /** The API server argument overrides the flag, as in K3s. */
+    private PortRange nodePorts(Map<String, String> apiServerArguments) {
+        Option<PortRange> option = ServerOptions.SERVICE_NODE_PORT_RANGE;
+        PortRange ofFlag = settings.get(option);
+        String argument = apiServerArguments.get(option.name());
         try {
-            return argument == null ? ofFlag : portRange(argument);
+            return argument == null ? ofFlag : option.type().parser().apply(argument);
         } catch (IllegalArgumentException e) {
-            settings.problem("--kube-apiserver-arg %s must be %s, not \"%s\"".formatted(name, expected, argument));
+            settings.problem("--kube-apiserver-arg %s must be %s, not \"%s\""
+                    .formatted(option.name(), option.expected(), argument));
             return ofFlag;
         }
     }
 
-    private static IpNetwork ipv4Network(String text) {
-        IpNetwork network = IpNetwork.parse(text);
-        if (!network.isIpv4() || network.prefix() < 8 || network.prefix() > 30) {
-            throw new IllegalArgumentException(text);
-        }
-        return network.subnet(0, network.prefix());
-    }
-
-    private static int[] portRange(String text) {
-        String[] ends = text.split("-", -1);
-        if (ends.length != 2) {
-            throw new IllegalArgumentException(text);
-        }
-        int first = Integer.parseInt(ends[0]);
-        int last = Integer.parseInt(ends[1]);
-        if (first < 1 || last > 65535 || first > last) {
-            throw new IllegalArgumentException(text);
-        }
-        return new int[] {first, last};
-    }
-
     private AdminKubeconfig kubeconfig() {
         return new AdminKubeconfig(
-                Path.of(settings.text("write-kubeconfig", "/etc/rancher/k3s/k3s.yaml")),
-                settings.text("write-kubeconfig-mode").isEmpty()
-                        ? null
-                        : settings.parsed(
-                                "write-kubeconfig-mode", ServerConfigReader::mode, "an octal mode such as 644", ""),
-                settings.text("write-kubeconfig-group").orElse(null));
+                settings.get(ServerOptions.WRITE_KUBECONFIG),
+                settings.find(ServerOptions.WRITE_KUBECONFIG_MODE).orElse(null),
+                settings.find(ServerOptions.WRITE_KUBECONFIG_GROUP).orElse(null));
     }
 
-    private static String mode(String octal) {
-        int bits = Integer.parseInt(octal, 8);
-        if (bits < 0 || bits > 0777) {
-            throw new IllegalArgumentException(octal);
-        }
-        Set<PosixFilePermission> permissions = EnumSet.noneOf(PosixFilePermission.class);
-        PosixFilePermission[] fromOwnerRead = PosixFilePermission.values();
-        for (int i = 0; i < 9; i++) {
-            if ((bits & (0400 >> i)) != 0) {
-                permissions.add(fromOwnerRead[i]);
-            }
-        }
-        return PosixFilePermissions.toString(permissions);
-    }
-
-    private List<String> addresses(String name) {
-        List<String> found = new ArrayList<>();
-        for (String text : settings.list(name)) {
-            try {
-                found.add(InetAddress.ofLiteral(text).getHostAddress());
-            } catch (IllegalArgumentException e) {
-                settings.problem("--%s must be an IP address, not \"%s\"".formatted(name, text));
-            }
-        }
-        return found;
-    }
-
-    private String address(String name, String otherwise) {
-        return settings.parsed(name, text -> InetAddress.ofLiteral(text).getHostAddress(), "an IP address", otherwise);
-    }
-
-    /** A secret given itself or as the name of the file that holds it. */
+    /** Returns a secret that is set directly or, failing that, in a file. */
     @Nullable
-    String secret(String name) {
-        Optional<String> direct = settings.text(name);
-        if (direct.isPresent()) {
-            return direct.get();
-        }
-        Optional<String> file = settings.text(name + "-file");
-        if (file.isEmpty()) {
-            return null;
+    String secret(Option<String> direct, Option<Path> inFile) {
+        Optional<Path> file = settings.find(inFile);
+        if (settings.isSet(direct) || file.isEmpty()) {
+            return settings.find(direct).orElse(null);
         }
         try {
-            String text = Files.readString(Path.of(file.get())).strip();
+            String text = Files.readString(file.get()).strip();
             if (text.isEmpty()) {
-                settings.problem("--%s-file %s is empty".formatted(name, file.get()));
+                settings.problem("--%s %s is empty".formatted(inFile.name(), file.get()));
             }
             return text;
         } catch (IOException e) {
-            settings.problem("cannot read --%s-file %s: %s".formatted(name, file.get(), e));
+            settings.problem("cannot read --%s %s: %s".formatted(inFile.name(), file.get(), e));
             return null;
         }
     }
 
     /** A name alone switches on, as for the programs that these arguments are made for. */
-    private Map<String, String> arguments(String name) {
+    private Map<String, String> arguments(Option<String> option) {
         Map<String, String> map = new TreeMap<>();
-        for (String argument : settings.list(name)) {
+        for (String argument : settings.list(option)) {
             String bare = argument.startsWith("--") ? argument.substring(2) : argument;
             int equals = bare.indexOf('=');
             if (equals == 0 || bare.isBlank()) {
-                settings.problem("--%s must be key=value, not \"%s\"".formatted(name, argument));
+                settings.problem("--%s must be key=value, not \"%s\"".formatted(option.name(), argument));
             } else if (equals < 0) {
                 map.put(bare, "true");
             } else {

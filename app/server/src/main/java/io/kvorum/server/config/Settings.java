@@ -1,6 +1,5 @@
 package io.kvorum.server.config;
 
-import io.kvorum.model.GoBoolean;
 import io.kvorum.server.config.Option.Kind;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -10,12 +9,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * What was set, by option name, after flags, files and environment are merged: a flag beats a file, a file a variable. What
- * the install script hides in a variable, because everybody may read a command line, counts as the flag that it was.
+ * The merged values of all options. Flags override configuration files, which override environment variables. The install script
+ * moves secret flags into variables, because any user can read a command line; those keep the precedence of flags. Not thread-safe.
  */
 public final class Settings {
     private static final String HIDDEN_FLAGS = "KVORUM_HIDDEN_FLAGS";
@@ -41,7 +39,8 @@ public final class Settings {
         var settings = new Settings(environment);
         Map<String, List<String>> flags = CommandLineFlags.parse(table, arguments, settings.problems);
         Map<String, List<String>> variables = settings.fromEnvironment(table);
-        Optional<String> file = Optional.ofNullable(flags.getOrDefault("config", variables.get("config")))
+        String config = NodeOptions.CONFIG.name();
+        Optional<String> file = Optional.ofNullable(flags.getOrDefault(config, variables.get(config)))
                 .map(List::getLast);
         settings.values.putAll(variables);
         Map<String, List<String>> ofFiles = files.read(table, file, settings.problems, settings.warnings);
@@ -51,23 +50,22 @@ public final class Settings {
             Optional.ofNullable(variables.get(hidden)).ifPresent(value -> settings.values.put(hidden, value));
         }
         settings.values.putAll(flags);
-        settings.warnOfWhatDoesNothing(table);
+        settings.warnOfIgnoredOptions(table);
         return settings;
     }
 
     private Map<String, List<String>> fromEnvironment(OptionTable table) {
         Map<String, List<String>> found = new TreeMap<>();
         table.options()
-                .forEach(option -> option.variables().stream()
+                .forEach(option -> option.variable()
                         .map(environment::get)
-                        .filter(value -> value != null && !value.isEmpty())
-                        .findFirst()
+                        .filter(value -> !value.isEmpty())
                         .ifPresent(value -> found.put(option.name(), split(option, value))));
         return found;
     }
 
     /** An empty text is no value, as templates leave it for a variable that is not set. */
-    static List<String> split(Option option, String value) {
+    static List<String> split(Option<?> option, String value) {
         return option.kind() == Kind.LIST
                 ? Arrays.stream(value.split(","))
                         .map(String::strip)
@@ -76,8 +74,9 @@ public final class Settings {
                 : Stream.of(value).filter(text -> !text.isEmpty()).toList();
     }
 
-    private void warnOfWhatDoesNothing(OptionTable table) {
-        values.forEach((name, given) -> table.find(name).ifPresent(option -> warnings.addAll(option.warnings(given))));
+    private void warnOfIgnoredOptions(OptionTable table) {
+        values.forEach((name, given) ->
+                table.find(name).ifPresent(option -> warnings.addAll(option.warnings(table.support(option), given))));
     }
 
     public List<String> warnings() {
@@ -102,56 +101,37 @@ public final class Settings {
         warnings.add(text);
     }
 
-    public boolean isSet(String name) {
-        return values.containsKey(name);
+    public boolean isSet(Option<?> option) {
+        return values.containsKey(option.name());
     }
 
-    public Optional<String> text(String name) {
-        return Optional.ofNullable(values.get(name)).map(List::getLast);
+    /** Returns the value if it is set and valid. An invalid value is recorded as a problem. */
+    public <T> Optional<T> find(Option<T> option) {
+        return Optional.ofNullable(values.get(option.name())).map(List::getLast).flatMap(text -> parse(option, text));
     }
 
-    public String text(String name, String otherwise) {
-        return text(name).orElse(otherwise);
+    /** Returns the value, or the declared default if it is unset or invalid. */
+    public <T> T get(Option<T> option) {
+        return find(option).orElseGet(option::defaultValue);
     }
 
-    public List<String> list(String name) {
-        return values.getOrDefault(name, List.of());
+    public boolean isOn(Option<Boolean> option) {
+        return find(option).orElse(false);
     }
 
-    public boolean isOn(String name) {
-        return text(name)
-                .map(value -> GoBoolean.parse(value).orElseGet(() -> {
-                    problem("--%s must be true or false, not \"%s\"".formatted(name, value));
-                    return false;
-                }))
-                .orElse(false);
+    /** Returns the valid values of a repeatable option. */
+    public <T> List<T> list(Option<T> option) {
+        return values.getOrDefault(option.name(), List.of()).stream()
+                .flatMap(text -> parse(option, text).stream())
+                .toList();
     }
 
-    public int port(String name, int otherwise) {
-        return parsed(
-                name,
-                text -> {
-                    int port = Integer.parseInt(text);
-                    if (port < 1 || port > 65535) {
-                        throw new IllegalArgumentException(text);
-                    }
-                    return port;
-                },
-                "a port from 1 to 65535",
-                otherwise);
-    }
-
-    /** Parses a value; what does not parse becomes a problem and counts as not given. */
-    public <T> T parsed(String name, Function<String, T> parser, String expected, T otherwise) {
-        Optional<String> text = text(name);
-        if (text.isEmpty()) {
-            return otherwise;
-        }
+    private <T> Optional<T> parse(Option<T> option, String text) {
         try {
-            return parser.apply(text.get());
+            return Optional.of(option.type().parser().apply(text));
         } catch (IllegalArgumentException e) {
-            problem("--%s must be %s, not \"%s\"".formatted(name, expected, text.get()));
-            return otherwise;
+            problem("--%s must be %s, not \"%s\"".formatted(option.name(), option.expected(), text));
+            return Optional.empty();
         }
     }
 

@@ -1,11 +1,8 @@
 package io.kvorum.server.config;
 
-import io.kvorum.snapshot.schedule.CronTimes;
-import io.kvorum.snapshots.S3Option;
 import io.kvorum.snapshots.S3Options;
 import io.kvorum.snapshots.SnapshotSettings;
 import java.nio.file.Path;
-import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -14,8 +11,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Turns settings into {@link SnapshotSettings}; each default is written here, once. Used by one thread. */
 public final class SnapshotSettingsReader {
-    private static final String CRON = "0 */12 * * *";
-    private static final int RETENTION = 5;
     private static final Pattern PREFIX = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,99}");
 
     private final Settings settings;
@@ -25,31 +20,24 @@ public final class SnapshotSettingsReader {
     }
 
     SnapshotSettings read() {
-        Path own = Path.of(settings.text("data-dir", "/var/lib/rancher/k3s"))
-                .toAbsolutePath()
-                .resolve("server/db/snapshots");
-        Path folder = settings.text("etcd-snapshot-dir")
-                .map(text -> Path.of(text).toAbsolutePath())
+        Path own = settings.get(NodeOptions.DATA_DIR).toAbsolutePath().resolve("server/db/snapshots");
+        Path folder = settings.find(ServerOptions.ETCD_SNAPSHOT_DIR)
+                .map(Path::toAbsolutePath)
                 .orElse(own);
-        String prefix = settings.text("etcd-snapshot-name", "etcd-snapshot");
+        String prefix = settings.get(ServerOptions.ETCD_SNAPSHOT_NAME);
         if (!PREFIX.matcher(prefix).matches()) {
             settings.problem("--etcd-snapshot-name must be letters, digits, \"-\", \"_\" and \".\", not \"%s\""
                     .formatted(prefix));
         }
         return new SnapshotSettings(
-                !settings.isOn("etcd-disable-snapshots"),
+                !settings.isOn(ServerOptions.ETCD_DISABLE_SNAPSHOTS),
                 prefix,
-                settings.parsed(
-                        "etcd-snapshot-schedule-cron",
-                        SnapshotSettingsReader::cron,
-                        "five fields such as \"0 */12 * * *\"",
-                        CRON),
-                settings.parsed(
-                        "etcd-snapshot-retention", SnapshotSettingsReader::count, "a number of at least 1", RETENTION),
+                settings.get(ServerOptions.ETCD_SNAPSHOT_SCHEDULE_CRON),
+                settings.get(ServerOptions.ETCD_SNAPSHOT_RETENTION),
                 folder,
                 folder.equals(own),
-                settings.isOn("etcd-snapshot-compress"),
-                settings.isOn("etcd-s3"),
+                settings.isOn(ServerOptions.ETCD_SNAPSHOT_COMPRESS),
+                settings.isOn(ServerOptions.ETCD_S3),
                 s3());
     }
 
@@ -66,11 +54,10 @@ public final class SnapshotSettingsReader {
 
     S3Options s3() {
         Map<String, String> given = new TreeMap<>();
-        for (S3Option option : S3Option.ALL) {
-            settings.text("etcd-s3-" + option.name()).ifPresent(text -> given.put(option.name(), text));
-        }
+        ServerOptions.ETCD_S3_OPTIONS.forEach(
+                (name, option) -> settings.find(option).ifPresent(text -> given.put(name, text)));
         S3Options options = S3Options.of(given).in(settings.environment());
-        if (settings.isOn("etcd-s3") && options.secret().isEmpty()) {
+        if (settings.isOn(ServerOptions.ETCD_S3) && options.secret().isEmpty()) {
             try {
                 options.settings();
             } catch (IllegalArgumentException e) {
@@ -78,18 +65,5 @@ public final class SnapshotSettingsReader {
             }
         }
         return options;
-    }
-
-    private static String cron(String text) {
-        CronTimes.parse(text, ZoneOffset.UTC);
-        return text;
-    }
-
-    private static int count(String text) {
-        int count = Integer.parseInt(text);
-        if (count < 1) {
-            throw new IllegalArgumentException(text);
-        }
-        return count;
     }
 }

@@ -46,7 +46,7 @@ final class StartAnnotations {
 
     /** Flag and value are two words, however they were typed. */
     private static void addFlags(OptionTable table, List<String> arguments, List<String> shown) {
-        Optional<Option> awaitsValue = Optional.empty();
+        Optional<Option<?>> awaitsValue = Optional.empty();
         for (String argument : arguments) {
             if (awaitsValue.isPresent()) {
                 shown.add(shown(awaitsValue, argument));
@@ -55,7 +55,7 @@ final class StartAnnotations {
             }
             int equals = argument.indexOf('=');
             String flag = equals < 0 ? argument : argument.substring(0, equals);
-            Optional<Option> option = table.find(flag.replaceFirst("^--?", ""));
+            Optional<Option<?>> option = table.find(flag.replaceFirst("^--?", ""));
             shown.add(flag);
             if (equals >= 0) {
                 shown.add(shown(option, argument.substring(equals + 1)));
@@ -65,7 +65,7 @@ final class StartAnnotations {
         }
     }
 
-    private static String shown(Optional<Option> option, String value) {
+    private static String shown(Optional<Option<?>> option, String value) {
         boolean isOpen = option.filter(one -> one.kind() != Kind.SECRET).isPresent()
                 && !PASSWORD_IN_URL.matcher(value).find();
         return isOpen ? value : OMITTED;
@@ -75,7 +75,7 @@ final class StartAnnotations {
         List<String> secrets = Stream.concat(
                         OptionTable.server().options(), OptionTable.agent().options())
                 .filter(option -> option.kind() == Kind.SECRET)
-                .flatMap(option -> option.variables().stream())
+                .flatMap(option -> option.variable().stream())
                 .toList();
         SortedMap<String, String> variables = new TreeMap<>();
         environment.forEach((name, value) -> {

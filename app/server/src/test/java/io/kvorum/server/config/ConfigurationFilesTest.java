@@ -23,29 +23,29 @@ class ConfigurationFilesTest {
             strings = {"12e4567", "0123", "1_000", "0x1F", "0o17", "1.50", "yes", "True", "2026-12-18", ".inf", "-0"})
     void aTextStaysAsItIsTyped(String typed) throws IOException {
         write("config.yaml", "token: " + typed + "\ntls-san: [" + typed + "]\n");
-        assertThat(settings().text("token")).contains(typed);
-        assertThat(settings().list("tls-san")).containsExactly(typed);
+        assertThat(settings().find(ServerOptions.TOKEN)).contains(typed);
+        assertThat(settings().list(ServerOptions.TLS_SAN)).containsExactly(typed);
     }
 
     @Test
     void aTextStaysAsItIsTypedInFurtherFilesToo() throws IOException {
         Files.createDirectories(folder.resolve("config.yaml.d"));
         write("config.yaml.d/10.yaml", "token: 12e4567\n");
-        assertThat(settings().text("token")).contains("12e4567");
+        assertThat(settings().find(ServerOptions.TOKEN)).contains("12e4567");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"", "null", "~"})
     void anEmptyValueIsNotGiven(String nothing) throws IOException {
         write("config.yaml", "token: " + nothing + "\n");
-        assertThat(settings().text("token")).isEmpty();
+        assertThat(settings().find(ServerOptions.TOKEN)).isEmpty();
     }
 
     @Test
     void ofAKeyGivenTwiceTheLastOneCountsWithAWarning() throws IOException {
         write("config.yaml", "kubelet-arg: container-log-max-files=3\nkubelet-arg: max-pods=50\n");
 
-        assertThat(settings().list("kubelet-arg")).containsExactly("max-pods=50");
+        assertThat(settings().list(NodeOptions.KUBELET_ARG)).containsExactly("max-pods=50");
         assertThat(settings().warnings())
                 .singleElement()
                 .asString()
@@ -57,9 +57,9 @@ class ConfigurationFilesTest {
         write("config.yaml", "disable-agent: yes\ncluster-init: on\ndebug: no\nwith-node-id: Off\n");
         Settings settings = settings();
 
-        assertThat(List.of(settings.isOn("disable-agent"), settings.isOn("cluster-init")))
+        assertThat(List.of(settings.isOn(ServerOptions.DISABLE_AGENT), settings.isOn(ServerOptions.CLUSTER_INIT)))
                 .containsOnly(true);
-        assertThat(List.of(settings.isOn("debug"), settings.isOn("with-node-id")))
+        assertThat(List.of(settings.isOn(NodeOptions.DEBUG), settings.isOn(NodeOptions.WITH_NODE_ID)))
                 .containsOnly(false);
         settings.refuseIfProblematic();
     }

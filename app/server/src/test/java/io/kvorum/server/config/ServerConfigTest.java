@@ -298,9 +298,7 @@ class ServerConfigTest {
                         .warnings())
                 .satisfiesExactlyInAnyOrder(
                         text -> assertThat(text).startsWith("--disable=coredns").contains("cluster DNS is part of"),
-                        text -> assertThat(text)
-                                .startsWith("--disable-etcd")
-                                .contains("keeps a copy of the store and votes"));
+                        text -> assertThat(text).startsWith("--disable-etcd").contains("is a voting etcd member"));
     }
 
     @Test
@@ -418,7 +416,7 @@ class ServerConfigTest {
                 "--etcd-snapshot-reconcile-interval=10m",
                 "--write-kubeconfig-name=shop");
 
-        assertThat(settings(flags, Map.of()).list("kube-controller-manager-arg"))
+        assertThat(settings(flags, Map.of()).list(ServerOptions.KUBE_CONTROLLER_MANAGER_ARG))
                 .containsExactly("node-cidr-mask-size=22");
         assertThat(read(flags, Map.of()).listener().port()).isEqualTo(6443);
     }

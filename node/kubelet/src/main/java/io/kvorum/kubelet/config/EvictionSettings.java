@@ -1,32 +1,49 @@
 package io.kvorum.kubelet.config;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 
 /**
- * When pods have to go.
+ * Settings of node-pressure eviction.
  *
- * @param transition how long a condition is shown after it was last true, so that it does not come and go
- * @param longestGrace how much time pods get to end when a threshold has a grace period
+ * @param transition how long a pressure condition stays set after it was last true, which prevents flapping
+ * @param longestGrace the maximum termination grace period of a soft eviction
  */
 public record EvictionSettings(List<Threshold> thresholds, Duration transition, Duration longestGrace) {
     public EvictionSettings {
         thresholds = List.copyOf(thresholds);
     }
 
-    /** Disk as K3s has it, which suits small ones better than upstream's 10 and 15 %; all else as upstream. */
+    /** Returns the defaults. */
     public static EvictionSettings usual() {
-        Amount fivePercent = Amount.percent(5);
-        Amount tenPercent = Amount.percent(10);
+        return of(KubeletSettings.DEFAULTS);
+    }
+
+    static EvictionSettings of(KubeletSettings settings) {
+        List<Threshold> thresholds = new ArrayList<>();
+        settings.get(KubeletOptions.EVICTION_HARD)
+                .forEach((signal, least) -> least.ifPresent(amount -> thresholds.add(Threshold.hard(signal, amount))));
+        settings.get(KubeletOptions.EVICTION_SOFT)
+                .forEach((signal, least) -> least.ifPresent(amount -> thresholds.add(soft(signal, amount, settings))));
+        Map<Signal, Optional<Amount>> reclaim = settings.get(KubeletOptions.EVICTION_MINIMUM_RECLAIM);
+        thresholds.replaceAll(threshold -> threshold.reclaiming(
+                reclaim.getOrDefault(threshold.signal(), Optional.empty()).orElse(Amount.NONE)));
         return new EvictionSettings(
-                List.of(
-                        Threshold.hard(Signal.MEMORY, Amount.of(100L << 20)),
-                        Threshold.hard(Signal.NODE_DISK, fivePercent).reclaiming(tenPercent),
-                        Threshold.hard(Signal.IMAGE_DISK, fivePercent).reclaiming(tenPercent),
-                        Threshold.hard(Signal.NODE_INODES, fivePercent),
-                        Threshold.hard(Signal.IMAGE_INODES, fivePercent),
-                        Threshold.hard(Signal.PIDS, fivePercent)),
-                Duration.ofMinutes(5),
-                Duration.ZERO);
+                thresholds,
+                settings.get(KubeletOptions.EVICTION_PRESSURE_TRANSITION_PERIOD),
+                settings.get(KubeletOptions.EVICTION_MAX_POD_GRACE_PERIOD));
+    }
+
+    private static Threshold soft(Signal signal, Amount least, KubeletSettings settings) {
+        Duration grace = settings.get(KubeletOptions.EVICTION_SOFT_GRACE_PERIOD).get(signal);
+        if (grace == null) {
+            throw settings.invalid(
+                    KubeletOptions.EVICTION_SOFT_GRACE_PERIOD,
+                    "set for %1$s too, such as %1$s=1m30s".formatted(signal.text()));
+        }
+        return new Threshold(signal, least, Amount.NONE, Optional.of(grace));
     }
 }

@@ -5,8 +5,10 @@ import io.kvorum.network.dns.DnsConfig;
 import io.kvorum.network.overlay.OverlayConfig;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -113,63 +115,82 @@ public record NodeAgentConfig(
     public record Images(String pauseImage, Duration pullDeadline) {}
 
     /**
-     * How many pods fit, what of the machine is not for them, when pods and images have to go, how large logs grow, how pods are
-     * isolated, and how often the node says that it lives.
+     * The validated values of all {@link KubeletOptions}, and the settings that combine several of them.
+     *
+     * @param values the parsed value of each option
+     * @param leaseRenewal the interval at which the node renews its Lease
      */
     public record Limits(
-            int maxPods,
+            Map<KubeletOption<?>, Object> values,
             Reserved reserved,
             EvictionSettings eviction,
             ImageRules images,
-            long containerLogBytes,
-            int containerLogFiles,
             PodSecurity security,
             IsolationSettings isolation,
             ShutdownSettings shutdown,
             Duration leaseRenewal) {
-        /** As the upstream kubelet's defaults. */
-        public static Limits usual() {
-            return new Limits(
-                    110,
-                    Reserved.NOTHING,
-                    EvictionSettings.usual(),
-                    ImageRules.usual(),
-                    10L << 20,
-                    5,
-                    PodSecurity.usual(),
-                    IsolationSettings.DEFAULT,
-                    ShutdownSettings.DEFAULT,
-                    Duration.ofSeconds(10));
+        public Limits {
+            values = Map.copyOf(values);
         }
 
-        public Limits withLeaseRenewal(Duration every) {
+        /** Returns the defaults. */
+        public static Limits usual() {
+            return of(KubeletSettings.DEFAULTS);
+        }
+
+        /** Parses the settings, with upstream's Lease renewal interval. */
+        static Limits of(KubeletSettings settings) {
+            return of(settings, Duration.ofSeconds(10));
+        }
+
+        /** @throws io.kvorum.model.OperatorError if a setting is invalid */
+        public static Limits of(KubeletSettings settings, Duration leaseRenewal) {
+            Map<KubeletOption<?>, Object> values = new HashMap<>();
+            KubeletOptions.all().forEach(option -> values.put(option, settings.get(option)));
             return new Limits(
-                    maxPods,
-                    reserved,
-                    eviction,
-                    images,
-                    containerLogBytes,
-                    containerLogFiles,
-                    security,
-                    isolation,
-                    shutdown,
-                    every);
+                    values,
+                    settings.get(KubeletOptions.SYSTEM_RESERVED).plus(settings.get(KubeletOptions.KUBE_RESERVED)),
+                    EvictionSettings.of(settings),
+                    imageRules(settings),
+                    PodSecurity.of(settings),
+                    IsolationSettings.of(settings),
+                    ShutdownSettings.of(settings),
+                    leaseRenewal);
+        }
+
+        private static ImageRules imageRules(KubeletSettings settings) {
+            int high = settings.get(KubeletOptions.IMAGE_GC_HIGH_THRESHOLD);
+            int low = settings.get(KubeletOptions.IMAGE_GC_LOW_THRESHOLD);
+            if (high > 100) {
+                throw settings.invalid(KubeletOptions.IMAGE_GC_HIGH_THRESHOLD, "at most 100");
+            }
+            if (low > high && settings.isSet(KubeletOptions.IMAGE_GC_LOW_THRESHOLD)) {
+                throw settings.invalid(
+                        KubeletOptions.IMAGE_GC_LOW_THRESHOLD, "at most image-gc-high-threshold, which is " + high);
+            }
+            return new ImageRules(high, Math.min(low, high), settings.get(KubeletOptions.MINIMUM_IMAGE_TTL_DURATION));
+        }
+
+        /** Returns the option's value, or its default if it is not set. */
+        @SuppressWarnings("unchecked") // each value was produced by its option's parser
+        public <T> T get(KubeletOption<T> option) {
+            return (T) Objects.requireNonNull(values.get(option));
+        }
+
+        public int maxPods() {
+            return get(KubeletOptions.MAX_PODS);
+        }
+
+        public long containerLogBytes() {
+            return get(KubeletOptions.CONTAINER_LOG_MAX_SIZE);
+        }
+
+        public int containerLogFiles() {
+            return get(KubeletOptions.CONTAINER_LOG_MAX_FILES);
         }
     }
 
     /** The kubelet's own HTTPS door; only certificates of {@code callers} may come in. */
     public record Door(
             String bindAddress, int port, int healthPort, X509ExtendedKeyManager keys, X509TrustManager callers) {}
-
-    /** Extra kubelet arguments by name, as K3s passes them on; unknown ones are reported at start. */
-    public static Map<String, String> parseKubeletArguments(List<String> arguments) {
-        SortedMap<String, String> parsed = new TreeMap<>();
-        for (String argument : arguments) {
-            int equals = argument.indexOf('=');
-            parsed.put(
-                    equals < 0 ? argument : argument.substring(0, equals),
-                    equals < 0 ? "true" : argument.substring(equals + 1));
-        }
-        return parsed;
-    }
 }

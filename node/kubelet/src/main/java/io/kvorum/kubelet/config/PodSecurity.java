@@ -1,13 +1,14 @@
 package io.kvorum.kubelet.config;
 
 /**
- * What this node's operator decides of its pods' isolation.
+ * Node-level security settings for pods.
  *
- * @param seccompByDefault whether containers that name no seccomp profile get the runtime's instead of none
+ * @param seccompByDefault true if containers without a seccomp profile get RuntimeDefault instead of Unconfined
  */
 public record PodSecurity(SysctlRules sysctls, boolean seccompByDefault) {
-    /** As upstream's and K3s's defaults. */
-    public static PodSecurity usual() {
-        return new PodSecurity(SysctlRules.usual(), false);
+    static PodSecurity of(KubeletSettings settings) {
+        return new PodSecurity(
+                new SysctlRules(settings.get(KubeletOptions.ALLOWED_UNSAFE_SYSCTLS)),
+                settings.get(KubeletOptions.SECCOMP_DEFAULT));
     }
 }

@@ -22,6 +22,12 @@ public record Reserved(SortedMap<String, BigDecimal> amounts) {
         return new Reserved(more);
     }
 
+    Reserved plus(Reserved other) {
+        SortedMap<String, BigDecimal> sum = new TreeMap<>(amounts);
+        other.amounts.forEach((resource, amount) -> sum.merge(resource, amount, BigDecimal::add));
+        return new Reserved(sum);
+    }
+
     /** What pods may request of this capacity. */
     public Quantity leftOf(String resource, Quantity capacity) {
         BigDecimal reserved = amounts.get(resource);

@@ -1,5 +1,9 @@
 package io.kvorum.kubelet.config;
 
+import static io.kvorum.kubelet.config.KubeletOptions.SHUTDOWN_GRACE_PERIOD;
+import static io.kvorum.kubelet.config.KubeletOptions.SHUTDOWN_GRACE_PERIOD_BY_POD_PRIORITY;
+import static io.kvorum.kubelet.config.KubeletOptions.SHUTDOWN_GRACE_PERIOD_CRITICAL_PODS;
+
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Map;
@@ -16,8 +20,8 @@ public record ShutdownSettings(SortedMap<Integer, Duration> periods, boolean isC
     /** The priority of system-cluster-critical. */
     private static final int CRITICAL_PRIORITY = 2_000_000_000;
 
-    public static final ShutdownSettings DEFAULT =
-            new ShutdownSettings(periods(Duration.ofSeconds(30), Duration.ofSeconds(10)), false);
+    public static final ShutdownSettings DEFAULT = new ShutdownSettings(
+            periods(SHUTDOWN_GRACE_PERIOD.defaultValue(), SHUTDOWN_GRACE_PERIOD_CRITICAL_PODS.defaultValue()), false);
 
     public ShutdownSettings {
         periods = Collections.unmodifiableSortedMap(new TreeMap<>(periods));
@@ -26,6 +30,29 @@ public record ShutdownSettings(SortedMap<Integer, Duration> periods, boolean isC
     /** @param critical the last part of the total, which is for critical pods */
     public static ShutdownSettings of(Duration total, Duration critical) {
         return new ShutdownSettings(total.isZero() ? new TreeMap<>() : periods(total, critical), true);
+    }
+
+    static ShutdownSettings of(KubeletSettings settings) {
+        Duration total = zeroIfUnset(SHUTDOWN_GRACE_PERIOD, settings);
+        Duration critical = zeroIfUnset(SHUTDOWN_GRACE_PERIOD_CRITICAL_PODS, settings);
+        SortedMap<Integer, Duration> byPriority = settings.get(SHUTDOWN_GRACE_PERIOD_BY_POD_PRIORITY);
+        if (!byPriority.isEmpty()) {
+            if (!total.isZero()) {
+                throw settings.invalid(SHUTDOWN_GRACE_PERIOD, "omitted when shutdownGracePeriodByPodPriority is set");
+            }
+            return new ShutdownSettings(byPriority, true);
+        }
+        if (total.isNegative()) {
+            throw settings.invalid(SHUTDOWN_GRACE_PERIOD, "0s or more");
+        }
+        if (critical.isNegative() || critical.compareTo(total) > 0) {
+            throw settings.invalid(SHUTDOWN_GRACE_PERIOD_CRITICAL_PODS, "between 0s and shutdownGracePeriod");
+        }
+        return settings.isSet(SHUTDOWN_GRACE_PERIOD) ? of(total, critical) : DEFAULT;
+    }
+
+    private static Duration zeroIfUnset(KubeletOption<Duration> option, KubeletSettings settings) {
+        return settings.isSet(option) ? settings.get(option) : Duration.ZERO;
     }
 
     private static SortedMap<Integer, Duration> periods(Duration total, Duration critical) {

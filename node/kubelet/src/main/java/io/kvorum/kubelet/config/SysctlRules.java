@@ -31,9 +31,9 @@ public record SysctlRules(List<String> allowedUnsafe) {
         allowedUnsafe = List.copyOf(allowedUnsafe);
     }
 
-    /** As K3s has it, for pods that forward packets. */
+    /** Returns the default rules. */
     public static SysctlRules usual() {
-        return new SysctlRules(List.of("net.ipv4.ip_forward", "net.ipv6.conf.all.forwarding"));
+        return new SysctlRules(KubeletOptions.ALLOWED_UNSAFE_SYSCTLS.defaultValue());
     }
 
     /** @throws SetupFailed when the pod sets one that it may not */

@@ -1,11 +1,9 @@
-package io.kvorum.server;
+package io.kvorum.kubelet.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.kvorum.kubelet.config.IsolationSettings;
 import io.kvorum.kubelet.config.NodeAgentConfig.Limits;
-import io.kvorum.kubelet.config.ShutdownSettings;
 import io.kvorum.kubelet.linux.CgroupDriver;
 import io.kvorum.model.OperatorError;
 import java.io.IOException;
@@ -28,7 +26,7 @@ class NodeIsolationArgumentsTest {
     }
 
     private Limits limits(String configuration) throws IOException {
-        return KubeletArguments.apply(Limits.usual(), settings(configuration));
+        return Limits.of(settings(configuration));
     }
 
     @Test
@@ -42,7 +40,7 @@ class NodeIsolationArgumentsTest {
                 "{podPidsLimit: 200, enforceNodeAllocatable: [none], singleProcessOOMKill: true, cgroupDriver: cgroupfs}";
 
         assertThat(limits(configuration).isolation()).isEqualTo(new IsolationSettings(200, false, true));
-        assertThat(IsolationArguments.cgroupDriver(settings(configuration))).contains(CgroupDriver.CGROUPFS);
+        assertThat(limits(configuration).get(KubeletOptions.CGROUP_DRIVER)).contains(CgroupDriver.CGROUPFS);
     }
 
     @Test

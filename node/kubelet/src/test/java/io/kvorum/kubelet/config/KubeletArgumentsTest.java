@@ -1,11 +1,10 @@
-package io.kvorum.server;
+package io.kvorum.kubelet.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fabric8.kubernetes.api.model.Quantity;
 import io.kvorum.kubelet.config.NodeAgentConfig.Limits;
-import io.kvorum.kubelet.config.Reserved;
 import io.kvorum.model.OperatorError;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -73,6 +72,6 @@ class KubeletArgumentsTest {
     }
 
     private static Limits applied(Map<String, String> arguments) {
-        return KubeletArguments.apply(Limits.usual(), KubeletSettings.given(arguments));
+        return Limits.of(KubeletSettings.given(arguments));
     }
 }

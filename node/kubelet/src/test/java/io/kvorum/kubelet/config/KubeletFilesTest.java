@@ -1,4 +1,4 @@
-package io.kvorum.server;
+package io.kvorum.kubelet.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -60,11 +60,10 @@ class KubeletFilesTest {
     void aWrongValueIsReportedWithTheFileThatHasIt() throws IOException {
         Path file = write("10-shop.conf", "maxPods: many\ncontainerLogMaxFiles: few\n");
 
-        assertThatThrownBy(() -> KubeletArguments.apply(Limits.usual(), KubeletFiles.with(Map.of(), folder)))
+        assertThatThrownBy(() -> Limits.of(KubeletFiles.with(Map.of(), folder)))
                 .isInstanceOf(OperatorError.class)
                 .hasMessage("maxPods in " + file + " must be a number, not \"many\"");
-        assertThatThrownBy(() ->
-                        KubeletArguments.apply(Limits.usual(), KubeletFiles.with(Map.of("max-pods", "some"), folder)))
+        assertThatThrownBy(() -> Limits.of(KubeletFiles.with(Map.of("max-pods", "some"), folder)))
                 .hasMessage("--kubelet-arg max-pods must be a number, not \"some\"");
     }
 

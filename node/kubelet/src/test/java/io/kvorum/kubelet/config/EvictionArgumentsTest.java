@@ -1,12 +1,8 @@
-package io.kvorum.server;
+package io.kvorum.kubelet.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.kvorum.kubelet.config.Amount;
-import io.kvorum.kubelet.config.EvictionSettings;
-import io.kvorum.kubelet.config.Signal;
-import io.kvorum.kubelet.config.Threshold;
 import io.kvorum.kubelet.image.ImageRules;
 import io.kvorum.model.OperatorError;
 import java.time.Duration;
@@ -58,7 +54,7 @@ class EvictionArgumentsTest {
                 "eviction-hard; memory<100Mi; memory.available",
                 "eviction-hard; memory.available=100Mi; memory.available",
                 "eviction-hard; memory.available<much; memory.available<much",
-                "eviction-hard; nodefs.available<120%; a share",
+                "eviction-hard; nodefs.available<120%; a percentage",
                 "eviction-soft; memory.available<10%; eviction-soft-grace-period",
                 "eviction-pressure-transition-period; soon; a duration",
             })
@@ -79,10 +75,10 @@ class EvictionArgumentsTest {
     }
 
     private static EvictionSettings evictions(Map<String, String> arguments) {
-        return EvictionArguments.evictions(EvictionSettings.usual(), KubeletSettings.given(arguments));
+        return EvictionSettings.of(KubeletSettings.given(arguments));
     }
 
     private static ImageRules images(Map<String, String> arguments) {
-        return EvictionArguments.images(ImageRules.usual(), KubeletSettings.given(arguments));
+        return NodeAgentConfig.Limits.of(KubeletSettings.given(arguments)).images();
     }
 }

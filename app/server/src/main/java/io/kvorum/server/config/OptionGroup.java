@@ -1,0 +1,129 @@
+package io.kvorum.server.config;
+
+import io.kvorum.server.config.Option.Support;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+/** The options under one heading of the help. Modified only while the declaring class is initialized. */
+final class OptionGroup {
+    private final String title;
+    private final Support agentSupport;
+    private final List<Option<?>> options = new ArrayList<>();
+
+    private OptionGroup(String title, Support agentSupport) {
+        this.title = title;
+        this.agentSupport = agentSupport;
+    }
+
+    static OptionGroup ofServer(String title) {
+        return new OptionGroup(title, Support.UNKNOWN);
+    }
+
+    static OptionGroup ofServerAndAgent(String title) {
+        return new OptionGroup(title, Support.SUPPORTED);
+    }
+
+    String title() {
+        return title;
+    }
+
+    List<Option<?>> options() {
+        return List.copyOf(options);
+    }
+
+    <T> Declaration<T> flag(String name, OptionType<T> type) {
+        return new Declaration<>(name, type);
+    }
+
+    /** Builds an option; {@link #help} completes it and adds it to the group. */
+    final class Declaration<T> {
+        private final String name;
+        private final OptionType<T> type;
+        private final List<String> aliases = new ArrayList<>();
+        private Optional<String> variable = Optional.empty();
+        private Optional<String> defaultText = Optional.empty();
+        private String shownDefault = "";
+        private Support onServer = Support.SUPPORTED;
+        private Support onAgent = agentSupport;
+        private Predicate<String> isEffective = _ -> true;
+        private String ignoredBecause = "";
+
+        private Declaration(String name, OptionType<T> type) {
+            this.name = name;
+            this.type = type;
+        }
+
+        Declaration<T> alias(String alias) {
+            aliases.add(alias);
+            return this;
+        }
+
+        Declaration<T> variable(String variableName) {
+            variable = Optional.of(variableName);
+            return this;
+        }
+
+        Declaration<T> defaultValue(String text) {
+            defaultText = Optional.of(text);
+            return computedDefault(text);
+        }
+
+        /** Describes a default that the reader derives from other options or from the host. */
+        Declaration<T> computedDefault(String description) {
+            shownDefault = description;
+            return this;
+        }
+
+        Declaration<T> onServer(Support support) {
+            onServer = support;
+            return this;
+        }
+
+        Declaration<T> onAgent(Support support) {
+            onAgent = support;
+            return this;
+        }
+
+        Declaration<T> ignored() {
+            return onServer(Support.IGNORED).onAgent(onAgent == Support.UNKNOWN ? onAgent : Support.IGNORED);
+        }
+
+        Declaration<T> ignored(String reason) {
+            ignoredBecause = reason;
+            return ignored();
+        }
+
+        Declaration<T> ignoredValue(String value, String reason) {
+            isEffective = given -> !given.equals(value);
+            ignoredBecause = reason;
+            return this;
+        }
+
+        /** Declares the supported keys. They are loaded only if the option is set. */
+        Declaration<T> arguments(Supplier<List<ComponentArgument>> supported) {
+            isEffective = key -> supported.get().stream()
+                    .anyMatch(argument -> argument.name().equals(key));
+            return this;
+        }
+
+        Option<T> help(String help) {
+            var option = new Option<>(
+                    name,
+                    aliases,
+                    variable,
+                    type,
+                    defaultText,
+                    shownDefault,
+                    help,
+                    onServer,
+                    onAgent,
+                    isEffective,
+                    ignoredBecause);
+            options.add(option);
+            return option;
+        }
+    }
+}

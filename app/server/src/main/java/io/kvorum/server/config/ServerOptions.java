@@ -1,0 +1,287 @@
+package io.kvorum.server.config;
+
+import static io.kvorum.server.config.OptionType.ARGUMENTS;
+import static io.kvorum.server.config.OptionType.BOOLEAN;
+import static io.kvorum.server.config.OptionType.BOOLEAN_OR_STRICT;
+import static io.kvorum.server.config.OptionType.CIDR;
+import static io.kvorum.server.config.OptionType.COUNT;
+import static io.kvorum.server.config.OptionType.CRON;
+import static io.kvorum.server.config.OptionType.FILE_MODE;
+import static io.kvorum.server.config.OptionType.IP_ADDRESS;
+import static io.kvorum.server.config.OptionType.LIST;
+import static io.kvorum.server.config.OptionType.PATH;
+import static io.kvorum.server.config.OptionType.PORT;
+import static io.kvorum.server.config.OptionType.PORT_RANGE;
+import static io.kvorum.server.config.OptionType.SECRET;
+import static io.kvorum.server.config.OptionType.SERVER_URL;
+import static io.kvorum.server.config.OptionType.STRING;
+
+import io.kvorum.model.IpNetwork;
+import io.kvorum.server.config.Option.Support;
+import io.kvorum.server.config.OptionType.PortRange;
+import io.kvorum.snapshots.S3Option;
+import java.net.URI;
+import java.nio.file.Path;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * Declares the options of {@code server}, with K3s's names; {@link NodeOptions} has the groups that {@code agent} shares. A
+ * declaration is enough for the flag, the configuration file key, the environment variable, the help and
+ * docs/reference/flags.md. Read the value with {@link Settings#get} or {@link Settings#find}. Thread-safe.
+ */
+public final class ServerOptions {
+    private static final String ALL_ROLES = "every server runs the whole control plane and is a voting etcd member";
+
+    private static final OptionGroup LISTENER = OptionGroup.ofServer("Listener");
+    private static final OptionGroup CLUSTER = OptionGroup.ofServer("Cluster");
+    private static final OptionGroup KUBECONFIG = OptionGroup.ofServer("Admin kubeconfig");
+    private static final OptionGroup NETWORK = OptionGroup.ofServer("Networking");
+    private static final OptionGroup COMPONENTS = OptionGroup.ofServer("Components");
+    private static final OptionGroup DATASTORE = OptionGroup.ofServer("Datastore");
+    private static final OptionGroup SNAPSHOTS = OptionGroup.ofServer("Snapshots");
+    private static final OptionGroup S3 = OptionGroup.ofServer("Snapshots on S3");
+    static final List<OptionGroup> GROUPS =
+            List.of(LISTENER, CLUSTER, KUBECONFIG, NETWORK, COMPONENTS, DATASTORE, SNAPSHOTS, S3);
+
+    static final Option<String> BIND_ADDRESS = LISTENER.flag("bind-address", IP_ADDRESS)
+            .defaultValue("0.0.0.0")
+            .onAgent(Support.IGNORED)
+            .help("IP address that the API server listens on");
+    public static final Option<Integer> HTTPS_LISTEN_PORT =
+            LISTENER.flag("https-listen-port", PORT).defaultValue("6443").help("Port that the API server listens on");
+    static final Option<String> ADVERTISE_ADDRESS = LISTENER.flag("advertise-address", IP_ADDRESS)
+            .computedDefault("the node IP")
+            .help("IP address that the API server advertises to the cluster");
+    static final Option<Integer> ADVERTISE_PORT = LISTENER.flag("advertise-port", PORT)
+            .computedDefault("the listen port")
+            .help("Port that the API server advertises to the cluster");
+    static final Option<String> TLS_SAN = LISTENER.flag("tls-san", LIST)
+            .help("Additional hostnames or IP addresses for the API server's certificate");
+    static final Option<Boolean> TLS_SAN_SECURITY = LISTENER.flag("tls-san-security", BOOLEAN_OR_STRICT)
+            .help("Do not add the addresses that nodes join through to the API server's certificate");
+    static final Option<String> VIRTUAL_IP = LISTENER.flag("virtual-ip", IP_ADDRESS)
+            .help("Unused IP address on the local network that fails over between servers; set it on all servers");
+    static final Option<String> VIRTUAL_IP_POOL = LISTENER.flag("virtual-ip-pool", LIST)
+            .help("Unused IP addresses for Services that request a dedicated one, such as 10.0.0.200-10.0.0.220");
+
+    static final Option<String> TOKEN = CLUSTER.flag("token", SECRET)
+            .alias("t")
+            .variable("K3S_TOKEN")
+            .onAgent(Support.SUPPORTED)
+            .help("Shared secret that nodes use to join the cluster");
+    static final Option<Path> TOKEN_FILE = CLUSTER.flag("token-file", PATH)
+            .variable("K3S_TOKEN_FILE")
+            .onAgent(Support.SUPPORTED)
+            .help("File that contains the token");
+    static final Option<String> AGENT_TOKEN = CLUSTER.flag("agent-token", SECRET)
+            .variable("K3S_AGENT_TOKEN")
+            .help("Shared secret that lets agents join, but not servers");
+    static final Option<Path> AGENT_TOKEN_FILE = CLUSTER.flag("agent-token-file", PATH)
+            .variable("K3S_AGENT_TOKEN_FILE")
+            .help("File that contains the agent token");
+    static final Option<URI> SERVER = CLUSTER.flag("server", SERVER_URL)
+            .alias("s")
+            .variable("K3S_URL")
+            .onAgent(Support.SUPPORTED)
+            .help("URL of a server of the cluster to join, https://HOST:6443");
+    static final Option<Boolean> CLUSTER_INIT = CLUSTER.flag("cluster-init", BOOLEAN)
+            .variable("K3S_CLUSTER_INIT")
+            .help("Start a multi-server cluster with embedded etcd; existing data is migrated to it");
+    static final Option<Boolean> EDGE_FAILOVER = CLUSTER.flag("edge-failover", BOOLEAN)
+            .help("Reschedule a failed node's pods within 30 seconds instead of 6 minutes; set it on all servers");
+    static final Option<Boolean> CLUSTER_RESET = CLUSTER.flag("cluster-reset", BOOLEAN)
+            .variable("K3S_CLUSTER_RESET")
+            .help("Make this server the only etcd member and exit; use it after quorum loss or to restore a snapshot");
+    static final Option<String> CLUSTER_RESET_RESTORE_PATH = CLUSTER.flag("cluster-reset-restore-path", STRING)
+            .help("With --cluster-reset, the snapshot to restore: a path, name or date");
+
+    static final Option<Path> WRITE_KUBECONFIG = KUBECONFIG
+            .flag("write-kubeconfig", PATH)
+            .alias("o")
+            .variable("K3S_KUBECONFIG_OUTPUT")
+            .defaultValue("/etc/rancher/k3s/k3s.yaml")
+            .help("Path of the admin kubeconfig");
+    static final Option<String> WRITE_KUBECONFIG_MODE = KUBECONFIG
+            .flag("write-kubeconfig-mode", FILE_MODE)
+            .variable("K3S_KUBECONFIG_MODE")
+            .computedDefault("600, or the existing file's mode")
+            .help("File mode of the admin kubeconfig, such as 644");
+    static final Option<String> WRITE_KUBECONFIG_NAME = KUBECONFIG
+            .flag("write-kubeconfig-name", STRING)
+            .ignored()
+            .help("Name of the cluster, user and context in the admin kubeconfig");
+    static final Option<String> WRITE_KUBECONFIG_GROUP = KUBECONFIG
+            .flag("write-kubeconfig-group", STRING)
+            .variable("K3S_KUBECONFIG_GROUP")
+            .help("Group that owns the admin kubeconfig");
+
+    static final Option<IpNetwork> CLUSTER_CIDR =
+            NETWORK.flag("cluster-cidr", CIDR).defaultValue("10.42.0.0/16").help("IPv4 range for pod IPs");
+    static final Option<IpNetwork> SERVICE_CIDR =
+            NETWORK.flag("service-cidr", CIDR).defaultValue("10.43.0.0/16").help("IPv4 range for Service cluster IPs");
+    static final Option<PortRange> SERVICE_NODE_PORT_RANGE = NETWORK.flag("service-node-port-range", PORT_RANGE)
+            .defaultValue("30000-32767")
+            .help("Port range for NodePort Services");
+    static final Option<String> CLUSTER_DNS = NETWORK.flag("cluster-dns", IP_ADDRESS)
+            .computedDefault("address 10 of --service-cidr")
+            .help("Cluster IP of the DNS Service");
+    static final Option<String> CLUSTER_DOMAIN =
+            NETWORK.flag("cluster-domain", STRING).defaultValue("cluster.local").help("DNS domain of the cluster");
+    static final Option<String> FLANNEL_BACKEND = NETWORK.flag("flannel-backend", STRING)
+            .defaultValue("vxlan")
+            .help("Pod network backend: vxlan, host-gw, or none to install another CNI plugin");
+    static final Option<Boolean> FLANNEL_IPV6_MASQ =
+            NETWORK.flag("flannel-ipv6-masq", BOOLEAN).ignored().help("Masquerade the IPv6 traffic of pods");
+    static final Option<Boolean> FLANNEL_EXTERNAL_IP = NETWORK.flag("flannel-external-ip", BOOLEAN)
+            .ignored()
+            .help("Use external node IPs for pod traffic between nodes");
+    static final Option<String> EGRESS_SELECTOR_MODE = NETWORK.flag("egress-selector-mode", STRING)
+            .defaultValue("agent")
+            .help(
+                    "With agent, pod or cluster, servers can also reach a node through a tunnel that it opens; with disabled, only directly");
+    static final Option<String> SERVICELB_NAMESPACE =
+            NETWORK.flag("servicelb-namespace", STRING).ignored().help("Namespace of the ServiceLB pods");
+
+    static final Option<String> KUBE_APISERVER_ARG = COMPONENTS
+            .flag("kube-apiserver-arg", ARGUMENTS)
+            .arguments(ComponentArguments::apiServer)
+            .help("API server argument, as key=value");
+    static final Option<String> ETCD_ARG = COMPONENTS
+            .flag("etcd-arg", ARGUMENTS)
+            .arguments(ComponentArguments::etcd)
+            .help("Embedded etcd argument, as key=value; quota-backend-bytes also limits SQLite");
+    static final Option<String> KUBE_CONTROLLER_MANAGER_ARG = COMPONENTS
+            .flag("kube-controller-manager-arg", ARGUMENTS)
+            .alias("kube-controller-arg")
+            .arguments(ComponentArguments::controllerManager)
+            .help("Controller manager argument, as key=value");
+    static final Option<String> KUBE_SCHEDULER_ARG =
+            COMPONENTS.flag("kube-scheduler-arg", ARGUMENTS).ignored().help("Scheduler argument, as key=value");
+    static final Option<String> KUBE_CLOUD_CONTROLLER_MANAGER_ARG = COMPONENTS
+            .flag("kube-cloud-controller-manager-arg", ARGUMENTS)
+            .alias("kube-cloud-controller-arg")
+            .ignored()
+            .help("Cloud controller manager argument, as key=value");
+    static final Option<String> DISABLE = COMPONENTS
+            .flag("disable", LIST)
+            .ignoredValue("coredns", "cluster DNS is part of every node")
+            .help(
+                    "Packaged components to disable: traefik, servicelb, local-storage, metrics-server, runtimes, or a manifest in server/manifests");
+    static final Option<Boolean> DISABLE_SCHEDULER =
+            COMPONENTS.flag("disable-scheduler", BOOLEAN).ignored(ALL_ROLES).help("Disable the scheduler");
+    static final Option<Boolean> DISABLE_CLOUD_CONTROLLER = COMPONENTS
+            .flag("disable-cloud-controller", BOOLEAN)
+            .help("Disable ServiceLB and node provider IDs, to run an external cloud controller manager");
+    static final Option<Boolean> DISABLE_KUBE_PROXY = COMPONENTS
+            .flag("disable-kube-proxy", BOOLEAN)
+            .help("Disable the service proxy, to use a replacement such as Cilium");
+    static final Option<Boolean> DISABLE_NETWORK_POLICY =
+            COMPONENTS.flag("disable-network-policy", BOOLEAN).help("Disable the enforcement of NetworkPolicies");
+    static final Option<Boolean> DISABLE_HELM_CONTROLLER = COMPONENTS
+            .flag("disable-helm-controller", BOOLEAN)
+            .help("Disable the Helm controller, which installs HelmCharts");
+    static final Option<Boolean> DISABLE_APISERVER =
+            COMPONENTS.flag("disable-apiserver", BOOLEAN).ignored(ALL_ROLES).help("Disable the API server");
+    static final Option<Boolean> DISABLE_CONTROLLER_MANAGER = COMPONENTS
+            .flag("disable-controller-manager", BOOLEAN)
+            .ignored(ALL_ROLES)
+            .help("Disable the controller manager");
+    static final Option<Boolean> DISABLE_ETCD =
+            COMPONENTS.flag("disable-etcd", BOOLEAN).ignored(ALL_ROLES).help("Disable embedded etcd");
+    static final Option<Boolean> DISABLE_AGENT =
+            COMPONENTS.flag("disable-agent", BOOLEAN).help("Do not run a kubelet on this server");
+    static final Option<Boolean> SECRETS_ENCRYPTION = COMPONENTS
+            .flag("secrets-encryption", BOOLEAN)
+            .help("Encrypt Secrets at rest; set it when the cluster is first started");
+    static final Option<String> SECRETS_ENCRYPTION_PROVIDER = COMPONENTS
+            .flag("secrets-encryption-provider", STRING)
+            .defaultValue("aescbc")
+            .help("Encryption provider for Secrets: aescbc or secretbox");
+    static final Option<Path> DEFAULT_LOCAL_STORAGE_PATH = COMPONENTS
+            .flag("default-local-storage-path", PATH)
+            .computedDefault("DATA_DIR/storage")
+            .help("Directory for volumes of the local-path StorageClass");
+    static final Option<String> HELM_JOB_IMAGE = COMPONENTS
+            .flag("helm-job-image", STRING)
+            .computedDefault("the bundled image")
+            .help("Image of the Jobs that install HelmCharts");
+    static final Option<String> HELM_CONTROLLER_ARG = COMPONENTS
+            .flag("helm-controller-arg", ARGUMENTS)
+            .arguments(ComponentArguments::helmController)
+            .help("Helm controller argument, as key=value");
+    static final Option<Boolean> EMBEDDED_REGISTRY = COMPONENTS
+            .flag("embedded-registry", BOOLEAN)
+            .help("Share images between nodes for the registries listed in registries.yaml");
+    static final Option<Boolean> SUPERVISOR_METRICS =
+            COMPONENTS.flag("supervisor-metrics", BOOLEAN).ignored().help("Serve metrics on the supervisor port");
+
+    static final Option<String> DATASTORE_ENDPOINT = DATASTORE
+            .flag("datastore-endpoint", SECRET)
+            .variable("K3S_DATASTORE_ENDPOINT")
+            .computedDefault("SQLite for one server, embedded etcd for several")
+            .help("Datastore to use: sqlite, postgres://…, mysql://… or the https:// URLs of an external etcd");
+    static final Option<String> DATASTORE_CAFILE = DATASTORE
+            .flag("datastore-cafile", STRING)
+            .variable("K3S_DATASTORE_CAFILE")
+            .help("CA file used to verify the datastore's TLS certificate");
+    static final Option<String> DATASTORE_CERTFILE = DATASTORE
+            .flag("datastore-certfile", STRING)
+            .variable("K3S_DATASTORE_CERTFILE")
+            .help("Client certificate file used to authenticate to the datastore");
+    static final Option<String> DATASTORE_KEYFILE = DATASTORE
+            .flag("datastore-keyfile", STRING)
+            .variable("K3S_DATASTORE_KEYFILE")
+            .help("Private key file of the datastore client certificate");
+    static final Option<Boolean> ETCD_EXPOSE_METRICS =
+            DATASTORE.flag("etcd-expose-metrics", BOOLEAN).help("Also serve etcd metrics on the node IP, port 2381");
+
+    static final Option<Boolean> ETCD_DISABLE_SNAPSHOTS =
+            SNAPSHOTS.flag("etcd-disable-snapshots", BOOLEAN).help("Disable scheduled snapshots");
+    static final Option<String> ETCD_SNAPSHOT_NAME = SNAPSHOTS
+            .flag("etcd-snapshot-name", STRING)
+            .defaultValue("etcd-snapshot")
+            .help("Name prefix of scheduled snapshots");
+    static final Option<String> ETCD_SNAPSHOT_SCHEDULE_CRON = SNAPSHOTS
+            .flag("etcd-snapshot-schedule-cron", CRON)
+            .defaultValue("0 */12 * * *")
+            .help("Snapshot schedule in cron format");
+    static final Option<Integer> ETCD_SNAPSHOT_RETENTION = SNAPSHOTS
+            .flag("etcd-snapshot-retention", COUNT)
+            .defaultValue("5")
+            .help("Number of scheduled snapshots to keep");
+    static final Option<Path> ETCD_SNAPSHOT_DIR = SNAPSHOTS
+            .flag("etcd-snapshot-dir", PATH)
+            .computedDefault("DATA_DIR/server/db/snapshots")
+            .help("Directory to save snapshots in");
+    static final Option<String> ETCD_SNAPSHOT_RECONCILE_INTERVAL = SNAPSHOTS
+            .flag("etcd-snapshot-reconcile-interval", STRING)
+            .ignored()
+            .help("Interval at which the snapshot list is reconciled");
+    static final Option<Boolean> ETCD_SNAPSHOT_COMPRESS =
+            SNAPSHOTS.flag("etcd-snapshot-compress", BOOLEAN).help("Compress snapshots");
+
+    static final Option<Boolean> ETCD_S3 = S3.flag("etcd-s3", BOOLEAN).help("Upload snapshots to S3");
+    /** Derived from {@link S3Option}, which {@code etcd-snapshot} shares; by its name. */
+    static final Map<String, Option<String>> ETCD_S3_OPTIONS = s3Options();
+
+    private ServerOptions() {}
+
+    private static Map<String, Option<String>> s3Options() {
+        Map<String, Option<String>> options = new TreeMap<>();
+        for (S3Option option : S3Option.ALL) {
+            var declaration = S3.flag(
+                    "etcd-s3-" + option.name(),
+                    switch (option.form()) {
+                        case TEXT -> STRING;
+                        case SECRET -> SECRET;
+                        case SWITCH -> OptionType.UNPARSED_BOOLEAN;
+                    });
+            option.variable().ifPresent(declaration::variable);
+            options.put(option.name(), declaration.help(option.help()));
+        }
+        return Collections.unmodifiableMap(options);
+    }
+}

@@ -1,0 +1,186 @@
+package io.kvorum.kubelet.config;
+
+import io.kvorum.kubelet.image.ImageRules;
+import io.kvorum.kubelet.linux.CgroupDriver;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+
+/**
+ * Declares every supported kubelet setting. A declaration is enough for the setting to be accepted by {@code --kubelet-arg} and
+ * in KubeletConfiguration files, validated at startup, and listed in docs/reference/flags.md. Read the value with
+ * {@link NodeAgentConfig.Limits#get}. Thread-safe.
+ */
+public final class KubeletOptions {
+    /** Modified only during class initialization. */
+    private static final List<KubeletOption<?>> DECLARED = new ArrayList<>();
+
+    public static final KubeletOption<String> CONFIG = flag("config", KubeletType.STRING)
+            .help("KubeletConfiguration file, read before the files in agent/etc/kubelet.conf.d");
+    public static final KubeletOption<Integer> MAX_PODS = flag("max-pods", KubeletType.POSITIVE_INTEGER)
+            .field("maxPods")
+            .defaultValue(110)
+            .help("Maximum number of pods on the node");
+    public static final KubeletOption<String> PROVIDER_ID = flag("provider-id", KubeletType.STRING)
+            .field("providerID")
+            .help("Provider ID of the node. If unset, k3s://NODE_NAME, or none with --disable-cloud-controller");
+    public static final KubeletOption<String> CLOUD_PROVIDER = flag("cloud-provider", KubeletType.STRING)
+            .help("With --disable-cloud-controller, set to external to wait for an external cloud controller manager");
+
+    static final KubeletOption<Reserved> SYSTEM_RESERVED = flag("system-reserved", KubeletType.RESOURCES)
+            .field("systemReserved")
+            .help("Resources reserved for the operating system: cpu, memory, ephemeral-storage and pid");
+    static final KubeletOption<Reserved> KUBE_RESERVED = flag("kube-reserved", KubeletType.RESOURCES)
+            .field("kubeReserved")
+            .help("Resources reserved for Kubernetes components, in addition to system-reserved");
+    static final KubeletOption<List<String>> ENFORCE_NODE_ALLOCATABLE = flag(
+                    "enforce-node-allocatable", KubeletType.LIST)
+            .field("enforceNodeAllocatable")
+            .defaultValue("pods")
+            .help("If the list contains pods, limit all pods together to the node's allocatable resources");
+    static final KubeletOption<Long> POD_MAX_PIDS = flag("pod-max-pids", KubeletType.PID_LIMIT)
+            .field("podPidsLimit")
+            .defaultValue(-1)
+            .help("Maximum number of processes and threads per pod; 0 or less for no limit");
+    public static final KubeletOption<Optional<CgroupDriver>> CGROUP_DRIVER = flag(
+                    "cgroup-driver", KubeletType.CGROUP_DRIVER)
+            .field("cgroupDriver")
+            .help("cgroupfs or systemd; detected if unset");
+    static final KubeletOption<Boolean> SINGLE_PROCESS_OOM_KILL = flag("single-process-oom-kill", KubeletType.BOOLEAN)
+            .fieldOnly("singleProcessOOMKill")
+            .defaultValue(false)
+            .help("On cgroup v2, make the OOM killer kill one process instead of the whole container");
+
+    /** The default is K3s's, for pods that forward packets. */
+    static final KubeletOption<List<String>> ALLOWED_UNSAFE_SYSCTLS = flag("allowed-unsafe-sysctls", KubeletType.LIST)
+            .field("allowedUnsafeSysctls")
+            .defaultValue("net.ipv4.ip_forward,net.ipv6.conf.all.forwarding")
+            .help("Unsafe sysctls that pods may set, as names or as prefixes that end with *. Replaces the default");
+
+    static final KubeletOption<Boolean> SECCOMP_DEFAULT = flag("seccomp-default", KubeletType.BOOLEAN)
+            .field("seccompDefault")
+            .defaultValue(false)
+            .help("Use the RuntimeDefault seccomp profile for containers that specify none");
+
+    static final KubeletOption<Long> CONTAINER_LOG_MAX_SIZE = flag("container-log-max-size", KubeletType.SIZE)
+            .field("containerLogMaxSize")
+            .defaultValue("10Mi")
+            .help("Size at which a container's log is rotated");
+    static final KubeletOption<Integer> CONTAINER_LOG_MAX_FILES = flag(
+                    "container-log-max-files", KubeletType.POSITIVE_INTEGER)
+            .field("containerLogMaxFiles")
+            .defaultValue(5)
+            .help("Maximum number of log files per container");
+
+    /** The disk thresholds are K3s's, which suit small disks better than upstream's 10% and 15%. */
+    static final KubeletOption<Map<Signal, Optional<Amount>>> EVICTION_HARD = flag(
+                    "eviction-hard", KubeletType.THRESHOLDS)
+            .field("evictionHard")
+            .defaultValue("memory.available<100Mi,nodefs.available<5%,imagefs.available<5%,"
+                    + "nodefs.inodesFree<5%,imagefs.inodesFree<5%,pid.available<5%")
+            .help("Thresholds that evict pods immediately. Replaces all defaults; 0% or 100% disables a threshold");
+
+    static final KubeletOption<Map<Signal, Optional<Amount>>> EVICTION_SOFT = flag(
+                    "eviction-soft", KubeletType.THRESHOLDS)
+            .field("evictionSoft")
+            .help("Thresholds that evict pods after a grace period");
+    static final KubeletOption<Map<Signal, Duration>> EVICTION_SOFT_GRACE_PERIOD = flag(
+                    "eviction-soft-grace-period", KubeletType.SIGNAL_DURATIONS)
+            .field("evictionSoftGracePeriod")
+            .help("Grace period of each soft threshold; required for every signal in eviction-soft");
+    static final KubeletOption<Map<Signal, Optional<Amount>>> EVICTION_MINIMUM_RECLAIM = flag(
+                    "eviction-minimum-reclaim", KubeletType.SIGNAL_AMOUNTS)
+            .field("evictionMinimumReclaim")
+            .defaultValue("nodefs.available=10%,imagefs.available=10%")
+            .help("Amount to reclaim in addition to the threshold before eviction stops");
+    static final KubeletOption<Duration> EVICTION_PRESSURE_TRANSITION_PERIOD = flag(
+                    "eviction-pressure-transition-period", KubeletType.DURATION)
+            .field("evictionPressureTransitionPeriod")
+            .defaultValue("5m")
+            .help("Time that a pressure condition stays set after the pressure is gone");
+    static final KubeletOption<Duration> EVICTION_MAX_POD_GRACE_PERIOD = flag(
+                    "eviction-max-pod-grace-period", KubeletType.SECONDS_LIMIT)
+            .field("evictionMaxPodGracePeriod")
+            .defaultValue(0)
+            .help("Maximum termination grace period of a soft eviction; negative to use the pod's own");
+
+    static final KubeletOption<Integer> IMAGE_GC_HIGH_THRESHOLD = flag(
+                    "image-gc-high-threshold", KubeletType.NON_NEGATIVE_INTEGER)
+            .field("imageGCHighThresholdPercent")
+            .defaultValue(ImageRules.usual().highPercent())
+            .help("Disk usage in percent that starts image garbage collection");
+    static final KubeletOption<Integer> IMAGE_GC_LOW_THRESHOLD = flag(
+                    "image-gc-low-threshold", KubeletType.NON_NEGATIVE_INTEGER)
+            .field("imageGCLowThresholdPercent")
+            .defaultValue(ImageRules.usual().lowPercent())
+            .help("Disk usage in percent that stops image garbage collection; at most image-gc-high-threshold");
+    static final KubeletOption<Duration> MINIMUM_IMAGE_TTL_DURATION = flag(
+                    "minimum-image-ttl-duration", KubeletType.DURATION)
+            .field("imageMinimumGCAge")
+            .defaultValue(ImageRules.usual().minimumAge().toSeconds() + "s")
+            .help("Minimum age of an unused image before it is garbage collected");
+
+    static final KubeletOption<Duration> SHUTDOWN_GRACE_PERIOD = flag("shutdown-grace-period", KubeletType.DURATION)
+            .fieldOnly("shutdownGracePeriod")
+            .defaultValue("30s")
+            .help("Total time for pods to terminate when the host shuts down; 0s disables graceful node shutdown");
+    static final KubeletOption<Duration> SHUTDOWN_GRACE_PERIOD_CRITICAL_PODS = flag(
+                    "shutdown-grace-period-critical-pods", KubeletType.DURATION)
+            .fieldOnly("shutdownGracePeriodCriticalPods")
+            .defaultValue("10s")
+            .help(
+                    "Part of shutdownGracePeriod reserved for critical pods. Requires that field, and defaults to 0s when it is set");
+    static final KubeletOption<SortedMap<Integer, Duration>> SHUTDOWN_GRACE_PERIOD_BY_POD_PRIORITY = flag(
+                    "shutdown-grace-period-by-pod-priority", KubeletType.PRIORITY_PERIODS)
+            .fieldOnly("shutdownGracePeriodByPodPriority")
+            .help("List of priority and shutdownGracePeriodSeconds, instead of shutdownGracePeriod");
+
+    private KubeletOptions() {}
+
+    /** Returns all options in the order of their declaration. */
+    public static List<KubeletOption<?>> all() {
+        return List.copyOf(DECLARED);
+    }
+
+    private static <T> Declaration<T> flag(String name, KubeletType<T> type) {
+        return new Declaration<>(name, type);
+    }
+
+    /** Builds an option; {@link #help} completes and registers it. */
+    private static final class Declaration<T> {
+        private final String name;
+        private final KubeletType<T> type;
+        private boolean isFlag = true;
+        private Optional<String> field = Optional.empty();
+        private String defaultText = "";
+
+        Declaration(String name, KubeletType<T> type) {
+            this.name = name;
+            this.type = type;
+        }
+
+        Declaration<T> field(String fieldName) {
+            field = Optional.of(fieldName);
+            return this;
+        }
+
+        Declaration<T> fieldOnly(String fieldName) {
+            isFlag = false;
+            return field(fieldName);
+        }
+
+        Declaration<T> defaultValue(Object value) {
+            defaultText = value.toString();
+            return this;
+        }
+
+        KubeletOption<T> help(String help) {
+            var option = new KubeletOption<>(name, isFlag, field, type, defaultText, help);
+            DECLARED.add(option);
+            return option;
+        }
+    }
+}

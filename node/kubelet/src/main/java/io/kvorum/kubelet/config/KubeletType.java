@@ -1,0 +1,161 @@
+package io.kvorum.kubelet.config;
+
+import io.fabric8.kubernetes.api.model.Quantity;
+import io.kvorum.kubelet.linux.CgroupDriver;
+import io.kvorum.model.GoDuration;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Value type of a {@link KubeletOption}. Immutable.
+ *
+ * @param name shown in the flag reference
+ * @param expected completes "must be" in the error message
+ * @param parser throws {@link IllegalArgumentException} or {@link ArithmeticException} for an invalid value
+ */
+public record KubeletType<T>(String name, String expected, Function<String, T> parser) {
+    /** The kernel rejects a higher pids.max. */
+    private static final long MAX_PIDS = 4_194_304;
+
+    private static final List<String> RESERVABLE = List.of("cpu", "memory", "ephemeral-storage", "pid");
+    private static final Pattern PRIORITY = Pattern.compile("\\bpriority=(-?\\d{1,10})\\b");
+    private static final Pattern SECONDS = Pattern.compile("\\bshutdownGracePeriodSeconds=(\\d{1,9})\\b");
+
+    static final KubeletType<String> STRING = new KubeletType<>("string", "a string", text -> text);
+    static final KubeletType<List<String>> LIST = new KubeletType<>("list", "a list", KubeletType::list);
+    static final KubeletType<Boolean> BOOLEAN = new KubeletType<>("boolean", "true or false", KubeletType::bool);
+    static final KubeletType<Integer> POSITIVE_INTEGER =
+            new KubeletType<>("integer", "a number", text -> atLeast(1, Integer.valueOf(text)));
+    static final KubeletType<Integer> NON_NEGATIVE_INTEGER =
+            new KubeletType<>("integer", "a number of at least 0", text -> atLeast(0, Integer.valueOf(text)));
+    static final KubeletType<Long> SIZE =
+            new KubeletType<>("quantity", "a size such as 10Mi", text -> atLeast(1, bytes(text)));
+    static final KubeletType<Duration> DURATION =
+            new KubeletType<>("duration", "a duration such as 5m", GoDuration::parse);
+    static final KubeletType<Duration> SECONDS_LIMIT = new KubeletType<>(
+            "seconds",
+            "a number",
+            text -> Duration.ofSeconds(text.startsWith("-") ? Integer.MAX_VALUE : Integer.parseInt(text)));
+    static final KubeletType<Long> PID_LIMIT = new KubeletType<>(
+            "integer", "a number, or -1 for no limit", text -> Math.clamp(Long.parseLong(text), 0, MAX_PIDS));
+    static final KubeletType<Optional<CgroupDriver>> CGROUP_DRIVER =
+            new KubeletType<>("string", "cgroupfs or systemd", KubeletType::cgroupDriver);
+    static final KubeletType<Reserved> RESOURCES = new KubeletType<>(
+            "resource=quantity list",
+            "a list such as cpu=500m,memory=512Mi,ephemeral-storage=1Gi",
+            KubeletType::reserved);
+    static final KubeletType<Map<Signal, Optional<Amount>>> THRESHOLDS =
+            bySignal("<", "amount", "a size or a percentage", KubeletType::amount);
+    static final KubeletType<Map<Signal, Optional<Amount>>> SIGNAL_AMOUNTS =
+            bySignal("=", "amount", "a size or a percentage", KubeletType::amount);
+    static final KubeletType<Map<Signal, Duration>> SIGNAL_DURATIONS =
+            bySignal("=", "duration", "a duration such as 1m", GoDuration::parse);
+    static final KubeletType<SortedMap<Integer, Duration>> PRIORITY_PERIODS = new KubeletType<>(
+            "list", "a list of priority and shutdownGracePeriodSeconds", KubeletType::priorityPeriods);
+
+    /** Returns the text between a key and its value in the flag's syntax. */
+    String pairSeparator() {
+        return equals(THRESHOLDS) ? "<" : "=";
+    }
+
+    private static void require(boolean isValid, String text) {
+        if (!isValid) {
+            throw new IllegalArgumentException(text);
+        }
+    }
+
+    private static List<String> list(String text) {
+        return Stream.of(text.split(","))
+                .map(String::strip)
+                .filter(part -> !part.isEmpty())
+                .toList();
+    }
+
+    private static boolean bool(String text) {
+        require(text.equals("true") || text.equals("false"), text);
+        return Boolean.parseBoolean(text);
+    }
+
+    private static <N extends Number> N atLeast(long minimum, N value) {
+        require(value.longValue() >= minimum, value.toString());
+        return value;
+    }
+
+    private static long bytes(String text) {
+        return Quantity.getAmountInBytes(Quantity.parse(text)).longValueExact();
+    }
+
+    private static Optional<CgroupDriver> cgroupDriver(String text) {
+        Optional<CgroupDriver> driver = Stream.of(CgroupDriver.values())
+                .filter(each -> each.text().equals(text))
+                .findFirst();
+        require(driver.isPresent() || text.isEmpty(), text);
+        return driver;
+    }
+
+    private static Reserved reserved(String text) {
+        Reserved reserved = Reserved.NOTHING;
+        for (String part : text.isEmpty() ? new String[0] : text.split(",")) {
+            String[] pair = part.strip().split("=", 2);
+            require(pair.length == 2 && RESERVABLE.contains(pair[0]), part);
+            Quantity amount = Quantity.parse(pair[1].replaceAll("^[\"']|[\"']$", ""));
+            require(amount.getNumericalAmount().signum() >= 0, part);
+            reserved = reserved.plus(pair[0], amount);
+        }
+        return reserved;
+    }
+
+    /** Returns the type of a comma-separated list such as {@code memory.available<100Mi}. */
+    private static <V> KubeletType<Map<Signal, V>> bySignal(
+            String separator, String valueName, String expectedValue, Function<String, V> parser) {
+        String signals = Arrays.stream(Signal.values()).map(Signal::text).collect(Collectors.joining(", "));
+        String expected = "a list of SIGNAL%sVALUE, where SIGNAL is one of %s and VALUE is %s"
+                .formatted(separator, signals, expectedValue);
+        return new KubeletType<>("signal" + separator + valueName + " list", expected, text -> {
+            Map<Signal, V> values = new EnumMap<>(Signal.class);
+            for (String part : list(text)) {
+                String[] pair = part.split(separator, 2);
+                Optional<Signal> signal = Signal.of(pair[0].strip());
+                require(pair.length == 2 && signal.isPresent(), part);
+                values.put(signal.orElseThrow(), parser.apply(pair[1].strip()));
+            }
+            return Collections.unmodifiableMap(values);
+        });
+    }
+
+    /** Returns empty for 0% and 100%, which disable a threshold, as upstream. */
+    private static Optional<Amount> amount(String text) {
+        if (!text.endsWith("%")) {
+            return Optional.of(Amount.of(bytes(text)));
+        }
+        double percent = Double.parseDouble(text.substring(0, text.length() - 1));
+        require(percent >= 0 && percent <= 100, text);
+        return percent == 0 || percent == 100 ? Optional.empty() : Optional.of(Amount.percent(percent));
+    }
+
+    /** Parses a list such as <code>{priority=0,shutdownGracePeriodSeconds=30},{...}</code>. */
+    private static SortedMap<Integer, Duration> priorityPeriods(String text) {
+        SortedMap<Integer, Duration> periods = new TreeMap<>();
+        for (String entry : text.isEmpty() ? new String[0] : text.split("(?<=}),")) {
+            Matcher priority = PRIORITY.matcher(entry);
+            Matcher seconds = SECONDS.matcher(entry);
+            require(priority.find() && seconds.find(), entry);
+            periods.put(
+                    Math.clamp(Long.parseLong(priority.group(1)), Integer.MIN_VALUE, Integer.MAX_VALUE),
+                    Duration.ofSeconds(Long.parseLong(seconds.group(1))));
+        }
+        return Collections.unmodifiableSortedMap(periods);
+    }
+}
