@@ -28,6 +28,7 @@ public final class Backend implements AutoCloseable {
     private static final String OWN_TABLE = "backend";
     private static final Bytes APPLIED = Bytes.utf8("applied");
     private static final int POSITION_BYTES = 2 * Long.BYTES;
+    private static final int WRITE_ATTEMPTS = 3;
 
     /** How long closing waits for views before it gives up and leaves the file to the operating system. */
     private static final Duration CLOSE_PATIENCE = Duration.ofSeconds(10);
@@ -62,10 +63,14 @@ public final class Backend implements AutoCloseable {
         } catch (IOException e) {
             throw new BackendException.Unusable(folder, "the folder cannot be made: " + e);
         }
-        Environment environment = Environment.open(new Lmdb(LmdbLibrary.locate(config.libraryFolder())), config, 1);
+        return open(config, new Lmdb(LmdbLibrary.locate(config.libraryFolder())));
+    }
+
+    static Backend open(BackendConfig config, Lmdb lmdb) {
+        Environment environment = Environment.open(lmdb, config, 1);
         try {
             Backend backend = openTables(environment, config);
-            sync(folder);
+            sync(config.folder());
             return backend;
         } catch (RuntimeException e) {
             environment.lmdb.envClose(environment.handle);
@@ -159,8 +164,25 @@ public final class Backend implements AutoCloseable {
         ByteBuffer bytes =
                 ByteBuffer.allocate(POSITION_BYTES).putLong(position.term()).putLong(position.index());
         batch.put(OWN_TABLE, APPLIED, Bytes.wrap(bytes.array()));
-        write(batch);
+        writeWithRetries(batch);
         applied = position;
+    }
+
+    /**
+     * A retry tells a short write from a disk failure. It is safe: a failed transaction is aborted, and the next one writes
+     * all of its pages again. After a failed write of the meta page, LMDB rejects every transaction.
+     */
+    private void writeWithRetries(WriteBatch batch) {
+        for (int attempt = 1; ; attempt++) {
+            try {
+                write(batch);
+                return;
+            } catch (BackendException.InputOutput e) {
+                if (attempt == WRITE_ATTEMPTS) {
+                    throw e;
+                }
+            }
+        }
     }
 
     /** Nothing between begin and commit may wait: LMDB's lock belongs to the carrier thread. */

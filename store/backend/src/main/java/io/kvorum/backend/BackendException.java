@@ -46,9 +46,16 @@ public abstract sealed class BackendException extends RuntimeException {
     }
 
     /** The file cannot be used: rights, a broken disk, a wrong version. */
-    public static final class Unusable extends BackendException {
+    public static sealed class Unusable extends BackendException {
         public Unusable(Path folder, String reason) {
             super("the database in %s cannot be used: %s".formatted(folder, reason));
+        }
+    }
+
+    /** An I/O error on a disk that has free space: a disk failure, or a short write just before space was freed. */
+    static final class InputOutput extends Unusable {
+        private InputOutput(Path folder, String reason) {
+            super(folder, reason + "; check the kernel log for disk errors");
         }
     }
 
@@ -96,6 +103,6 @@ public abstract sealed class BackendException extends RuntimeException {
         } catch (IOException e) {
             return new Unusable(folder, reason + "; its disk does not answer: " + e);
         }
-        return new Unusable(folder, reason + "; look for disk errors in the kernel's log");
+        return new InputOutput(folder, reason);
     }
 }

@@ -19,7 +19,7 @@ import java.nio.file.Path;
  */
 @SuppressWarnings(
         "restricted") // Calling C is what this class is for; the process is started with native access enabled.
-final class Lmdb {
+class Lmdb {
     static final int ENV_NO_TLS = 0x200000;
     static final int TXN_READ_ONLY = 0x20000;
     static final int DBI_CREATE = 0x40000;
