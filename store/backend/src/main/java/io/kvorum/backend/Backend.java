@@ -21,8 +21,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The crash-safe key-value file under the store. Batches are written one at a time and are on stable storage when
- * {@link #commit} returns; views may be opened by any thread meanwhile.
+ * The store's crash-safe key-value database. Batches are written one at a time and are durable when {@link #commit} returns. Any thread
+ * can open a read view at the same time.
  */
 public final class Backend implements AutoCloseable {
     private static final String OWN_TABLE = "backend";
@@ -30,7 +30,7 @@ public final class Backend implements AutoCloseable {
     private static final int POSITION_BYTES = 2 * Long.BYTES;
     private static final int WRITE_ATTEMPTS = 3;
 
-    /** How long closing waits for views before it gives up and leaves the file to the operating system. */
+    /** Time that closing waits for open views. After that, the file stays open until the process exits. */
     private static final Duration CLOSE_PATIENCE = Duration.ofSeconds(10);
 
     private final Environment environment;
@@ -39,7 +39,7 @@ public final class Backend implements AutoCloseable {
     private final Semaphore viewPermits;
     private final ArrayDeque<ViewSlot> idleSlots = new ArrayDeque<>();
 
-    /** LMDB lets one writer in at a time, and waits inside a native call; waiting here is kinder to virtual threads. */
+    /** LMDB allows one writer and blocks others in a native call, which would pin a virtual thread's carrier. */
     private final ReentrantLock writer = new ReentrantLock();
 
     private @Nullable ViewSlot writersSlot;
@@ -55,13 +55,13 @@ public final class Backend implements AutoCloseable {
         this.sizeInUseBytes = sizeInUseBytes;
     }
 
-    /** Opens the database, or makes a new one. A folder must not be opened twice at a time. */
+    /** Opens or creates the database. A directory must not be open twice at the same time. */
     public static Backend open(BackendConfig config) {
         Path folder = config.folder();
         try {
             Files.createDirectories(folder);
         } catch (IOException e) {
-            throw new BackendException.Unusable(folder, "the folder cannot be made: " + e);
+            throw new BackendException.Unusable(folder, "failed to create the directory: " + e);
         }
         return open(config, new Lmdb(LmdbLibrary.locate(config.libraryFolder())));
     }
@@ -100,7 +100,7 @@ public final class Backend implements AutoCloseable {
         }
     }
 
-    /** The length of one value that every written file has tells whether values have checksums. */
+    /** Detects from the length of the stored applied index whether values have checksums. */
     private static void recognizeFormat(Environment environment, MemorySegment txn, Arena arena) {
         int table = environment.table(OWN_TABLE);
         MemorySegment key = arena.allocate(Lmdb.VAL);
@@ -110,7 +110,7 @@ public final class Backend implements AutoCloseable {
         int code = environment.lmdb.get(txn, table, key, data);
         if (code == Lmdb.NOT_FOUND) {
             if (environment.hasEntries(txn, arena)) {
-                throw environment.seal(table).damaged("it does not say how far it goes");
+                throw environment.seal(table).damaged("the applied index is missing");
             }
             return;
         }
@@ -119,7 +119,7 @@ public final class Backend implements AutoCloseable {
         if (length == POSITION_BYTES) {
             environment.valuesHaveNoChecksums();
         } else if (length != POSITION_BYTES + Seal.BYTES) {
-            throw environment.seal(table).damaged("how far it goes takes %d bytes".formatted(length));
+            throw environment.seal(table).damaged("the applied index has %d bytes".formatted(length));
         }
     }
 
@@ -138,15 +138,15 @@ public final class Backend implements AutoCloseable {
         return new AppliedPosition(buffer.getLong(), buffer.getLong());
     }
 
-    /** Tells whenever something in the file turns out not to be what was written; must not block. */
+    /** Sets the listener for detected corruption. It must not block. */
     public void whenDamaged(Consumer<BackendException.Corrupt> told) {
         environment.whenDamaged(told);
     }
 
     /**
-     * Reads everything once.
+     * Reads every entry.
      *
-     * @throws BackendException.Corrupt when something is not what was written
+     * @throws BackendException.Corrupt if a checksum or the structure is invalid
      */
     public void verify() {
         try (ReadView view = view(CLOSE_PATIENCE)) {
@@ -154,12 +154,12 @@ public final class Backend implements AutoCloseable {
         }
     }
 
-    /** Up to where the content on stable storage goes. */
+    /** Returns the position of the last entry that is durable. */
     public AppliedPosition applied() {
         return applied;
     }
 
-    /** Writes a batch and, in the same transaction, up to where the content then goes. */
+    /** Writes a batch and the new applied position in one transaction. */
     public void commit(WriteBatch batch, AppliedPosition position) {
         ByteBuffer bytes =
                 ByteBuffer.allocate(POSITION_BYTES).putLong(position.term()).putLong(position.index());
@@ -185,7 +185,7 @@ public final class Backend implements AutoCloseable {
         }
     }
 
-    /** Nothing between begin and commit may wait: LMDB's lock belongs to the carrier thread. */
+    /** Must not block between begin and commit: LMDB's lock belongs to the carrier thread. */
     private void write(WriteBatch batch) {
         writer.lock();
         try (Arena scratch = Arena.ofConfined()) {
@@ -240,13 +240,13 @@ public final class Backend implements AutoCloseable {
         environment.fill(table, Lmdb.content(key), Lmdb.content(data), value);
     }
 
-    /** Most keys are revisions, each behind all before: told so, LMDB looks for no place, and fills its pages. */
+    /** Most keys are increasing revisions. Appending them skips the search and fills pages completely. */
     private int put(MemorySegment txn, int table, MemorySegment key, MemorySegment data) {
         int code = environment.lmdb.put(txn, table, key, data, Lmdb.PUT_RESERVE | Lmdb.PUT_APPEND);
         return code == Lmdb.KEY_EXISTS ? environment.lmdb.put(txn, table, key, data, Lmdb.PUT_RESERVE) : code;
     }
 
-    /** @throws BackendException.TooManyViews when none becomes free in time */
+    /** @throws BackendException.TooManyViews if none becomes available in time */
     public ReadView view(Duration patience) {
         refuseClosed();
         takePermits(1, patience);
@@ -269,8 +269,8 @@ public final class Backend implements AutoCloseable {
     }
 
     /**
-     * A view beside the bounded ones, so that readers never keep the writer waiting. For the one thread that writes, which
-     * must not use it while another one closes the backend.
+     * Returns a view that does not count against the limit, so that readers never block the writer. Only the writing thread may use it,
+     * and not while another thread closes the backend.
      */
     public ReadView viewOfWriter() {
         refuseClosed();
@@ -310,7 +310,7 @@ public final class Backend implements AutoCloseable {
         }
     }
 
-    /** Copies the database, leaving free pages out, into an existing empty folder; beside readers and writers. */
+    /** Copies the database without its free pages into an existing empty directory. Reads and writes continue meanwhile. */
     public void copyTo(Path target) {
         refuseClosed();
         takePermits(1, CLOSE_PATIENCE);
@@ -326,7 +326,7 @@ public final class Backend implements AutoCloseable {
         }
     }
 
-    /** Bytes of the file that have ever been used. */
+    /** Returns the allocated size of the file, including free pages. */
     public long sizeBytes() {
         refuseClosed();
         takePermits(1, CLOSE_PATIENCE);
@@ -338,7 +338,7 @@ public final class Backend implements AutoCloseable {
         }
     }
 
-    /** Bytes of the file that hold something, as of the last batch. */
+    /** Returns the size of the pages in use after the last batch. */
     public long sizeInUseBytes() {
         return sizeInUseBytes;
     }
@@ -357,7 +357,7 @@ public final class Backend implements AutoCloseable {
         }
     }
 
-    /** Waits for views, then closes. Should a view never end, the file stays open until the process ends. */
+    /** Waits for open views, then closes. If a view is never closed, the file stays open until the process exits. */
     @Override
     public void close() {
         writer.lock();

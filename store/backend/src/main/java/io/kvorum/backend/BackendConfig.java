@@ -4,13 +4,13 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * How to open a database.
+ * Settings for opening a database.
  *
- * @param folder holds the file and its lock; made if missing
- * @param libraryFolder where LMDB's shared library is unpacked once
- * @param mapBytes most the file can grow to; address space, not disk
+ * @param folder directory of the data file and its lock file; created if missing
+ * @param libraryFolder directory that LMDB's shared library is extracted to
+ * @param mapBytes maximum file size; reserves address space, not disk space
  * @param tables names of all tables
- * @param mostViews views that can be open at once
+ * @param mostViews maximum number of open read views
  */
 public record BackendConfig(Path folder, Path libraryFolder, long mapBytes, List<String> tables, int mostViews) {
     public BackendConfig {

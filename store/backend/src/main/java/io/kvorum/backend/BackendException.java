@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** The file did not do what was asked; a batch that met one of these changed nothing. */
+/** A failed database operation. A batch that fails with this exception has changed nothing. */
 public abstract sealed class BackendException extends RuntimeException {
     private static final long NEARLY_FULL_BYTES = 16 << 20;
     private static final int EIO = 5;
@@ -22,30 +22,29 @@ public abstract sealed class BackendException extends RuntimeException {
         super(message);
     }
 
-    /** There is no room: on the disk, or in the map. The same batch may succeed later. */
+    /** The disk or LMDB's memory map is full. The same batch may succeed later. */
     public static final class NoSpace extends BackendException {
         NoSpace(Path folder, String reason) {
-            super("the database in %s has no room: %s".formatted(folder, reason));
+            super("no space left for the database in %s: %s".formatted(folder, reason));
         }
     }
 
-    /** The content of the file is not what LMDB wrote. */
+    /** The database file is corrupt. */
     public static final class Corrupt extends BackendException {
         public Corrupt(Path folder, String reason) {
-            super(
-                    "the database in %s is damaged: %s; restore a snapshot, or remove the folder and let the member join anew"
-                            .formatted(folder, reason));
+            super("the database in %s is damaged: %s; restore a snapshot, or remove the directory and rejoin the member"
+                    .formatted(folder, reason));
         }
     }
 
-    /** Too many views are open, for longer than the caller would wait. */
+    /** No read view became available within the caller's timeout. */
     public static final class TooManyViews extends BackendException {
         TooManyViews(Path folder, int limit) {
-            super("all %d views of the database in %s are in use".formatted(limit, folder));
+            super("all %d read transactions of the database in %s are in use".formatted(limit, folder));
         }
     }
 
-    /** The file cannot be used: rights, a broken disk, a wrong version. */
+    /** The database cannot be used, for example because of permissions, a disk failure or a version mismatch. */
     public static sealed class Unusable extends BackendException {
         public Unusable(Path folder, String reason) {
             super("the database in %s cannot be used: %s".formatted(folder, reason));
@@ -78,7 +77,7 @@ public abstract sealed class BackendException extends RuntimeException {
             case MDB_MAP_FULL -> new NoSpace(folder, reason + "; compact, delete or raise the quota");
             case ENOSPC, EDQUOT -> new NoSpace(folder, reason + "; free space on its disk");
             case MDB_CORRUPTED, MDB_PAGE_NOTFOUND, MDB_INVALID -> new Corrupt(folder, reason);
-            case MDB_VERSION_MISMATCH -> new Unusable(folder, reason + "; it was written by another LMDB");
+            case MDB_VERSION_MISMATCH -> new Unusable(folder, reason + "; it was written by a different LMDB version");
             case MDB_READERS_FULL -> new Unusable(folder, reason + "; another process has it open");
             case EIO -> inputOutput(folder, reason);
             case EROFS -> new Unusable(folder, reason + "; the file system has become read-only");
@@ -86,14 +85,14 @@ public abstract sealed class BackendException extends RuntimeException {
         };
     }
 
-    /** For whoever writes files of the database by other means. */
+    /** Converts a failure of code that writes database files without LMDB. */
     public static BackendException of(IOException failure, Path folder) {
         String reason = String.valueOf(failure);
         boolean isShortage = reason.contains("No space left on device") || reason.contains("Disk quota exceeded");
         return isShortage ? new NoSpace(folder, reason + "; free space on its disk") : inputOutput(folder, reason);
     }
 
-    /** LMDB calls a write that was cut short by a full disk an input/output error. */
+    /** LMDB reports a short write on a full disk as an I/O error. */
     private static BackendException inputOutput(Path folder, String reason) {
         try {
             long left = Files.getFileStore(folder).getUsableSpace();
@@ -101,7 +100,7 @@ public abstract sealed class BackendException extends RuntimeException {
                 return new NoSpace(folder, "%s; its disk has %d bytes left, free space on it".formatted(reason, left));
             }
         } catch (IOException e) {
-            return new Unusable(folder, reason + "; its disk does not answer: " + e);
+            return new Unusable(folder, reason + "; failed to read the free space of its disk: " + e);
         }
         return new InputOutput(folder, reason);
     }

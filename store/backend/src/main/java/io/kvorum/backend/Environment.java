@@ -17,11 +17,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/** An open LMDB environment with its tables. Its owner keeps LMDB's rules about threads and closing. */
+/** An open LMDB environment with its tables. The owner must follow LMDB's rules for threads and closing. */
 final class Environment {
     static final String DATA_FILE = "data.mdb";
 
-    /** LMDB's own table with the pages that are free again. */
+    /** LMDB's internal table of free pages. */
     private static final int FREE_PAGES = 0;
 
     static final int STAT_BYTES = 48;
@@ -39,7 +39,7 @@ final class Environment {
     final MemorySegment handle;
     private final Map<String, Integer> tables;
     private final Map<Integer, Seal> seals = new HashMap<>();
-    /** Whether values have checksums: not in files of the first versions. Set once, before anybody reads. */
+    /** False for files of the first versions, whose values have no checksums. Set once, before the first read. */
     private boolean isSealed = true;
 
     private volatile Consumer<BackendException.Corrupt> onDamage = _ -> {};
@@ -78,8 +78,8 @@ final class Environment {
     }
 
     /**
-     * A read behind the end of the file would kill the process with a bus error. Pages at the end that were taken and
-     * freed in one transaction are never written, so a little may be missing by right; a lot means a damaged file.
+     * Extends a file that is shorter than its last page, because a read past the end raises SIGBUS. Pages that were allocated and freed
+     * in one transaction are never written, so a small gap is normal. A large gap means corruption.
      */
     private void mendTail() {
         long promised = sizeBytes();
@@ -94,7 +94,7 @@ final class Environment {
                 file.setLength(promised);
             }
         } catch (IOException e) {
-            throw new BackendException.Unusable(folder, "its size cannot be looked at: " + e);
+            throw new BackendException.Unusable(folder, "failed to check the file size: " + e);
         }
     }
 
@@ -110,7 +110,7 @@ final class Environment {
     int table(String name) {
         Integer table = tables.get(name);
         if (table == null) {
-            throw new IllegalArgumentException("there is no table " + name + " in " + tables.keySet());
+            throw new IllegalArgumentException("unknown table " + name + " in " + tables.keySet());
         }
         return table;
     }
@@ -122,27 +122,27 @@ final class Environment {
     MemorySegment begin(int flags) {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment out = arena.allocate(ADDRESS);
-            check(lmdb.txnBegin(handle, flags, out), "beginning a transaction");
+            check(lmdb.txnBegin(handle, flags, out), "starting a transaction");
             return out.get(ADDRESS, 0);
         }
     }
 
-    /** Bytes of the file that have ever been used; it never shrinks but by a compacting copy. */
+    /** Returns the allocated size of the file. Only a compacting copy reduces it. */
     long sizeBytes() {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment info = arena.allocate(INFO_BYTES, Long.BYTES);
-            check(lmdb.envInfo(handle, info), "asking for its size");
+            check(lmdb.envInfo(handle, info), "reading the database size");
             return (info.get(JAVA_LONG, INFO_LAST_PAGE) + 1) * pageBytes(arena);
         }
     }
 
     private long pageBytes(Arena arena) {
         MemorySegment stat = arena.allocate(STAT_BYTES, Long.BYTES);
-        check(lmdb.envStat(handle, stat), "asking for its page size");
+        check(lmdb.envStat(handle, stat), "reading the page size");
         return stat.get(JAVA_INT, 0);
     }
 
-    /** Bytes of the pages that hold something, seen from a transaction. */
+    /** Returns the size of the pages in use in the transaction. */
     long sizeInUseBytes(MemorySegment txn, Arena arena) {
         MemorySegment stat = arena.allocate(STAT_BYTES, Long.BYTES);
         long pages = 2 + pages(txn, FREE_PAGES, stat) + pages(txn, 1, stat);
@@ -158,13 +158,13 @@ final class Environment {
     }
 
     long entries(MemorySegment txn, int table, MemorySegment stat) {
-        check(lmdb.stat(txn, table, stat), "asking for a table's size");
+        check(lmdb.stat(txn, table, stat), "reading a table's size");
         return stat.get(JAVA_LONG, 32);
     }
 
     /** Branch, leaf and overflow pages of a table. */
     private long pages(MemorySegment txn, int table, MemorySegment stat) {
-        check(lmdb.stat(txn, table, stat), "asking for a table's size");
+        check(lmdb.stat(txn, table, stat), "reading a table's size");
         return stat.get(JAVA_LONG, 8) + stat.get(JAVA_LONG, 16) + stat.get(JAVA_LONG, 24);
     }
 
@@ -195,17 +195,17 @@ final class Environment {
     Seal seal(int table) {
         Seal seal = seals.get(table);
         if (seal == null) {
-            throw new IllegalArgumentException("there is no table " + table);
+            throw new IllegalArgumentException("unknown table " + table);
         }
         return seal;
     }
 
-    /** How many bytes a value takes. */
+    /** Returns the stored size of a value, including its checksum. */
     long sealedBytes(Bytes value) {
         return (long) value.length() + (isSealed ? Seal.BYTES : 0);
     }
 
-    /** Fills the room LMDB made for a value. */
+    /** Writes a value into the space that LMDB reserved for it. */
     void fill(int table, MemorySegment key, MemorySegment room, Bytes value) {
         room.asByteBuffer().put(value.asReadOnlyBuffer());
         if (isSealed) {
@@ -213,7 +213,7 @@ final class Environment {
         }
     }
 
-    /** A value that was read, copied. */
+    /** Verifies and copies a value that was read. */
     Bytes value(int table, MemorySegment key, MemorySegment data) {
         return isSealed ? seal(table).open(Lmdb.content(key), Lmdb.content(data)) : bytes(data);
     }

@@ -14,9 +14,8 @@ import java.util.Arrays;
 import java.util.BitSet;
 
 /**
- * Walks through the pages of an LMDB file before LMDB does: LMDB trusts each number in them, and a wrong one makes it
- * read behind the end of a page or of the file, which ends the process without a word. Values are not looked at, they
- * have checksums. Used by one thread, once for each opening.
+ * Validates the pages of an LMDB file before LMDB opens it. LMDB trusts the offsets in its pages, and an invalid one crashes
+ * the process without a message. Values are not checked here, because they have checksums. Not thread-safe.
  *
  * <pre>
  *   meta page (the newer of two) --> free pages: tree of page numbers
@@ -63,7 +62,7 @@ final class FileCheck {
         return MethodHandles.byteArrayViewVarHandle(array, ByteOrder.LITTLE_ENDIAN);
     }
 
-    /** @throws BackendException.Corrupt when LMDB must not be let near the file; one that is not there or empty is well */
+    /** @throws BackendException.Corrupt if it is not safe to open the file; a missing or empty file is valid */
     static void check(Path folder) {
         Path path = folder.resolve(Environment.DATA_FILE);
         if (!Files.exists(path) || ByteOrder.nativeOrder() != ByteOrder.LITTLE_ENDIAN) {
@@ -82,7 +81,7 @@ final class FileCheck {
         byte[] first = read(file, 0, META_BYTES, folder);
         int pageBytes = i(first, HEADER + 24);
         if (pageBytes < 512 || pageBytes > 65536 || Integer.bitCount(pageBytes) != 1) {
-            throw new BackendException.Corrupt(folder, "its pages would have %d bytes".formatted(pageBytes));
+            throw new BackendException.Corrupt(folder, "invalid page size of %d bytes".formatted(pageBytes));
         }
         byte[] second = read(file, pageBytes, META_BYTES, folder);
         requireMeta(first, 0, pageBytes, folder);
@@ -90,7 +89,7 @@ final class FileCheck {
         byte[] newer = transaction(first) >= transaction(second) ? first : second;
         long lastPage = l(newer, META_BYTES - 16);
         if (lastPage < 1 || lastPage > Integer.MAX_VALUE - 1) {
-            throw new BackendException.Corrupt(folder, "its last page would be %d".formatted(lastPage));
+            throw new BackendException.Corrupt(folder, "invalid last page number %d".formatted(lastPage));
         }
         new FileCheck(folder, file, pageBytes, lastPage).walk(newer);
     }
@@ -102,7 +101,7 @@ final class FileCheck {
                 && i(meta, HEADER + 24) == pageBytes
                 && s(meta, HEADER + 24 + 4) == INTEGER_KEYS;
         if (!isRight) {
-            throw new BackendException.Corrupt(folder, "its meta page %d is wrong".formatted(page));
+            throw new BackendException.Corrupt(folder, "meta page %d is invalid".formatted(page));
         }
     }
 
@@ -168,12 +167,14 @@ final class FileCheck {
             require(kindOfPage == (level > 1 ? BRANCH : LEAF), "has a page %d with flags %d", number, kindOfPage);
             require(
                     lower >= HEADER && lower % 2 == 0 && lower <= upper && upper <= pageBytes,
-                    "has a page %d with room from %d to %d",
+                    "has a page %d with free space from %d to %d",
                     number,
                     lower,
                     upper);
             int nodes = (lower - HEADER) / 2;
-            int fewest = level == 1 || kind == Kind.FREE ? 1 : 2; // LMDB does not promise more of free pages
+            int fewest = level == 1 || kind == Kind.FREE
+                    ? 1
+                    : 2; // LMDB guarantees no more than this for the tree of free pages
             require(nodes >= fewest, "has a page %d with %d nodes", number, nodes);
             found[level > 1 ? 0 : 1]++;
             for (int i = 0; i < nodes; i++) {
@@ -182,9 +183,9 @@ final class FileCheck {
                 int keyEnd = at + NODE_HEADER + s(page, at + 6);
                 require(keyEnd <= pageBytes, "has a key of page %d up to %d", number, keyEnd);
                 if (level > 1) {
-                    if (i > 0) { // the first key of a branch page counts as the smallest, whatever it is
+                    if (i > 0) { // the first key of a branch page is treated as the smallest key
                         requireOrder(page, number, at + NODE_HEADER, keyEnd);
-                        mayRepeat = true; // it may be the first one below it
+                        mayRepeat = true; // it may equal the first key of the child page
                     }
                     long child = (i(page, at) & 0xffffffffL) | ((long) s(page, at + 4) << 32);
                     page(child, level - 1);
@@ -209,7 +210,7 @@ final class FileCheck {
             require(end <= pageBytes, "has a value of page %d up to %d", number, end);
             byte[] large = isLarge ? large(l(page, keyEnd), size) : null;
             if (kind == Kind.TABLES) {
-                require(nodeFlags == SUB_TREE && size == TREE_BYTES, "has an entry that is no table");
+                require(nodeFlags == SUB_TREE && size == TREE_BYTES, "has an entry that is not a table");
                 String table = new String(page, at + NODE_HEADER, keyEnd - at - NODE_HEADER, StandardCharsets.UTF_8);
                 new Tree("table " + table, page, keyEnd, Kind.VALUES).walk();
             } else if (kind == Kind.FREE) {
@@ -217,7 +218,7 @@ final class FileCheck {
             }
         }
 
-        /** Page numbers, each free to be written again: none may be in use, nor free twice. */
+        /** Checks a list of free pages: none may be in use or listed twice. */
         private void free(byte[] list, int at, long size) {
             long count = size < Long.BYTES ? -1 : l(list, at);
             require(count >= 0 && (count + 1) * Long.BYTES <= size, "has a list of %d in %d bytes", count, size);
@@ -286,7 +287,8 @@ final class FileCheck {
         var content = ByteBuffer.allocate(bytes);
         while (content.hasRemaining()) {
             if (file.read(content, at + content.position()) < 0) {
-                throw new BackendException.Corrupt(folder, "it ends before byte %d".formatted(at + bytes));
+                throw new BackendException.Corrupt(
+                        folder, "the file is truncated before byte %d".formatted(at + bytes));
             }
         }
         return content.array();

@@ -14,17 +14,16 @@ import java.lang.invoke.MethodHandle;
 import java.nio.file.Path;
 
 /**
- * LMDB's C functions, one method each with its C name's words. Any thread may call them within LMDB's own rules. Return
- * codes are passed on; {@link BackendException#check} makes errors of them.
+ * Bindings for LMDB's C functions. Thread-safe within LMDB's own rules. Methods return LMDB's codes, which {@link
+ * BackendException#check} converts to exceptions.
  */
-@SuppressWarnings(
-        "restricted") // Calling C is what this class is for; the process is started with native access enabled.
+@SuppressWarnings("restricted") // This class calls native code; the process starts with native access enabled.
 class Lmdb {
     static final int ENV_NO_TLS = 0x200000;
     static final int TXN_READ_ONLY = 0x20000;
     static final int DBI_CREATE = 0x40000;
     static final int PUT_RESERVE = 0x10000;
-    /** Behind all others; refused with {@link #KEY_EXISTS} when it does not belong there. */
+    /** Appends the key; fails with {@link #KEY_EXISTS} if it is not the largest. */
     static final int PUT_APPEND = 0x20000;
 
     static final int COPY_COMPACT = 1;
@@ -71,7 +70,7 @@ class Lmdb {
     private final MethodHandle strerror;
 
     Lmdb(Path library) {
-        // The library stays for the life of the process: an environment may outlive the one that loaded it.
+        // The library is never unloaded: an environment may outlive the one that loaded it.
         Binder binder = new Binder(SymbolLookup.libraryLookup(library, Arena.global()));
         envCreate = binder.code("mdb_env_create", ADDRESS);
         envOpen = binder.code("mdb_env_open", ADDRESS, ADDRESS, JAVA_INT, JAVA_INT);
@@ -314,11 +313,11 @@ class Lmdb {
         return val.get(ADDRESS, VAL_DATA).reinterpret(val.get(JAVA_LONG, VAL_SIZE));
     }
 
-    /** A C function throws nothing: whatever comes out here is a wrong binding or a virtual machine error. */
+    /** C functions do not throw, so the cause is an incorrect binding or a JVM error. */
     private static RuntimeException broken(Throwable thrown) {
         if (thrown instanceof Error error) {
             throw error;
         }
-        return new IllegalStateException("a call into liblmdb could not be made", thrown);
+        return new IllegalStateException("failed to call liblmdb", thrown);
     }
 }

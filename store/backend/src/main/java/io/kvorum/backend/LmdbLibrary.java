@@ -7,9 +7,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 
-/** Finds LMDB's shared library: where the operator says it is, else unpacked once into a folder. Any thread may call it. */
+/** Locates LMDB's shared library: at the configured path, or else extracted once into a directory. Thread-safe. */
 final class LmdbLibrary {
-    /** Names a library to load as it is, for systems whose data folder must not hold executable code. */
+    /** Path of a library to load directly, for hosts whose data directory is mounted noexec. */
     static final String PATH_PROPERTY = "kvorum.lmdb.path";
 
     private static final String VERSION = "0.9.33";
@@ -26,15 +26,16 @@ final class LmdbLibrary {
         try (InputStream in = LmdbLibrary.class.getClassLoader().getResourceAsStream(resource)) {
             if (in == null) {
                 throw new BackendException.Unusable(
-                        folder, "there is no LMDB library for " + platform + "; name one by -D" + PATH_PROPERTY + "=");
+                        folder,
+                        "no LMDB library is bundled for " + platform + "; specify one with -D" + PATH_PROPERTY + "=");
             }
             return unpack(in.readAllBytes(), folder, "liblmdb-" + VERSION + "-" + platform + ".so");
         } catch (IOException e) {
-            throw new BackendException.Unusable(folder, "the LMDB library cannot be unpacked there: " + e);
+            throw new BackendException.Unusable(folder, "failed to extract the LMDB library: " + e);
         }
     }
 
-    /** A torn file of a crashed start differs and is replaced; the rename makes two starts at once harmless. */
+    /** Replaces a partial file left by a crash. The atomic rename makes concurrent starts safe. */
     private static Path unpack(byte[] content, Path folder, String name) throws IOException {
         Files.createDirectories(folder);
         Path target = folder.resolve(name).toAbsolutePath();

@@ -4,10 +4,7 @@ import io.kvorum.model.Bytes;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The file as it stood at one moment. Used by one thread at a time and closed soon: pages it can see are not used
- * again while it is open.
- */
+/** A consistent snapshot of the database. Not thread-safe. Close it promptly: LMDB cannot reuse its pages while it is open. */
 public final class ReadView implements AutoCloseable {
     private final Environment environment;
     private final Consumer<ViewSlot> giveBack;
@@ -23,12 +20,12 @@ public final class ReadView implements AutoCloseable {
         return open().get(environment.table(table), key);
     }
 
-    /** Shows the entries from the key (inclusive) on, in order, until the visitor has had enough. */
+    /** Visits the entries in order, starting at the key (inclusive), until the visitor returns false. */
     public void scan(String table, Bytes from, Visitor visitor) {
         open().scan(environment.table(table), from, visitor);
     }
 
-    /** Up to which entry of the log this view goes. */
+    /** Returns the position of the last Raft entry that this view contains. */
     public AppliedPosition applied() {
         return Backend.appliedIn(this);
     }
@@ -48,10 +45,10 @@ public final class ReadView implements AutoCloseable {
         }
     }
 
-    /** Sees entries. */
+    /** Receives the entries of a scan. */
     @FunctionalInterface
     public interface Visitor {
-        /** @return whether to go on */
+        /** @return true to continue the scan */
         boolean visit(Bytes key, Bytes value);
     }
 }

@@ -9,8 +9,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.zip.CRC32C;
 
 /**
- * The checksum behind each value of one table, over the table's name, the key and the value: LMDB has none, and would
- * hand out what a disk made of them. Any thread may use it.
+ * Appends and verifies the checksum of each value of one table, because LMDB does not detect corruption. The checksum covers the table
+ * name, the key and the value. Thread-safe.
  */
 final class Seal {
     static final int BYTES = 4;
@@ -25,17 +25,17 @@ final class Seal {
         this.name = table.getBytes(StandardCharsets.UTF_8);
     }
 
-    /** @param room the value, and behind it room for the checksum */
+    /** @param room the value, followed by space for the checksum */
     void close(MemorySegment key, MemorySegment room) {
         long length = room.byteSize() - BYTES;
         room.set(JAVA_INT_UNALIGNED, length, sum(key, room.asSlice(0, length)));
     }
 
-    /** The value, copied. */
+    /** Verifies the checksum and returns a copy of the value. */
     Bytes open(MemorySegment key, MemorySegment sealed) {
         long length = sealed.byteSize() - BYTES;
         if (length < 0) {
-            throw damaged("a value of %d bytes has no room for its checksum".formatted(sealed.byteSize()));
+            throw damaged("a value of %d bytes is too short to contain a checksum".formatted(sealed.byteSize()));
         }
         MemorySegment value = sealed.asSlice(0, length);
         if (sealed.get(JAVA_INT_UNALIGNED, length) != sum(key, value)) {

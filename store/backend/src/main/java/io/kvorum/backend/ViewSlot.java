@@ -9,8 +9,8 @@ import java.lang.foreign.MemorySegment;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A read transaction that is used again and again, with its scratch memory. One user at a time, on whatever thread:
- * the environment is opened so that a read transaction belongs to its object, not to a thread.
+ * A reusable read transaction with its scratch memory. Used by one thread at a time, which may change: with {@code MDB_NOTLS}, a read
+ * transaction is not bound to a thread.
  */
 final class ViewSlot {
     /** LMDB's own limit on keys. */
@@ -60,7 +60,7 @@ final class ViewSlot {
         return environment.value(table, key, data);
     }
 
-    /** Whoever goes through a whole table learns of entries that are missing, or stand where they should not. */
+    /** A scan of a whole table also detects entries that are missing or out of order. */
     void scan(int table, Bytes from, ReadView.Visitor visitor) {
         MemorySegment cursor = open(table);
         try {
@@ -71,7 +71,7 @@ final class ViewSlot {
             while (code == Lmdb.SUCCESS) {
                 Bytes at = Environment.bytes(key);
                 if (before != null && before.compareTo(at) >= 0) {
-                    throw environment.seal(table).damaged("an entry stands in the wrong place");
+                    throw environment.seal(table).damaged("an entry is out of order");
                 }
                 if (!visitor.visit(at, environment.value(table, key, data))) {
                     return;
@@ -101,7 +101,7 @@ final class ViewSlot {
 
     private void aim(Bytes wanted) {
         if (wanted.length() > KEY_BYTES) {
-            throw new IllegalArgumentException("a key of the file has at most 511 bytes, got " + wanted.length());
+            throw new IllegalArgumentException("a database key can have at most 511 bytes, got " + wanted.length());
         }
         keyBytes.asByteBuffer().put(wanted.asReadOnlyBuffer());
         key.set(JAVA_LONG, Lmdb.VAL_SIZE, wanted.length());

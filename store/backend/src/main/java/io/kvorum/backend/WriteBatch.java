@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Writes that reach the disk all together or not at all; used by one thread. */
+/** Writes that are committed atomically. Not thread-safe. */
 public final class WriteBatch {
     private final List<Write> writes = new ArrayList<>();
 

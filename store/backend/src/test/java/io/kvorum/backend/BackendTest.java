@@ -52,7 +52,7 @@ class BackendTest {
     }
 
     @Test
-    void aScanBeginsAtItsKeyAndEndsWhenTheVisitorHasEnough() {
+    void scanStartsAtItsKeyAndStopsWhenTheVisitorReturnsFalse() {
         try (Backend backend = open(8)) {
             for (String key : List.of("d", "b", "a", "c")) {
                 commit(backend, 1, key, "x");
@@ -96,7 +96,7 @@ class BackendTest {
     }
 
     @Test
-    void oneViewTooManyIsRefusedAfterTheCallersPatience() {
+    void viewAboveTheLimitIsRejectedAfterTheTimeout() {
         try (Backend backend = open(1);
                 ReadView only = backend.view(SOON)) {
             assertThatThrownBy(() -> backend.view(Duration.ofMillis(10)))
@@ -118,7 +118,7 @@ class BackendTest {
     }
 
     @Test
-    void aFullMapChangesNothingAndSaysWhatToDo() {
+    void fullMapChangesNothingAndReportsTheRemedy() {
         try (Backend backend = Backend.open(config(folder.resolve("db"), 1 << 20, 2))) {
             commit(backend, 1, "a", "1");
 
@@ -163,7 +163,7 @@ class BackendTest {
     }
 
     @Test
-    void aFileThatLostItsEndIsRefused() throws IOException {
+    void truncatedFileIsRejected() throws IOException {
         try (Backend backend = open(8)) {
             for (int i = 0; i < 8; i++) {
                 commit(backend, i, "k" + i, "x".repeat(1 << 20));
@@ -179,7 +179,7 @@ class BackendTest {
     }
 
     @Test
-    void aFileThatIsNoDatabaseIsRefused() throws IOException {
+    void fileThatIsNotADatabaseIsRejected() throws IOException {
         Files.createDirectories(folder.resolve("db"));
         Files.write(folder.resolve("db/data.mdb"), new byte[1 << 16]);
 
@@ -204,7 +204,7 @@ class BackendTest {
     }
 
     @Test
-    void aClosedBackendSaysSo() {
+    void closedBackendThrowsClosed() {
         Backend backend = open(2);
         backend.close();
         backend.close();

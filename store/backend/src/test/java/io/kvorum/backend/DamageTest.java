@@ -24,7 +24,7 @@ class DamageTest {
     Path folder;
 
     @Test
-    void aValueThatTheDiskChangedIsRefusedAndTold() throws IOException {
+    void corruptValueIsRejectedAndReported() throws IOException {
         write("a value long enough to be found", "another value");
         flip("a value long enough", 3);
 
@@ -44,7 +44,7 @@ class DamageTest {
     }
 
     @Test
-    void aKeyThatTheDiskChangedIsFoundByWhoReadsAll() throws IOException {
+    void corruptKeyIsDetectedByAFullScan() throws IOException {
         write("one", "two");
         flip("key-0", 4);
 
@@ -74,8 +74,8 @@ class DamageTest {
     }
 
     /**
-     * Wherever a byte of the file was changed: it opens with all that was written, or says that it is damaged. Without
-     * looking at the pages first, LMDB would end this process sooner or later.
+     * After any single byte is changed, the database either opens with all its data or reports corruption. Without the page check, LMDB
+     * would crash this process.
      */
     @Test
     void whateverByteTheDiskChangesNothingWrongIsReadAndNothingBreaks() throws IOException {
@@ -90,7 +90,7 @@ class DamageTest {
             byte[] damaged = Files.readAllBytes(file).clone();
             System.arraycopy(whole, 0, damaged, 0, whole.length);
             for (int i = random.nextInt(3); i >= 0; i--) {
-                // Half of them where the numbers are: at a page's begin
+                // Half of the changes hit page headers
                 int page = 4096 * random.nextInt(whole.length / 4096);
                 int at = page + random.nextInt(random.nextBoolean() ? 64 : 4096);
                 damaged[at] ^= (byte) (1 << random.nextInt(8));

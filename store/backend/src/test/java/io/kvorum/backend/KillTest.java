@@ -13,7 +13,7 @@ import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A child process writes and says what is committed; it is killed with -9 in the middle, several times over. */
+/** Repeatedly kills a child process with SIGKILL while it writes and reports its commits. */
 class KillTest {
     private static final int ROUNDS = 4;
 
@@ -21,7 +21,7 @@ class KillTest {
     Path folder;
 
     @Test
-    void everyAcknowledgedBatchSurvivesAKillAndNoneIsHalf() throws Exception {
+    void acknowledgedBatchesSurviveAKillAndAreAtomic() throws Exception {
         long written = 0;
         for (int round = 0; round < ROUNDS; round++) {
             long acknowledged = writeAndKill(800 + 700 * round);
@@ -84,7 +84,7 @@ class KillTest {
         return Backend.open(new BackendConfig(folder.resolve("db"), folder.resolve("lib"), 1 << 28, List.of("t"), 4));
     }
 
-    /** The child: one batch of two keys after the other. */
+    /** The child process, which commits batches of two keys in a loop. */
     static final class Writer {
         private Writer() {}
 

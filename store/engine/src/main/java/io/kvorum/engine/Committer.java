@@ -10,21 +10,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Brings what is applied to the file, many batches in one disk transaction. The log keeps an entry until its effect is
- * there, so nobody has to wait for it, unless too much of it is in memory. Any thread.
+ * Flushes applied entries to the database, many batches in one transaction. The Raft log keeps an entry until it is
+ * flushed, so requests wait for a flush only when too much is pending in memory. Thread-safe.
  *
  * <pre>
  *   clear --change applied--> due --schedule runs it--> writing --> clear, or due again
- *                                                          ^ no room: writes are refused, tried again --|
+ *                                                          ^ no space: reject writes and retry --|
  * </pre>
  */
 final class Committer implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(Committer.class);
 
-    /** Beyond this, applying waits for the disk. */
+    /** Above this size, applying waits for a flush. */
     private static final long MOST_PENDING_BYTES = 32 << 20;
 
-    /** Beyond this, the disk is not left in peace any longer: a disk transaction stays short, and so does a restart. */
+    /** Above this size, a flush starts early, to keep transactions and restarts short. */
     private static final long PLENTY_BYTES = 4 << 20;
 
     private static final Duration RETRY_PAUSE = Duration.ofSeconds(1);
@@ -40,7 +40,7 @@ final class Committer implements AutoCloseable {
     private final AtomicBoolean isPlenty = new AtomicBoolean();
     private boolean isHampered;
 
-    /** @param failed is told when the disk is broken for good */
+    /** @param failed called on a permanent disk failure */
     Committer(
             CurrentReplica currentReplica,
             Health health,
@@ -54,7 +54,7 @@ final class Committer implements AutoCloseable {
         this.failed = failed;
     }
 
-    /** Before more is applied: waits until there is room for it in memory. Not under the write lock. */
+    /** Flushes if too much is pending in memory. Call it before applying more entries, without the write lock. */
     void makeRoom(Replica replica) {
         if (replica.pendingBytes() > MOST_PENDING_BYTES) {
             flushPatiently(replica);
@@ -80,7 +80,10 @@ final class Committer implements AutoCloseable {
         }
     }
 
-    /** After compacted history was removed. In an idle cluster that frees little space, and waits for the heartbeats' flush. */
+    /**
+     * Schedules a flush after compacted history was removed. An idle cluster frees little space, so it waits for the next heartbeat
+     * flush.
+     */
     void swept() {
         if (!isIdleSinceSweep.getAndSet(true)) {
             schedule.swept(this::flushInBackground);
@@ -112,13 +115,13 @@ final class Committer implements AutoCloseable {
         try {
             flushPatiently(currentReplica.get());
         } catch (BackendException.Closed e) {
-            // A snapshot has just taken the state's place, or the store is closed: nothing of it is wanted any more.
+            // A snapshot has replaced the state, or the store is closed, so the pending changes are obsolete.
         } catch (RuntimeException | Error e) {
-            failed.accept("writing applied entries failed", e);
+            failed.accept("failed to write applied entries", e);
         }
     }
 
-    /** Brings everything applied so far to stable storage and says how far that is. */
+    /** Makes all applied entries durable and returns the position of the last one. */
     LogPosition flush() {
         while (true) {
             Replica replica = currentReplica.get();
@@ -138,9 +141,9 @@ final class Committer implements AutoCloseable {
     }
 
     /**
-     * Without room on the disk it waits here until there is some: reads go on, writes are refused meanwhile.
+     * Retries the action while the disk is full. Reads continue and writes are rejected in the meantime.
      *
-     * @param act can be repeated
+     * @param act must be idempotent
      */
     void patiently(Runnable act) {
         while (true) {
@@ -158,14 +161,16 @@ final class Committer implements AutoCloseable {
         if (isHampered) {
             isHampered = false;
             health.recovered();
-            log.atInfo().log("the store has room again");
+            log.atInfo().log("the store has free space again");
         }
     }
 
     private synchronized void noteHampered(String reason) {
         if (!isHampered) {
             isHampered = true;
-            log.atError().addKeyValue("reason", reason).log("the store has no room and waits for some");
+            log.atError()
+                    .addKeyValue("reason", reason)
+                    .log("the store is out of space; rejecting writes until space is freed");
         }
         health.hampered(reason);
     }
@@ -175,22 +180,24 @@ final class Committer implements AutoCloseable {
         waiters.loseAll(reason);
         try {
             if (health.awaitStop(RETRY_PAUSE)) {
-                throw new IllegalStateException("stopped while waiting for room: " + reason);
+                throw new IllegalStateException("stopped while waiting for free space: " + reason);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new IllegalStateException("interrupted while waiting for room: " + reason, e);
+            throw new IllegalStateException("interrupted while waiting for free space: " + reason, e);
         }
     }
 
-    /** What is not written now, the log hands over again at the next start. */
+    /** Entries that are not flushed now are replayed from the Raft log at the next start. */
     @Override
     public void close() {
         schedule.close(() -> {
             try {
                 currentReplica.get().flush();
             } catch (RuntimeException e) {
-                log.atWarn().setCause(e).log("the last changes were left to the log");
+                log.atWarn()
+                        .setCause(e)
+                        .log("failed to flush the last changes; they are replayed from the Raft log at the next start");
             }
         });
     }
