@@ -174,6 +174,26 @@ class VolumeBindingTest {
     }
 
     @Test
+    void secondVolumeReservedForABoundClaimBecomesAvailableAgain() {
+        api.create(volume("first", "1Gi", "", null));
+        PersistentVolumeClaim claim = api.create(claim("data", "1Gi", ""));
+        eventually(() -> assertThat(claim("data").getSpec().getVolumeName()).isEqualTo("first"));
+
+        PersistentVolume second = volume("second", "2Gi", "", null);
+        second.getMetadata().setAnnotations(Map.of(VolumeAnnotations.BOUND_BY_CONTROLLER, "yes"));
+        second.getSpec().setClaimRef(reference(claim));
+        api.create(second);
+
+        eventually(() -> {
+            assertThat(volume("second").getSpec().getClaimRef()).isNull();
+            assertThat(volume("second").getStatus().getPhase()).isEqualTo("Available");
+        });
+        assertThat(VolumeAnnotations.of(volume("second"), VolumeAnnotations.BOUND_BY_CONTROLLER))
+                .isEmpty();
+        assertThat(claim("data").getSpec().getVolumeName()).isEqualTo("first");
+    }
+
+    @Test
     void aVolumeWhoseClaimIsDeletedBeforeItsPhaseIsBoundIsReleased() {
         PersistentVolumeClaim wanted = claim("data", "1Gi", "");
         wanted.getSpec().setVolumeName("late");

@@ -136,6 +136,8 @@ public final class ClaimBinder extends KeyedController {
     }
 
     private Result search(PersistentVolumeClaim claim) {
+        // Listed first: a volume that the cache meanwhile shows as reserved must be in at least one of the two lists.
+        List<PersistentVolume> free = volumes.byIndex(BY_PARTNER, UNBOUND);
         Optional<PersistentVolume> reserved = volumes
                 .byIndex(BY_PARTNER, ObjectKey.of(claim).toString())
                 .stream()
@@ -153,8 +155,8 @@ public final class ClaimBinder extends KeyedController {
             return Result.done();
         }
         Optional<PersistentVolume> best = waits
-                ? VolumeChoice.smallest(claim, reachable(node))
-                : VolumeChoice.withFewestModes(claim, reachable(node));
+                ? VolumeChoice.smallest(claim, reachable(claim, free, node))
+                : VolumeChoice.withFewestModes(claim, reachable(claim, free, node));
         if (best.isPresent()) {
             return bind(best.get(), claim);
         }
@@ -189,12 +191,16 @@ public final class ClaimBinder extends KeyedController {
     }
 
     /** None that a claim names, whatever the volume says: somebody's data is in it. */
-    private Stream<PersistentVolume> reachable(Optional<String> from) {
+    private Stream<PersistentVolume> reachable(
+            PersistentVolumeClaim claim, List<PersistentVolume> free, Optional<String> from) {
         Optional<Node> node = from.flatMap(name -> nodes.find(ObjectKey.ofCluster(name)));
-        return volumes.byIndex(BY_PARTNER, UNBOUND).stream()
-                .filter(volume -> claims.byIndex(
-                                BY_PARTNER, volume.getMetadata().getName())
-                        .isEmpty())
+        return free.stream()
+                .filter(volume -> claims
+                        .byIndex(BY_PARTNER, volume.getMetadata().getName())
+                        .stream()
+                        .allMatch(other -> other.getMetadata()
+                                .getUid()
+                                .equals(claim.getMetadata().getUid())))
                 .filter(volume -> node.isEmpty() || VolumeMatch.isReachable(volume, node.get()));
     }
 

@@ -71,7 +71,29 @@ public final class VolumePhases extends KeyedController {
             say(volume, "Bound", "");
         } else if (isSurplus(volume, claim.get())) {
             say(volume, "Released", "");
+        } else if (VolumeMatch.hasVolume(claim.get())
+                && VolumeAnnotations.of(volume, VolumeAnnotations.BOUND_BY_CONTROLLER)
+                        .isPresent()) {
+            unbind(volume, holder);
         }
+    }
+
+    /** Removes the binder's reservation for a claim that is bound to a different volume. */
+    private void unbind(PersistentVolume volume, ObjectReference holder) {
+        context.api()
+                .change(
+                        PersistentVolume.class,
+                        ObjectKey.of(volume),
+                        live -> holder.equals(live.getSpec().getClaimRef())
+                                ? new PersistentVolumeBuilder(live)
+                                        .editMetadata()
+                                        .removeFromAnnotations(VolumeAnnotations.BOUND_BY_CONTROLLER)
+                                        .endMetadata()
+                                        .editSpec()
+                                        .withClaimRef(null)
+                                        .endSpec()
+                                        .build()
+                                : live);
     }
 
     /** A volume that was provisioned for a claim that got another one meanwhile. */
