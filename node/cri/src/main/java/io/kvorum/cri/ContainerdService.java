@@ -67,7 +67,7 @@ final class ContainerdService {
             return UnknownFieldSet.parseFrom(
                     from.getField(field).getLengthDelimitedList().getFirst());
         } catch (InvalidProtocolBufferException malformed) {
-            throw new IllegalStateException("containerd answered something else", malformed);
+            throw new IllegalStateException("containerd returned an invalid response", malformed);
         }
     }
 

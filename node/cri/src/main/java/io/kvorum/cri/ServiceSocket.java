@@ -33,7 +33,7 @@ public final class ServiceSocket implements AutoCloseable {
                     .start();
         } catch (IOException failure) {
             loop.shutdownGracefully(0, 100, TimeUnit.MILLISECONDS);
-            throw new UncheckedIOException("nothing can listen at " + socket, failure);
+            throw new UncheckedIOException("failed to listen on " + socket, failure);
         }
     }
 

@@ -129,7 +129,7 @@ final class Housekeeping implements AutoCloseable {
                         LOG.atWarn()
                                 .addKeyValue("task", name)
                                 .addKeyValue("why", failure.getMessage())
-                                .log("a task of the node failed, trying again");
+                                .log("a kubelet housekeeping task failed, retrying");
                     }
                 } while (!closing.await(pause.toMillis(), TimeUnit.MILLISECONDS));
             } catch (InterruptedException interrupted) {

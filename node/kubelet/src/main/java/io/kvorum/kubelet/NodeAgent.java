@@ -180,7 +180,7 @@ public final class NodeAgent implements AutoCloseable {
             Files.createDirectories(config.paths().podLogs());
             Files.createDirectories(config.paths().containerLogs());
         } catch (IOException failure) {
-            throw new java.io.UncheckedIOException("the node's folders cannot be made", failure);
+            throw new java.io.UncheckedIOException("failed to create the kubelet's directories", failure);
         }
         try {
             LocalFolders.restrictIfPresent(config.paths().localVolumes());
@@ -244,7 +244,7 @@ public final class NodeAgent implements AutoCloseable {
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
         } catch (RuntimeException failure) {
-            LOG.atError().setCause(failure).log("node agent failed");
+            LOG.atError().setCause(failure).log("the kubelet failed");
         }
     }
 
@@ -345,9 +345,9 @@ public final class NodeAgent implements AutoCloseable {
                 networkUp.countDown();
             }
         } catch (NoSuchFileException first) {
-            LOG.atDebug().log("the node has no range of pod addresses yet");
+            LOG.atDebug().log("the node has no pod CIDR yet");
         } catch (IOException | RuntimeException failure) {
-            LOG.atWarn().addKeyValue("why", failure.getMessage()).log("the last pod network cannot be taken up");
+            LOG.atWarn().addKeyValue("why", failure.getMessage()).log("failed to restore the previous pod network");
         }
     }
 
@@ -369,7 +369,7 @@ public final class NodeAgent implements AutoCloseable {
                     return true;
                 }
             } catch (RuntimeException failure) {
-                LOG.atWarn().addKeyValue("why", failure.getMessage()).log("pod network cannot be set up yet");
+                LOG.atWarn().addKeyValue("why", failure.getMessage()).log("failed to set up the pod network, retrying");
             }
         } while (!closing.await(200, TimeUnit.MILLISECONDS));
         return false;
@@ -413,7 +413,7 @@ public final class NodeAgent implements AutoCloseable {
                 .start();
         housekeeping.start(() -> knownPods.get(), workers::evict, local.events());
         runningPods.countDown();
-        LOG.atInfo().addKeyValue("node", config.identity().name()).log("node agent runs pods");
+        LOG.atInfo().addKeyValue("node", config.identity().name()).log("the kubelet is running pods");
     }
 
     /** Otherwise the cluster's administrator installs one, and containerd looks for it elsewhere. */
@@ -432,7 +432,9 @@ public final class NodeAgent implements AutoCloseable {
         try {
             return overlayConfig().map(OverlayConfig::podMtuBytes).orElse(USUAL_MTU_BYTES);
         } catch (RuntimeException unknown) {
-            LOG.atWarn().addKeyValue("why", unknown.getMessage()).log("the largest packet of pods is a guess");
+            LOG.atWarn()
+                    .addKeyValue("why", unknown.getMessage())
+                    .log("failed to detect the pod MTU, using the default");
             return USUAL_MTU_BYTES;
         }
     }
@@ -470,7 +472,7 @@ public final class NodeAgent implements AutoCloseable {
                         local.fixed().mirror(knownPods.get());
                     }
                 } catch (RuntimeException failure) {
-                    LOG.atWarn().addKeyValue("why", failure.getMessage()).log("static pods cannot be mirrored yet");
+                    LOG.atWarn().addKeyValue("why", failure.getMessage()).log("failed to create mirror pods, retrying");
                 }
             } while (!closing.await(MANIFEST_LOOK.toMillis(), TimeUnit.MILLISECONDS));
         } catch (InterruptedException interrupted) {
@@ -509,7 +511,7 @@ public final class NodeAgent implements AutoCloseable {
     /** False when closed before. */
     private boolean awaitFirstLists(Informers informers) throws InterruptedException {
         while (!informers.start(INFORMER_DEADLINE)) {
-            LOG.atWarn().log("services and pods cannot be listed yet");
+            LOG.atWarn().log("failed to list services and pods, retrying");
             if (closing.getCount() == 0) {
                 return false;
             }

@@ -192,7 +192,7 @@ public final class NodeRuntime implements AutoCloseable {
                     if (closing.getCount() > 0) {
                         LOG.atWarn()
                                 .addKeyValue("why", notNow.getMessage())
-                                .log("new images cannot be written to the disk, trying again");
+                                .log("failed to sync new images to disk, retrying");
                     }
                 }
             }
@@ -212,7 +212,7 @@ public final class NodeRuntime implements AutoCloseable {
         } catch (CriException | CommandFailed | UncheckedIOException failure) {
             LOG.atWarn()
                     .addKeyValue("why", failure.getMessage())
-                    .log("images that came right before the machine's stop cannot be checked");
+                    .log("failed to verify the images pulled just before the host stopped");
         }
     }
 

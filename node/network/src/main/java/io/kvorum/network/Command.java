@@ -67,7 +67,7 @@ public record Command(List<String> words, String input, Duration deadline) {
     public String outputOf(Outcome outcome) {
         if (!outcome.succeeded()) {
             String said = outcome.errors().isBlank() ? outcome.output() : outcome.errors();
-            throw new CommandFailed(words, "ended with status " + outcome.exitCode() + ": " + said.strip());
+            throw new CommandFailed(words, "exited with status " + outcome.exitCode() + ": " + said.strip());
         }
         return outcome.output();
     }

@@ -41,20 +41,20 @@ public final class KernelSettings {
     }
 
     private static final List<Setting> FORWARDING = List.of(
-            new Setting("net/ipv4/ip_forward", "1", "", "pods reach nothing outside their node"),
+            new Setting("net/ipv4/ip_forward", "1", "", "pods cannot reach anything outside their node"),
             new Setting(
                     "net/bridge/bridge-nf-call-iptables",
                     "1",
                     "br_netfilter",
-                    "between pods of one node Services fail and network policies do not act"),
+                    "Services fail and network policies are not enforced between pods on the same node"),
             new Setting(
                     "net/netfilter/nf_conntrack_tcp_timeout_established",
                     "86400",
                     "nf_conntrack",
-                    "the kernel keeps its own time for idle connections"));
+                    "idle connections keep the kernel's default timeout"));
 
-    private static final List<Setting> LOOPBACK =
-            List.of(new Setting("net/ipv4/conf/all/route_localnet", "1", "", "node ports do not answer on 127.0.0.1"));
+    private static final List<Setting> LOOPBACK = List.of(
+            new Setting("net/ipv4/conf/all/route_localnet", "1", "", "node ports are unreachable on 127.0.0.1"));
 
     private final Path folder;
     private final Consumer<String> loadModule;
@@ -85,7 +85,7 @@ public final class KernelSettings {
                 Wanted.AT_LEAST,
                 Integer.toString(Math.max(CONNECTIONS, CONNECTIONS_PER_CORE * cores)),
                 "nf_conntrack",
-                "with many open connections new ones fail, and the node may seem not to answer");
+                "new connections fail when many are open, and the node may appear unreachable");
     }
 
     /** What leads connections to a loopback address on to pods. Others could send packets there too: drop those first. */
@@ -97,7 +97,7 @@ public final class KernelSettings {
         try {
             Command.of(DEADLINE, "modprobe", module).runOrThrow();
         } catch (CommandFailed failure) {
-            LOG.atDebug().setCause(failure).log("kernel module cannot be loaded");
+            LOG.atDebug().setCause(failure).log("failed to load a kernel module");
         }
     }
 
@@ -122,7 +122,7 @@ public final class KernelSettings {
                 LOG.atWarn()
                         .addKeyValue("remedy", isModuleThere ? command : "modprobe " + setting.module())
                         .addKeyValue("without", setting.without())
-                        .log("the kernel lacks a setting that pods need");
+                        .log("failed to apply a kernel setting that pods need");
             }
         }
     }

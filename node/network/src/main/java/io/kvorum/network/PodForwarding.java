@@ -68,8 +68,10 @@ public final class PodForwarding implements AutoCloseable {
                 lastFailure = why;
                 LOG.atError()
                         .addKeyValue("why", why)
-                        .addKeyValue("remedy", "let the firewall accept what is forwarded from and to " + clusterCidr)
-                        .log("rules for pods' packets cannot be set, will try again");
+                        .addKeyValue(
+                                "remedy",
+                                "configure the firewall to accept traffic forwarded from and to " + clusterCidr)
+                        .log("failed to set the forwarding rules for pods, retrying");
             }
         }
     }

@@ -46,7 +46,8 @@ public final class ApiDriverDirectory implements DriverDirectory {
         info.topology().forEach((label, value) -> {
             if (!labels.getOrDefault(label, value).equals(value)) {
                 throw new PluginRefused(
-                        "driver %s says that node %s has %s=%s, and its label says %s; remove the label if the driver is right"
+                        ("driver %s reports that node %s has %s=%s, but the node's label is %s; remove the label if the "
+                                        + "driver is correct")
                                 .formatted(driver, key.name(), label, value, labels.get(label)));
             }
         });

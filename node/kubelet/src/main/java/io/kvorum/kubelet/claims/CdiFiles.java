@@ -64,7 +64,7 @@ record CdiFiles(List<Path> folders) {
                 }
             }
             if (file.isEmpty() || device.isEmpty()) {
-                throw new IOException("device %s is not described in %s".formatted(name, folders));
+                throw new IOException("device %s is not in any CDI spec file in %s".formatted(name, folders));
             }
             edits.add(checked(name, file.get().path("containerEdits")));
             edits.add(checked(name, device.get().path("containerEdits")));
@@ -94,7 +94,7 @@ record CdiFiles(List<Path> folders) {
             Object content = new Load(LoadSettings.builder().build()).loadFromString(Files.readString(file));
             return JSON.valueToTree(content);
         } catch (YamlEngineException | JacksonException | CharacterCodingException malformed) {
-            LOG.atWarn().addKeyValue("file", file).setCause(malformed).log("description of devices cannot be read");
+            LOG.atWarn().addKeyValue("file", file).setCause(malformed).log("failed to read a CDI spec file");
             return JSON.createObjectNode();
         } catch (NoSuchFileException gone) {
             return JSON.createObjectNode();
@@ -104,15 +104,16 @@ record CdiFiles(List<Path> folders) {
     private static JsonNode checked(String name, JsonNode edits) throws IOException {
         for (String field : BEYOND_REACH) {
             if (!edits.path(field).isEmpty()) {
-                throw new IOException(
-                        "device %s needs %s in its container, which this node cannot do".formatted(name, field));
+                throw new IOException("device %s requires %s in its container, which this node does not support"
+                        .formatted(name, field));
             }
         }
         for (JsonNode mount : edits.path("mounts").valueStream().toList()) {
             String type = mount.path("type").asString("");
             if (!MOUNTABLE.contains(type)) {
-                throw new IOException("device %s needs a mount of type %s in its container, which this node cannot do"
-                        .formatted(name, type));
+                throw new IOException(
+                        "device %s requires a mount of type %s in its container, which this node does not support"
+                                .formatted(name, type));
             }
         }
         return edits;

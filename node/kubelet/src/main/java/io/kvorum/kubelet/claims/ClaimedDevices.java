@@ -104,7 +104,8 @@ public final class ClaimedDevices {
 
     private ResourceClaim claim(Pod pod, PodResourceClaim reference) {
         ObjectKey key = PodResourceClaims.keyOf(pod, reference)
-                .orElseThrow(() -> failed("the claim \"%s\" is not made yet".formatted(reference.getName())));
+                .orElseThrow(() ->
+                        failed("the ResourceClaim for \"%s\" has not been created yet".formatted(reference.getName())));
         ResourceClaim claim = objects.resourceClaim(key.namespace(), key.name())
                 .orElseThrow(() -> failed("resourceclaim \"%s\" not found".formatted(key.name())));
         if (!PodResourceClaims.isAllocated(claim)) {

@@ -38,7 +38,7 @@ record DeviceDriver(PluginSocket socket, String service) {
                             .filter(entry -> entry.text(1).equals(claim.uid()))
                             .findFirst()
                             .orElseThrow(() -> new IOException(
-                                    "%s: %s: says nothing of the claim".formatted(socket.owner(), name)))
+                                    "%s: %s: the response does not include the claim".formatted(socket.owner(), name)))
                             .message(2)
                             .orElse(WireMessage.EMPTY);
             String trouble = answer.text(name.equals("NodePrepareResources") ? 2 : 1);

@@ -28,8 +28,8 @@ public final class DeviceDrivers implements PluginHandler {
         String service = SERVICES.stream()
                 .filter(versions::contains)
                 .findFirst()
-                .orElseThrow(() ->
-                        new PluginRefused("driver %s has the services %s, and this node uses %s; bring a newer driver"
+                .orElseThrow(() -> new PluginRefused(
+                        "driver %s offers the services %s, but this node supports %s; upgrade the driver"
                                 .formatted(name, versions, SERVICES)));
         drivers.put(name, new DeviceDriver(new PluginSocket(endpoint, "driver " + name), PACKAGE + service));
     }
@@ -43,6 +43,7 @@ public final class DeviceDrivers implements PluginHandler {
     DeviceDriver find(String name) throws IOException {
         return Optional.ofNullable(drivers.get(name))
                 .orElseThrow(() -> new IOException(
-                        "driver %s is not registered on this node; see that its pod runs here".formatted(name)));
+                        "driver %s is not registered on this node; check that its pod is running on this node"
+                                .formatted(name)));
     }
 }

@@ -75,7 +75,8 @@ public final class AlternativeRuntimes {
         boolean isChosen = !handler.equals(ContainerDefaults.USUAL.runtime());
         if (isChosen && !isIn(configuration, handler)) {
             throw new ContainerdUnavailable(
-                    "the default runtime %s is neither on this machine nor in config.toml.tmpl; install it, or leave out --default-runtime"
+                    ("the default runtime %s is neither installed on this host nor defined in config.toml.tmpl; "
+                                    + "install it, or remove --default-runtime")
                             .formatted(handler));
         }
     }

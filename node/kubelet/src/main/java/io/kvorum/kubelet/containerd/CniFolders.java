@@ -71,7 +71,7 @@ public record CniFolders(Path configurations, Path plugins) {
             LOG.atWarn()
                     .addKeyValue("folder", plugins)
                     .addKeyValue("why", failure.toString())
-                    .log("basic CNI plugins cannot be copied, the pods' network must bring them");
+                    .log("failed to copy the basic CNI plugins; the network add-on must install them");
         }
     }
 }

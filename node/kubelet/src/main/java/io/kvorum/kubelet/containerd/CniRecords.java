@@ -52,10 +52,10 @@ final class CniRecords {
                 LOG.atInfo()
                         .addKeyValue("folder", place)
                         .addKeyValue("files", unwanted.size())
-                        .log("removed what CNI kept of pods that are gone");
+                        .log("removed the CNI state of deleted pods");
             }
         } catch (IOException failure) {
-            LOG.atWarn().addKeyValue("folder", place).setCause(failure).log("CNI's files cannot be cleaned up");
+            LOG.atWarn().addKeyValue("folder", place).setCause(failure).log("failed to clean up the CNI state");
         }
     }
 

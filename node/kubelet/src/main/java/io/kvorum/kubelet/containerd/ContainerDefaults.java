@@ -33,7 +33,8 @@ public record ContainerDefaults(String runtime, String snapshotter) {
         Pattern plugin = Pattern.compile("proxy_plugins\\.[\"']?" + Pattern.quote(snapshotter) + "[\"']?\\s*]");
         if (!BUILT_IN.contains(snapshotter) && !plugin.matcher(configuration).find()) {
             throw new ContainerdUnavailable(
-                    "the snapshotter %s is not built into containerd here; add it to config.toml.tmpl as one of proxy_plugins, or leave out --snapshotter"
+                    ("the snapshotter %s is not built into this containerd; add it to proxy_plugins in "
+                                    + "config.toml.tmpl, or remove --snapshotter")
                             .formatted(snapshotter));
         }
         if (FILE_SYSTEMS.contains(snapshotter)) {
@@ -41,7 +42,8 @@ public record ContainerDefaults(String runtime, String snapshotter) {
             String found = Files.getFileStore(Files.exists(own) ? own : root).type();
             if (!found.equals(snapshotter)) {
                 throw new ContainerdUnavailable(
-                        "the snapshotter %1$s needs a %1$s file system at %2$s, which is on %3$s; mount one there, or leave out --snapshotter"
+                        ("the snapshotter %1$s needs a %1$s file system at %2$s, which is on %3$s; mount one there, or "
+                                        + "remove --snapshotter")
                                 .formatted(snapshotter, own, found));
             }
         }

@@ -61,7 +61,7 @@ public final class Containerd implements AutoCloseable {
         Optional<ProcessHandle> previous = findPrevious();
         if (previous.filter(this::isSelectedProgram).isPresent() && unchanged && answers()) {
             process = previous;
-            LOG.atInfo().addKeyValue("pid", previous.get().pid()).log("adopted the containerd that was running");
+            LOG.atInfo().addKeyValue("pid", previous.get().pid()).log("adopted the running containerd");
         } else {
             previous.ifPresent(Containerd::terminate);
             launch();
@@ -140,7 +140,7 @@ public final class Containerd implements AutoCloseable {
             return unchanged;
         } catch (IOException failure) {
             throw new ContainerdUnavailable(
-                    "containerd's configuration %s cannot be written: %s".formatted(file, failure.getMessage()),
+                    "failed to write the containerd configuration %s: %s".formatted(file, failure.getMessage()),
                     failure);
         }
     }
@@ -197,7 +197,7 @@ public final class Containerd implements AutoCloseable {
                     .addKeyValue("log", log)
                     .log("started containerd");
         } catch (IOException failure) {
-            throw new ContainerdUnavailable("containerd cannot be started: " + failure.getMessage(), failure);
+            throw new ContainerdUnavailable("failed to start containerd: " + failure.getMessage(), failure);
         }
     }
 
@@ -219,12 +219,12 @@ public final class Containerd implements AutoCloseable {
                 return;
             }
             if (!isUp()) {
-                throw new ContainerdUnavailable("containerd ended right after its start; its last words are in "
+                throw new ContainerdUnavailable("containerd exited right after it started; see its log, "
                         + settings.paths().containerdLog());
             }
             LockSupport.parkNanos(Duration.ofMillis(20).toNanos());
         }
-        throw new ContainerdUnavailable("containerd does not answer on %s after %d s; see %s"
+        throw new ContainerdUnavailable("containerd did not respond on %s within %d s; see %s"
                 .formatted(
                         settings.paths().containerdSocket(),
                         START_DEADLINE.toSeconds(),
@@ -251,13 +251,13 @@ public final class Containerd implements AutoCloseable {
             } else {
                 LOG.atWarn()
                         .addKeyValue("log", settings.paths().containerdLog())
-                        .log("containerd ended, restarting it");
+                        .log("containerd exited, restarting it");
                 try {
                     launch();
                     awaitAnswer();
                     backoff = Duration.ofSeconds(1);
                 } catch (ContainerdUnavailable failure) {
-                    LOG.atError().setCause(failure).log("containerd does not come back");
+                    LOG.atError().setCause(failure).log("failed to restart containerd");
                     backoff = backoff.multipliedBy(2).compareTo(LONGEST_BACKOFF) > 0
                             ? LONGEST_BACKOFF
                             : backoff.multipliedBy(2);
@@ -279,7 +279,7 @@ public final class Containerd implements AutoCloseable {
                 }
             }
         } catch (IOException failure) {
-            LOG.atWarn().setCause(failure).log("containerd's log cannot be cut");
+            LOG.atWarn().setCause(failure).log("failed to rotate the containerd log");
         }
     }
 

@@ -59,7 +59,7 @@ public final class ContainerdTemplate {
                 LOG.atWarn()
                         .addKeyValue("file", newer)
                         .log(
-                                "template is not used: the configuration here has version 2, so write it as config.toml.tmpl");
+                                "ignoring the template: the containerd configuration has version 2, so write it as config.toml.tmpl");
             }
             return base;
         }
@@ -70,7 +70,7 @@ public final class ContainerdTemplate {
             LOG.atWarn()
                     .addKeyValue("file", template)
                     .log(
-                            "template is not used: of Go's template language only {{ template \"base\" . }} and {{ .SystemdCgroup }} are supported");
+                            "ignoring the template: only {{ template \"base\" . }} and {{ .SystemdCgroup }} are supported");
             return base;
         }
         return filled;

@@ -118,7 +118,7 @@ public final class ImageArchives {
             LOG.atWarn()
                     .addKeyValue("archive", archive)
                     .addKeyValue("reason", failure.getMessage())
-                    .log("image archive cannot be read");
+                    .log("failed to read an image archive");
             return Set.of();
         }
     }
@@ -135,7 +135,7 @@ public final class ImageArchives {
             LOG.atError()
                     .addKeyValue("image", image)
                     .addKeyValue("reason", failure.getMessage())
-                    .log("image cannot be named");
+                    .log("failed to tag an imported image");
             return false;
         }
     }
@@ -152,7 +152,10 @@ public final class ImageArchives {
         try {
             Files.deleteIfExists(notes);
         } catch (IOException failure) {
-            LOG.atWarn().addKeyValue("file", notes).setCause(failure).log("notes on imported images cannot be removed");
+            LOG.atWarn()
+                    .addKeyValue("file", notes)
+                    .setCause(failure)
+                    .log("failed to remove the record of imported images");
         }
     }
 
@@ -174,7 +177,7 @@ public final class ImageArchives {
             return new ArrayList<>(
                     files.filter(ImageArchives::isArchive).sorted().toList());
         } catch (IOException failure) {
-            LOG.atWarn().addKeyValue("folder", folder).setCause(failure).log("image archives cannot be listed");
+            LOG.atWarn().addKeyValue("folder", folder).setCause(failure).log("failed to list the image archives");
             return List.of();
         }
     }
@@ -207,7 +210,7 @@ public final class ImageArchives {
             LOG.atError()
                     .addKeyValue("archive", archive)
                     .addKeyValue("reason", failure.getMessage())
-                    .log("image archive cannot be imported");
+                    .log("failed to import an image archive");
             return false;
         }
     }
@@ -218,7 +221,10 @@ public final class ImageArchives {
             try (var in = Files.newBufferedReader(notes)) {
                 imported.load(in);
             } catch (IOException unreadable) {
-                LOG.atWarn().addKeyValue("file", notes).setCause(unreadable).log("notes on imported images are lost");
+                LOG.atWarn()
+                        .addKeyValue("file", notes)
+                        .setCause(unreadable)
+                        .log("failed to read the record of imported images");
             }
         }
         return imported;
@@ -232,7 +238,10 @@ public final class ImageArchives {
             }
             AtomicFile.publish(fresh, notes);
         } catch (IOException failure) {
-            LOG.atWarn().addKeyValue("file", notes).setCause(failure).log("imported images cannot be noted");
+            LOG.atWarn()
+                    .addKeyValue("file", notes)
+                    .setCause(failure)
+                    .log("failed to write the record of imported images");
         }
     }
 }

@@ -40,7 +40,7 @@ public final class ImageLists {
             try {
                 images.addAll(imagesIn(Files.readString(list)));
             } catch (IOException vanished) {
-                LOG.atDebug().addKeyValue("list", list).log("a list of images cannot be read now");
+                LOG.atDebug().addKeyValue("list", list).log("failed to read an image list");
             }
         }
         return images;
@@ -59,7 +59,7 @@ public final class ImageLists {
                     .sorted()
                     .toList();
         } catch (IOException failure) {
-            LOG.atWarn().addKeyValue("folder", folder).setCause(failure).log("lists of images cannot be found");
+            LOG.atWarn().addKeyValue("folder", folder).setCause(failure).log("failed to find the image lists");
             return List.of();
         }
     }
@@ -90,7 +90,7 @@ public final class ImageLists {
                 LOG.atWarn()
                         .addKeyValue("list", list)
                         .addKeyValue("reason", failure.getMessage())
-                        .log("images of a list cannot be pulled yet, trying again");
+                        .log("failed to pull the images of an image list, retrying");
             }
         }
     }

@@ -35,7 +35,7 @@ public final class ImageRepair {
     public void remove(Set<String> images) {
         LOG.atWarn()
                 .addKeyValue("images", images)
-                .log("the machine stopped before these images were on its disk; they are brought again");
+                .log("the host stopped before these images were synced to disk; they will be pulled or imported again");
         boolean hasPause = cri.imageStatus(settings.pauseImage())
                 .map(Image::getId)
                 .filter(images::contains)

@@ -49,8 +49,8 @@ final class Attachments {
                 .flatMap(each -> Optional.ofNullable(each.getStatus()))
                 .flatMap(status -> Optional.ofNullable(status.getAttachError()))
                 .map(VolumeError::getMessage)
-                .orElse(
-                        "see that the driver's attacher runs, or set attachRequired: false in its CSIDriver if it has none");
-        return "volume is not attached to node %s yet by driver %s: %s".formatted(node, volume.driver(), why);
+                .orElse("check that the driver's attacher is running, or set attachRequired: false in its CSIDriver if "
+                        + "it has none");
+        return "volume has not been attached to node %s by driver %s yet: %s".formatted(node, volume.driver(), why);
     }
 }

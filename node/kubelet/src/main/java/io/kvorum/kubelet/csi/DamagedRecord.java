@@ -8,6 +8,6 @@ final class DamagedRecord extends IOException {
     private static final long serialVersionUID = 1L;
 
     DamagedRecord(Path file) {
-        super("%s does not say which volume it is of; delete it once nothing is mounted there".formatted(file));
+        super("%s does not identify its volume; delete it once nothing is mounted there".formatted(file));
     }
 }

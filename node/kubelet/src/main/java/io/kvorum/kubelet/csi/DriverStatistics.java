@@ -77,6 +77,6 @@ public final class DriverStatistics {
         LOG.atDebug()
                 .addKeyValue("volume", volume)
                 .addKeyValue("why", failure.getMessage())
-                .log("storage driver tells nothing of a volume");
+                .log("failed to get volume statistics from a CSI driver");
     }
 }

@@ -109,13 +109,13 @@ public final class DriverVolumes {
         StorageDriver driver = waiting(() -> drivers.await(volume.driver(), longest))
                 .orElseThrow(() -> new SetupFailed(
                         REASON,
-                        "driver %s is not registered on this node; see that its pod runs here"
+                        "driver %s is not registered on this node; check that its pod is running on this node"
                                 .formatted(volume.driver())));
         DriverSettings settings = DriverSettings.of(objects.storageDriver(volume.driver()));
         if (volume.isInline() && !settings.takesInline()) {
             throw new SetupFailed(
                     REASON,
-                    "driver %s gives no volumes without a claim: its CSIDriver lacks the mode Ephemeral"
+                    "driver %s does not support inline volumes: its CSIDriver lacks the mode Ephemeral"
                             .formatted(volume.driver()));
         }
         Map<String, String> attachment = volume.isInline() || !settings.mustAttach()
@@ -138,7 +138,7 @@ public final class DriverVolumes {
             return wait.end();
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
-            throw new SetupFailed(REASON, "the node's agent is stopping");
+            throw new SetupFailed(REASON, "the kubelet is stopping");
         }
     }
 
@@ -261,7 +261,7 @@ public final class DriverVolumes {
                     .addKeyValue("pod", pod.getMetadata().getName())
                     .addKeyValue("volume", volume.name())
                     .addKeyValue("why", failure.getMessage())
-                    .log("driver does not renew a volume, trying again");
+                    .log("failed to republish a CSI volume, retrying");
         }
     }
 
@@ -300,7 +300,7 @@ public final class DriverVolumes {
             LOG.atWarn()
                     .addKeyValue("volume", job.volume().name())
                     .addKeyValue("why", failure.getMessage())
-                    .log("driver does not grow a volume, trying again");
+                    .log("failed to expand a CSI volume, retrying");
         }
     }
 

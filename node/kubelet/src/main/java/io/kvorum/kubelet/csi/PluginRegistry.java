@@ -44,7 +44,7 @@ public final class PluginRegistry implements AutoCloseable {
     private record Driver(PluginHandler handler, String name) {
         void remove() {
             handler.remove(name);
-            LOG.atInfo().addKeyValue("driver", name).log("driver is gone");
+            LOG.atInfo().addKeyValue("driver", name).log("driver deregistered");
         }
     }
 
@@ -119,7 +119,7 @@ public final class PluginRegistry implements AutoCloseable {
             files.filter(file -> !file.getFileName().toString().startsWith("."))
                     .forEach(file -> fileOf(file).ifPresent(id -> sockets.put(file, id)));
         } catch (IOException | UncheckedIOException unreadable) {
-            LOG.atDebug().addKeyValue("why", unreadable.toString()).log("plugin sockets cannot be listed");
+            LOG.atDebug().addKeyValue("why", unreadable.toString()).log("failed to list the plugin sockets");
         }
         return sockets;
     }
@@ -154,14 +154,14 @@ public final class PluginRegistry implements AutoCloseable {
             LOG.atError()
                     .addKeyValue("plugin", path)
                     .addKeyValue("why", refused.getMessage())
-                    .log("plugin cannot be used on this node");
+                    .log("rejected a plugin");
             tell(socket, Optional.of(String.valueOf(refused.getMessage())));
             return new Plugin(plugin.file(), driver, true, 0, Instant.EPOCH);
         } catch (RuntimeException notYet) { // the top of the work on one plugin: the others do not suffer from it
             LOG.atWarn()
                     .addKeyValue("plugin", path)
                     .addKeyValue("why", notYet.getMessage())
-                    .log("plugin cannot be registered yet, trying again");
+                    .log("failed to register a plugin, retrying");
             int failures = plugin.failures() + 1;
             return new Plugin(
                     plugin.file(), driver, false, failures, clock.instant().plus(RETRY.after(failures)));
@@ -177,7 +177,7 @@ public final class PluginRegistry implements AutoCloseable {
         PluginHandler handler = handlers.stream()
                 .filter(each -> each.type().equals(type))
                 .findFirst()
-                .orElseThrow(() -> new PluginRefused("plugins of type %s are not used on this node, those of %s are"
+                .orElseThrow(() -> new PluginRefused("plugin type %s is not supported on this node; supported types: %s"
                         .formatted(
                                 type,
                                 handlers.stream().map(PluginHandler::type).collect(Collectors.joining(" and ")))));
@@ -192,7 +192,9 @@ public final class PluginRegistry implements AutoCloseable {
         try {
             socket.call(REGISTRATION, "NotifyRegistrationStatus", status, DEADLINE);
         } catch (PluginFailed gone) {
-            LOG.atDebug().addKeyValue("why", gone.getMessage()).log("plugin does not hear whether it is registered");
+            LOG.atDebug()
+                    .addKeyValue("why", gone.getMessage())
+                    .log("failed to notify a plugin of its registration status");
         }
     }
 
@@ -208,7 +210,7 @@ public final class PluginRegistry implements AutoCloseable {
             });
             plugins.remove(path);
         } catch (KubernetesClientException notYet) {
-            LOG.atDebug().addKeyValue("why", notYet.getMessage()).log("driver cannot be taken off the node yet");
+            LOG.atDebug().addKeyValue("why", notYet.getMessage()).log("failed to deregister a driver, retrying");
         }
     }
 

@@ -23,7 +23,7 @@ public final class StorageDriverPlugins implements PluginHandler {
     @Override
     public void add(String name, Path endpoint, List<String> versions) {
         if (versions.stream().noneMatch(version -> version.matches("v?1\\..*"))) {
-            throw new PluginRefused("driver %s speaks CSI %s, and this node speaks 1.x; bring a newer driver"
+            throw new PluginRefused("driver %s supports CSI %s, but this node requires 1.x; upgrade the driver"
                     .formatted(name, versions));
         }
         // Its pods' volumes work from here on, even while no server hears of it.

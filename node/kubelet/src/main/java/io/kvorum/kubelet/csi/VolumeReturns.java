@@ -74,7 +74,8 @@ final class VolumeReturns {
     private void release(VolumeRecord record, InPod volume) throws IOException {
         StorageDriver driver = drivers.find(record.driver())
                 .orElseThrow(() -> new IOException(
-                        "volume %s stays mounted until driver %s is registered on this node again; see that its pod runs here"
+                        ("volume %s stays mounted until driver %s is registered on this node again; check that its pod is "
+                                        + "running on this node")
                                 .formatted(record.volume(), record.driver())));
         try {
             turns.take(record, () -> {

@@ -27,7 +27,7 @@ public final class VolumesInUse {
                         .ifPresent(record -> names.add(record.uniqueName()));
             }
         } catch (IOException failure) {
-            throw new UncheckedIOException("what volumes are in use cannot be read", failure);
+            throw new UncheckedIOException("failed to list the volumes in use", failure);
         }
         return List.copyOf(names);
     }

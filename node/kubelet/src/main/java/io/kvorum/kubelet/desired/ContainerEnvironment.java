@@ -107,7 +107,7 @@ public final class ContainerEnvironment {
         if (source.getSecretKeyRef() != null) {
             return fromSecret(source.getSecretKeyRef(), namespace);
         }
-        throw new SetupFailed(REASON, "an environment variable has a source that is not known on this node");
+        throw new SetupFailed(REASON, "an environment variable has a source that this node does not support");
     }
 
     private Optional<String> fromConfigMap(ConfigMapKeySelector selector, String namespace) {

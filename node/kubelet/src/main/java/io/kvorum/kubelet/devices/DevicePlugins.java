@@ -97,7 +97,7 @@ public final class DevicePlugins implements AutoCloseable {
             removeSockets();
             door = new OnDemandSocket(folder.resolve("kubelet.sock"), this::registration);
         } catch (IOException | UncheckedIOException failure) {
-            LOG.atError().setCause(failure).log("device plugins cannot register on this node until its next start");
+            LOG.atError().setCause(failure).log("device plugins cannot register until the kubelet restarts");
         }
     }
 
@@ -128,10 +128,10 @@ public final class DevicePlugins implements AutoCloseable {
         String resource = request.text(3);
         if (!request.text(1).equals(VERSION)) {
             throw refused(
-                    "version %s of the device plugin API is not served, %s is".formatted(request.text(1), VERSION));
+                    "version %s of the device plugin API is not supported; use %s".formatted(request.text(1), VERSION));
         }
         if (!resource.matches("[^/]+/[^/]+") || resource.contains("kubernetes.io/")) {
-            throw refused("the resource \"%s\" has to be like vendor.example/device".formatted(resource));
+            throw refused("the resource name \"%s\" must have the form vendor.example/device".formatted(resource));
         }
         remember(resource);
         Path socket = folder.resolve(request.text(2));
@@ -153,7 +153,7 @@ public final class DevicePlugins implements AutoCloseable {
     }
 
     private static RuntimeException refused(String why) {
-        LOG.atWarn().addKeyValue("why", why).log("device plugin refused");
+        LOG.atWarn().addKeyValue("why", why).log("rejected a device plugin");
         return Status.INVALID_ARGUMENT.withDescription(why).asRuntimeException();
     }
 
@@ -175,14 +175,14 @@ public final class DevicePlugins implements AutoCloseable {
                         .addKeyValue("resource", resource)
                         .addKeyValue("devices", devices.size())
                         .addKeyValue("healthy", offer.healthy().size())
-                        .log("device plugin told of its devices");
+                        .log("device plugin reported its devices");
             });
         } catch (PluginFailed ended) {
             if (!Thread.currentThread().isInterrupted()) {
                 LOG.atInfo()
                         .addKeyValue("resource", resource)
                         .addKeyValue("why", ended.getMessage())
-                        .log("device plugin is gone");
+                        .log("device plugin disconnected");
             }
         } finally {
             offer.isHealthy = offer.unusable();
@@ -260,7 +260,7 @@ public final class DevicePlugins implements AutoCloseable {
         return holdings.take(holder, count, healthy, preferred)
                 .orElseThrow(() -> new SetupFailed(
                         REASON,
-                        "wants %d of %s, and %d of the %d healthy devices on this node are free"
+                        "requested %d of %s, but only %d of the %d healthy devices on this node are free"
                                 .formatted(
                                         count,
                                         holder.resource(),

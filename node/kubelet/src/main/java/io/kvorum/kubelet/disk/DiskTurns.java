@@ -31,7 +31,7 @@ public final class DiskTurns {
             throw new SetupFailed(REASON, String.valueOf(failure.getMessage()));
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
-            throw new SetupFailed(REASON, "the node's agent is stopping");
+            throw new SetupFailed(REASON, "the kubelet is stopping");
         } finally {
             turns.end(disk);
         }

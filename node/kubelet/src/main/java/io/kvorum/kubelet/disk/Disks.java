@@ -106,13 +106,13 @@ public class Disks {
             words.add(device.toString());
             new Command(words, "", SLOW).runOrThrow();
         } else if (found.exitCode() != 0) {
-            throw new DiskFailed("nobody can tell what is on the disk %s: %s"
+            throw new DiskFailed("failed to detect the contents of disk %s: %s"
                     .formatted(device, found.errors().strip()));
         } else if (!readOnly && !BlockDevices.isHeld(device)) { // another pod may have it
             Command.Outcome check =
                     Command.of(SLOW, "fsck", "-a", device.toString()).run();
             if ((check.exitCode() & DAMAGED) != 0) {
-                throw new DiskFailed("the file system on %s is damaged; mend it by fsck: %s"
+                throw new DiskFailed("the file system on %s is corrupt; repair it with fsck: %s"
                         .formatted(device, check.output().strip()));
             }
         }
@@ -129,7 +129,7 @@ public class Disks {
             LOG.atWarn()
                     .addKeyValue("device", device)
                     .addKeyValue("why", failure.getMessage())
-                    .log("a disk does not tell its size anew");
+                    .log("failed to rescan the size of a disk");
         }
     }
 
@@ -159,24 +159,25 @@ public class Disks {
             LOG.atWarn()
                     .addKeyValue("device", device)
                     .addKeyValue("why", failure.getMessage())
-                    .log("a file system does not grow to its disk");
+                    .log("failed to expand a file system to the size of its disk");
         }
     }
 
     /** blkid(8) says the same of a disk that cannot be read, and of data that it does not know. */
     private static void requireBlank(Path device, boolean readOnly) {
         if (readOnly) {
-            throw new DiskFailed("the disk is blank, and the volume read-only");
+            throw new DiskFailed("the disk is unformatted and the volume is read-only");
         }
         try (InputStream disk = Files.newInputStream(device)) {
             for (byte each : disk.readNBytes(LOOKED_AT_BYTES)) {
                 if (each != 0) {
-                    throw new DiskFailed("the disk has data that is no file system; if nobody needs it, run wipefs and"
-                            + " mkfs on %s".formatted(device));
+                    throw new DiskFailed(
+                            "the disk contains data but no file system; if the data is not needed, run wipefs and mkfs on %s"
+                                    .formatted(device));
                 }
             }
         } catch (IOException unreadable) {
-            throw new DiskFailed("the disk cannot be read: " + unreadable.getMessage());
+            throw new DiskFailed("failed to read the disk: " + unreadable.getMessage());
         }
     }
 

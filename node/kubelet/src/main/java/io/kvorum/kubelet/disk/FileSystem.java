@@ -13,7 +13,7 @@ public record FileSystem(String type, boolean readOnly, List<String> mountOption
     public FileSystem {
         mountOptions = List.copyOf(mountOptions);
         if (!TYPE.matcher(type).matches()) {
-            throw new SetupFailed("FailedMount", "\"%s\" is no type of file system".formatted(type));
+            throw new SetupFailed("FailedMount", "\"%s\" is not a valid file system type".formatted(type));
         }
     }
 

@@ -85,7 +85,7 @@ public final class LocalStorageWatch implements AutoCloseable {
                         .ifPresent(why -> evictor.evict(pod, AT_ONCE, why));
             }
         } catch (RuntimeException failure) {
-            LOG.atWarn().addKeyValue("why", failure.getMessage()).log("local storage of pods cannot be measured");
+            LOG.atWarn().addKeyValue("why", failure.getMessage()).log("failed to measure the local storage of pods");
         }
     }
 

@@ -135,7 +135,7 @@ public final class NodeRelief {
             isHelplessTold = true;
             LOG.atWarn()
                     .addKeyValue("resource", shortage.signal().resource())
-                    .log("the node is short of a resource, and no pod can go that would help");
+                    .log("the node is under resource pressure, but no pod can be evicted to relieve it");
         }
     }
 

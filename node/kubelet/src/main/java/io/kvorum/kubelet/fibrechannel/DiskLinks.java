@@ -76,7 +76,7 @@ final class DiskLinks {
                 LOG.atWarn()
                         .addKeyValue("host", host)
                         .addKeyValue("why", failure.getMessage())
-                        .log("a SCSI host does not look for new disks");
+                        .log("failed to rescan a SCSI host");
             }
         }
     }

@@ -20,17 +20,17 @@ public record FibreChannelDisk(List<String> names, FileSystem fileSystem) {
     public FibreChannelDisk {
         names = List.copyOf(names);
         if (names.isEmpty()) {
-            throw refused("names no disk");
+            throw refused("specifies no disk");
         }
         names.stream().filter(name -> !NAME.matcher(name).matches()).findFirst().ifPresent(name -> {
-            throw refused("names the disk \"%s\"".formatted(name));
+            throw refused("specifies the invalid disk \"%s\"".formatted(name));
         });
     }
 
     private static SetupFailed refused(String what) {
         return new SetupFailed(
                 "FailedMount",
-                "fc %s; give it wwids, or targetWWNs of 16 hexadecimal digits each and a lun from 0 to 255"
+                "fc %s; set wwids, or targetWWNs of 16 hexadecimal digits each and a lun from 0 to 255"
                         .formatted(what));
     }
 

@@ -50,7 +50,7 @@ public final class FibreChannelDisksInUse {
                 names(pod).forEach(name -> disks.add(DriverVolumeNames.fibreChannel(name)));
             }
         } catch (IOException failure) {
-            throw new UncheckedIOException("what Fibre Channel disks are in use cannot be read", failure);
+            throw new UncheckedIOException("failed to list the Fibre Channel disks in use", failure);
         }
         return List.copyOf(disks);
     }

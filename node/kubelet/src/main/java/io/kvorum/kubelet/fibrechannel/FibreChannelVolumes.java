@@ -79,7 +79,7 @@ public final class FibreChannelVolumes {
         return present(disk)
                 .orElseThrow(() -> new SetupFailed(
                         "FailedMount",
-                        "this node's SCSI hosts show no disk %s; see that the storage and its switches let the node have it"
+                        "disk %s was not found on this node's SCSI hosts; check the zoning and LUN masking for this node"
                                 .formatted(String.join(" or ", disk.names()))));
     }
 
@@ -118,7 +118,7 @@ public final class FibreChannelVolumes {
             List<String> devices = links.devices(name);
             if (!disks.isAnyMounted(devices) && !disks.awaitWritten(devices, patience)) {
                 throw new DiskFailed(
-                        "disk %s is unmounted, but a process of this node still has files of it open".formatted(name));
+                        "disk %s is unmounted, but a process on this node still has files open on it".formatted(name));
             }
         }
         inUse.remove(podUid, name);

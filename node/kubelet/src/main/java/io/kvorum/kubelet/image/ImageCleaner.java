@@ -53,7 +53,7 @@ public final class ImageCleaner {
             if (isFull && !isFullTold) {
                 LOG.atWarn()
                         .addKeyValue("used-percent", Math.round(images.usedPercent()))
-                        .log("the disk of images is still full, and all images there are new or in use");
+                        .log("the image file system is still full, and all remaining images are new or in use");
             }
             isFullTold = isFull;
         }
@@ -97,7 +97,7 @@ public final class ImageCleaner {
             }
             images.remove(image.id());
             histories.remove(image.id());
-            LOG.atInfo().addKeyValue("image", image.names()).log("removed an image that nobody uses");
+            LOG.atInfo().addKeyValue("image", image.names()).log("removed an unused image");
         }
     }
 }

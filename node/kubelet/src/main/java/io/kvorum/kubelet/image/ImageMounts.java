@@ -45,7 +45,7 @@ public final class ImageMounts implements ImageFolders {
     public void mount(Pod pod, Volume volume, Path place) {
         String image = Optional.ofNullable(volume.getImage().getReference())
                 .filter(reference -> !reference.isEmpty())
-                .orElseThrow(() -> new SetupFailed(REASON, "the volume names no image; set image.reference"));
+                .orElseThrow(() -> new SetupFailed(REASON, "the volume specifies no image; set image.reference"));
         bring(
                 pod,
                 new ContainerBuilder()
@@ -98,7 +98,7 @@ public final class ImageMounts implements ImageFolders {
                 ended.await(LOOK_MILLIS, TimeUnit.MILLISECONDS);
             } catch (InterruptedException interrupted) {
                 Thread.currentThread().interrupt();
-                throw new SetupFailed(REASON, "the node's agent is stopping");
+                throw new SetupFailed(REASON, "the kubelet is stopping");
             }
         }
     }
@@ -109,7 +109,7 @@ public final class ImageMounts implements ImageFolders {
                         info(found.getInfoMap().get("info")).path("chainID").asString(""))
                 .filter(chain -> !chain.isEmpty())
                 .orElseThrow(() -> new SetupFailed(
-                        REASON, "the runtime does not tell the layers of image \"%s\"".formatted(image)));
+                        REASON, "the runtime did not report the layers of image \"%s\"".formatted(image)));
     }
 
     /** Where containerd keeps what it unpacks. */

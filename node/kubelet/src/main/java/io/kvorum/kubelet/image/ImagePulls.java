@@ -175,7 +175,7 @@ public final class ImagePulls {
             Instant pullStart = clock.instant();
             // also where the policy is Always: a registry has K3s's own image under such a name
             if (spare.bring(image)) {
-                return new Pull.Done("Image \"%s\" came with the program on this machine".formatted(image));
+                return new Pull.Done("Image \"%s\" was imported from the images bundled with Kvorum".formatted(image));
             }
             pullAndRecord(pod, image, present, imported ? PATIENCE_WITH_SPARE : deadline);
             Instant end = clock.instant();
@@ -188,13 +188,14 @@ public final class ImagePulls {
         } catch (CriException failure) {
             if (imported) {
                 // An archive put on this node for lack of a registry must not be useless for lack of a registry.
-                return new Pull.Done("Registry of image \"%s\" cannot be used, taking the imported one on this machine"
-                        .formatted(image));
+                return new Pull.Done(
+                        "The registry of image \"%s\" is unavailable; using the image imported on this node"
+                                .formatted(image));
             }
             // Not before: who removes an image may want the registry's.
             if (present.isEmpty() && spare.bringBack(image)) {
                 return new Pull.Done(
-                        "Image \"%s\" cannot be pulled, and was imported again from this machine's archives"
+                        "Image \"%s\" could not be pulled and was imported again from this node's image archives"
                                 .formatted(image));
             }
             return failed(image, failure.reason(), failures);

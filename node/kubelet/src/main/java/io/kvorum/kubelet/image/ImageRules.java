@@ -12,9 +12,8 @@ import java.time.Duration;
 public record ImageRules(int highPercent, int lowPercent, Duration minimumAge) {
     public ImageRules {
         if (highPercent < lowPercent || lowPercent < 0 || highPercent > 100) {
-            throw new IllegalArgumentException(
-                    "images are removed from %d %% of the disk down to %d %%, which makes no sense"
-                            .formatted(highPercent, lowPercent));
+            throw new IllegalArgumentException("invalid image garbage collection thresholds: high is %d%%, low is %d%%"
+                    .formatted(highPercent, lowPercent));
         }
     }
 

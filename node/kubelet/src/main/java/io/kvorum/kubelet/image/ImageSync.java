@@ -75,7 +75,7 @@ public final class ImageSync {
                     ? Optional.empty()
                     : Optional.of(Set.copyOf(lines.subList(1, lines.size())));
         } catch (IOException failure) {
-            throw new UncheckedIOException("the list of images on the disk cannot be read: " + list, failure);
+            throw new UncheckedIOException("failed to read the list of synced images: " + list, failure);
         }
     }
 
@@ -85,7 +85,7 @@ public final class ImageSync {
         try {
             Files.createDirectories(list.getParent());
         } catch (IOException failure) {
-            throw new UncheckedIOException("the list of images on the disk cannot be written: " + list, failure);
+            throw new UncheckedIOException("failed to write the list of synced images: " + list, failure);
         }
         AtomicFile.write(list, text.toString(), "rw-r--r--");
     }

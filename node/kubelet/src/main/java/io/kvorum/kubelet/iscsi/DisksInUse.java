@@ -57,7 +57,7 @@ public final class DisksInUse {
                 }
             }
         } catch (IOException failure) {
-            throw new UncheckedIOException("what iSCSI disks are in use cannot be read", failure);
+            throw new UncheckedIOException("failed to list the iSCSI disks in use", failure);
         }
         return List.copyOf(disks);
     }

@@ -39,7 +39,7 @@ public record IscsiDisk(
                 .filter(name -> !NAME.matcher(name).matches())
                 .findFirst()
                 .ifPresent(name -> {
-                    throw new SetupFailed("FailedMount", "\"%s\" is no name of an iSCSI disk's source".formatted(name));
+                    throw new SetupFailed("FailedMount", "\"%s\" is not a valid iSCSI name".formatted(name));
                 });
     }
 

@@ -11,6 +11,6 @@ final class IscsiFailed extends DiskFailed {
     }
 
     IscsiFailed(Portal portal, String iqn, String why) {
-        this("no login to target %s at %s: %s".formatted(iqn, portal, why));
+        this("failed to log in to target %s at %s: %s".formatted(iqn, portal, why));
     }
 }

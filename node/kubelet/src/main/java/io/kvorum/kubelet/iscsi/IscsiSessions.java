@@ -81,7 +81,7 @@ final class IscsiSessions {
     private void set(List<String> where, String name, String value) {
         Command.Outcome outcome = run(where, "-o", "update", "-n", name, "-v", value);
         if (!outcome.succeeded()) {
-            throw new IscsiFailed("%s cannot be set for open-iscsi: %s"
+            throw new IscsiFailed("failed to set %s in open-iscsi: %s"
                     .formatted(name, outcome.errors().strip()));
         }
     }
@@ -93,7 +93,8 @@ final class IscsiSessions {
         try {
             return new Command(words, "", DEADLINE).run();
         } catch (CommandFailed failure) {
-            throw new IscsiFailed("open-iscsi does not answer; see that its service iscsid runs on this node");
+            throw new IscsiFailed(
+                    "open-iscsi is not responding; check that the iscsid service is running on this node");
         }
     }
 
@@ -103,7 +104,7 @@ final class IscsiSessions {
         for (String[] act : new String[][] {{"--logout"}, {"-o", "delete"}}) {
             Command.Outcome outcome = run(target, act);
             if (outcome.exitCode() != 0 && outcome.exitCode() != NONE) {
-                throw new IscsiFailed("target %s is not let go of: %s"
+                throw new IscsiFailed("failed to log out of target %s: %s"
                         .formatted(iqn, outcome.errors().strip()));
             }
         }

@@ -65,7 +65,8 @@ public final class IscsiVolumes {
      */
     public void mount(IscsiDisk disk, Map<String, String> secret, Path place) throws IOException {
         if (!sessions.isInstalled()) {
-            throw new SetupFailed("FailedMount", "this node lacks open-iscsi; install the package of that name");
+            throw new SetupFailed(
+                    "FailedMount", "open-iscsi is not installed on this node; install the open-iscsi package");
         }
         String name = name(disk.iqn(), disk.lun());
         mounting.merge(name, 1, Integer::sum);
@@ -119,7 +120,7 @@ public final class IscsiVolumes {
         }
         return disks.disk(found)
                 .orElseThrow(
-                        () -> new IscsiFailed("target %s shows no disk with lun %d".formatted(disk.iqn(), disk.lun())));
+                        () -> new IscsiFailed("target %s has no disk with lun %d".formatted(disk.iqn(), disk.lun())));
     }
 
     /**
@@ -150,7 +151,7 @@ public final class IscsiVolumes {
     private void awaitWritten(String iqn, List<String> devices) throws IOException, InterruptedException {
         if (!disks.awaitWritten(devices, patience)) {
             throw new IscsiFailed(
-                    "a disk of target %s is unmounted, but a process of this node still has files of it open"
+                    "a disk of target %s is unmounted, but a process on this node still has files open on it"
                             .formatted(iqn));
         }
     }

@@ -22,8 +22,7 @@ record Portal(String address, int port) {
         if (!form.matches()) {
             throw new SetupFailed(
                     "FailedMount",
-                    "\"%s\" is no portal of an iSCSI target; write address:port, or [address]:port for IPv6"
-                            .formatted(text));
+                    "\"%s\" is not a valid iSCSI portal; use address:port, or [address]:port for IPv6".formatted(text));
         }
         String address = Optional.ofNullable(form.group("bracketed"))
                 .or(() -> Optional.ofNullable(form.group("bare")))

@@ -29,7 +29,7 @@ record TargetSettings(List<Path> folders) {
     void change(String iqn, Portal portal, String through, SortedMap<String, String> settings) throws IOException {
         List<Path> files = files(iqn, portal, through);
         if (files.isEmpty()) {
-            throw new IscsiFailed("open-iscsi's record of target %s is in none of %s".formatted(iqn, folders));
+            throw new IscsiFailed("the open-iscsi record of target %s was not found in %s".formatted(iqn, folders));
         }
         for (Path file : files) {
             Stream<String> kept =

@@ -198,7 +198,7 @@ public final class Cgroups {
                         Files.deleteIfExists(each);
                     }
                 } catch (IOException | UncheckedIOException busy) { // some end by themselves meanwhile
-                    LOG.atDebug().addKeyValue("cgroup", folder).log("cgroup cannot be removed yet");
+                    LOG.atDebug().addKeyValue("cgroup", folder).log("failed to remove a cgroup, will retry");
                 }
             }
         }

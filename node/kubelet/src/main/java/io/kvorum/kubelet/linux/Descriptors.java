@@ -52,7 +52,7 @@ final class Descriptors {
         if (result < 0) {
             throw result == -ENOENT
                     ? new NoSuchFileException(String.valueOf(path.getFileName()))
-                    : new IOException("%s cannot be opened: errno %d".formatted(path.getFileName(), -result));
+                    : new IOException("failed to open %s: errno %d".formatted(path.getFileName(), -result));
         }
         return result;
     }

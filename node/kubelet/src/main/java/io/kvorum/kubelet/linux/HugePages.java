@@ -44,7 +44,7 @@ public final class HugePages {
                 }
             }
         } catch (IOException failure) {
-            LOG.atDebug().setCause(failure).log("the kernel does not say how many huge pages there are");
+            LOG.atDebug().setCause(failure).log("failed to read the number of huge pages");
         }
         return all;
     }

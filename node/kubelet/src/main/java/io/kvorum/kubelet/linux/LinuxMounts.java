@@ -95,7 +95,7 @@ public final class LinuxMounts implements Mounts {
     public void mountLayers(Path target, List<String> options) {
         String text = String.join(",", options);
         if (text.length() >= MOST_OPTION_BYTES) { // the kernel would cut them off
-            throw new MountFailed("an image of so many layers cannot be mounted; build one of fewer");
+            throw new MountFailed("the image has too many layers to mount; rebuild it with fewer layers");
         }
         int errno = mount(Optional.of("overlay"), target, Optional.of("overlay"), MS_RDONLY, Optional.of(text));
         if (errno != 0) {
@@ -112,7 +112,7 @@ public final class LinuxMounts implements Mounts {
     public void mountShare(String kind, String source, Path target, List<String> options) {
         if (!hasHelper(kind)) {
             throw new MountFailed(
-                    "%s cannot be mounted: this node lacks mount.%s; install nfs-common or, by another name, nfs-utils"
+                    "cannot mount %s: mount.%s is not installed on this node; install nfs-common or nfs-utils"
                             .formatted(source, kind));
         }
         mount(kind, source, target, options);
@@ -173,7 +173,7 @@ public final class LinuxMounts implements Mounts {
                     .map(point -> folder.resolve(real.relativize(point)))
                     .toList();
         } catch (IOException failure) {
-            throw new UncheckedIOException("the mounts of this process cannot be read", failure);
+            throw new UncheckedIOException("failed to read the mount table", failure);
         }
     }
 

@@ -194,13 +194,13 @@ public final class ProjectQuota {
                     return project;
                 }
                 if (errno != 0) {
-                    throw new IOException("the quotas of %s cannot be read: errno %d".formatted(folder, errno));
+                    throw new IOException("failed to read the quotas of %s: errno %d".formatted(folder, errno));
                 }
                 if (isNought("hard") && isNought("soft") && isNought("used")) {
                     return project;
                 }
             }
-            throw new IOException("no project is free for the quota of %s".formatted(folder));
+            throw new IOException("no project ID is free for the quota of %s".formatted(folder));
         }
 
         private boolean isNought(String name) {
@@ -215,7 +215,7 @@ public final class ProjectQuota {
             field(LIMITS, "valid").set(limits, 0L, QIF_BLIMITS);
             int errno = quota(Q_SETQUOTA, project, limits);
             if (errno != 0) {
-                throw new IOException("the quota of %s cannot be set: errno %d".formatted(folder, errno));
+                throw new IOException("failed to set the quota of %s: errno %d".formatted(folder, errno));
             }
         }
 
@@ -238,7 +238,7 @@ public final class ProjectQuota {
                 throw new IllegalStateException(impossible);
             }
             if (result != 0) {
-                throw new IOException("the project of %s cannot be read or set: errno %d"
+                throw new IOException("failed to read or set the project ID of %s: errno %d"
                         .formatted(folder, (int) ERRNO.get(callState, 0L)));
             }
         }

@@ -23,7 +23,7 @@ final class StaticPod {
                 || written.getMetadata().getName() == null
                 || written.getSpec() == null
                 || written.getSpec().getContainers().isEmpty()) {
-            throw new IllegalArgumentException("a pod's manifest has metadata.name and spec.containers");
+            throw new IllegalArgumentException("a pod manifest must have metadata.name and spec.containers");
         }
         String uid = hash(nodeName + "\n" + file + "\n" + text);
         String namespace =

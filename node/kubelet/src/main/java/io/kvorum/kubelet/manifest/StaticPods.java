@@ -119,7 +119,7 @@ public final class StaticPods implements PodStatusSink {
             LOG.atWarn()
                     .addKeyValue("file", file)
                     .addKeyValue("why", why.getMessage())
-                    .log("static pod cannot be read");
+                    .log("failed to read a static pod manifest");
         }
     }
 

@@ -68,7 +68,7 @@ public final class ImageMirror implements AutoCloseable {
             Function<String, Optional<ImageRecords.Target>> records,
             Supplier<List<Node>> nodes) {
         if (!registries.sharesAny()) {
-            LOG.atInfo().log("this node shares no images: registries.yaml names no mirrors");
+            LOG.atInfo().log("the embedded registry shares no images: registries.yaml lists no mirrors");
             return Optional.empty();
         }
         var peers = new OtherNodes(() -> others(nodes.get(), self.address()), PORT, self.identity());
@@ -85,7 +85,7 @@ public final class ImageMirror implements AutoCloseable {
         try {
             mirror.door.start();
             tellContainerd(self, paths, registries);
-            LOG.atInfo().addKeyValue("port", PORT).log("this node shares images with the others");
+            LOG.atInfo().addKeyValue("port", PORT).log("the embedded registry is sharing images with other nodes");
             return Optional.of(mirror);
         } catch (RuntimeException failure) {
             mirror.close();
@@ -118,7 +118,7 @@ public final class ImageMirror implements AutoCloseable {
                             paths.agent().resolve("client-kubelet.key")))
                     .writeInto(paths.registryHosts());
         } catch (IOException e) {
-            throw new UncheckedIOException("containerd cannot be told of the other nodes' images", e);
+            throw new UncheckedIOException("failed to configure containerd to use the embedded registry", e);
         }
     }
 

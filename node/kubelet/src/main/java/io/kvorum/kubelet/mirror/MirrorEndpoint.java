@@ -48,11 +48,11 @@ final class MirrorEndpoint implements Endpoint {
     @Override
     public void handle(Exchange exchange) throws IOException {
         if (!isNode(exchange.peerCertificates())) {
-            refuse(exchange, 403, "DENIED", "only nodes of the cluster share images");
+            refuse(exchange, 403, "DENIED", "only the cluster's nodes may use this registry");
             return;
         }
         if (!List.of("GET", "HEAD").contains(exchange.method())) {
-            refuse(exchange, 405, "UNSUPPORTED", "this registry can only be read");
+            refuse(exchange, 405, "UNSUPPORTED", "this registry is read-only");
             return;
         }
         if (exchange.path().equals("/v2/") || exchange.path().equals("/v2")) {
@@ -68,7 +68,7 @@ final class MirrorEndpoint implements Endpoint {
                         ? give(exchange, request.get())
                         : passOn(exchange));
         if (!isAnswered) {
-            refuse(exchange, 404, "NOT_FOUND", "no node has it");
+            refuse(exchange, 404, "NOT_FOUND", "not found on any node");
         }
     }
 

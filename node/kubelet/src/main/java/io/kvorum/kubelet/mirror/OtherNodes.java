@@ -103,7 +103,7 @@ final class OtherNodes implements AutoCloseable {
 
     private static InterruptedIOException interrupted() {
         Thread.currentThread().interrupt();
-        return new InterruptedIOException("interrupted while asking other nodes for an image");
+        return new InterruptedIOException("interrupted while requesting an image from other nodes");
     }
 
     @Override

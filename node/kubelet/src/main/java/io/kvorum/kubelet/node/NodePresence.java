@@ -100,7 +100,7 @@ public final class NodePresence implements AutoCloseable {
                 Thread.ofVirtual().name("node-status").start(() -> repeat(this::awaitNextLook, this::refresh));
                 return true;
             } catch (RuntimeException notYet) {
-                LOG.atWarn().addKeyValue("why", Reason.of(notYet)).log("node cannot be registered yet");
+                LOG.atWarn().addKeyValue("why", Reason.of(notYet)).log("failed to register the node, retrying");
                 pause(RETRY);
             }
         }
@@ -123,7 +123,7 @@ public final class NodePresence implements AutoCloseable {
         SortedMap<String, String> present = view.annotations();
         present.forEach(annotations::put);
         Node node = api.mergePatch(Node.class, key, JSON.writeValueAsString(patch))
-                .orElseThrow(() -> new IllegalStateException("node object vanished while it was registered"));
+                .orElseThrow(() -> new IllegalStateException("the Node object was deleted during registration"));
         nodeUid = node.getMetadata().getUid();
         identify(node);
         annotationChanges.registered(present);
@@ -232,7 +232,7 @@ public final class NodePresence implements AutoCloseable {
             }
             silence.heard(clock.instant(), config.limits().leaseRenewal());
         } catch (KubernetesClientException failure) {
-            LOG.atWarn().addKeyValue("why", Reason.of(failure)).log("node lease cannot be renewed");
+            LOG.atWarn().addKeyValue("why", Reason.of(failure)).log("failed to renew the node lease");
         }
     }
 
@@ -273,7 +273,7 @@ public final class NodePresence implements AutoCloseable {
             try {
                 act.run();
             } catch (RuntimeException failure) {
-                LOG.atWarn().addKeyValue("why", Reason.of(failure)).log("node cannot report, will try again");
+                LOG.atWarn().addKeyValue("why", Reason.of(failure)).log("failed to update the node status, retrying");
             }
         }
     }

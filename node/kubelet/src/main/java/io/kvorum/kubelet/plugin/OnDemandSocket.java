@@ -57,7 +57,7 @@ public final class OnDemandSocket implements AutoCloseable {
             door = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
             door.bind(UnixDomainSocketAddress.of(socket));
         } catch (IOException failure) {
-            throw new UncheckedIOException("nothing can listen at " + socket, failure);
+            throw new UncheckedIOException("failed to listen on " + socket, failure);
         }
         Thread.ofVirtual().name("plugin-door").start(this::accept);
     }
@@ -83,7 +83,7 @@ public final class OnDemandSocket implements AutoCloseable {
         LOG.atWarn()
                 .addKeyValue("why", failure.toString())
                 .addKeyValue("retryInMillis", wait.toMillis())
-                .log("no plugin can register at the moment, trying again");
+                .log("failed to accept a plugin connection, retrying");
         try {
             return closing.await(wait.toMillis(), TimeUnit.MILLISECONDS);
         } catch (InterruptedException interrupted) {
@@ -100,7 +100,7 @@ public final class OnDemandSocket implements AutoCloseable {
             pass(client, behind);
             back.join();
         } catch (IOException | RuntimeException failure) {
-            LOG.atWarn().setCause(failure).log("a plugin could not be connected");
+            LOG.atWarn().setCause(failure).log("failed to forward a plugin connection");
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
         } finally {
@@ -130,7 +130,7 @@ public final class OnDemandSocket implements AutoCloseable {
         try {
             channel.close();
         } catch (Exception failure) {
-            LOG.atTrace().setCause(failure).log("a connection did not close well");
+            LOG.atTrace().setCause(failure).log("failed to close a plugin connection");
         }
     }
 

@@ -10,7 +10,7 @@ public final class PluginFailed extends RuntimeException {
 
     private static String words(Status status) {
         if (status.getCode() == Status.Code.UNAVAILABLE) {
-            return "nobody answers; see that its pod runs on this node";
+            return "no response; check that its pod is running on this node";
         }
         return status.getDescription() == null ? status.getCode().name() : status.getDescription();
     }

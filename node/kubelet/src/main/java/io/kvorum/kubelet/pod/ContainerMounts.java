@@ -63,7 +63,8 @@ final class ContainerMounts {
             if (!Files.exists(volume.path())) { // the runtime would make it, and the container begin without its data
                 throw new SetupFailed(
                         REASON,
-                        "volume \"%s\" was at %s, which is gone from this node; bring it back, as by mounting its disk"
+                        ("the path of volume \"%s\", %s, no longer exists on this node; restore it, for example by "
+                                        + "mounting its disk")
                                 .formatted(mount.getName(), volume.path()));
             }
             String subPath = subPath(mount, environment);
@@ -93,7 +94,7 @@ final class ContainerMounts {
                 if (!recursiveReadOnly.getAsBoolean()) {
                     throw new SetupFailed(
                             REASON,
-                            "volumeMount \"%s\" has recursiveReadOnly: Enabled, which this node's runtime cannot do"
+                            "volumeMount \"%s\" has recursiveReadOnly: Enabled, which this node's runtime does not support"
                                     .formatted(mount.getName()));
                 }
                 yield true;

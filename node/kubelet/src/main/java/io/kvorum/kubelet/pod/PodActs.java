@@ -242,7 +242,7 @@ final class PodActs {
         try {
             Files.createDirectories(folder);
         } catch (IOException failure) {
-            throw new SetupFailed("CreateContainerConfigError", "log folder: " + failure);
+            throw new SetupFailed("CreateContainerConfigError", "log directory: " + failure);
         }
     }
 
@@ -256,7 +256,7 @@ final class PodActs {
             Files.createSymbolicLink(fresh, log);
             Files.move(fresh, link, StandardCopyOption.ATOMIC_MOVE);
         } catch (IOException failure) {
-            LOG.atWarn().addKeyValue("link", link).setCause(failure).log("container log cannot be linked");
+            LOG.atWarn().addKeyValue("link", link).setCause(failure).log("failed to link a container log");
         }
     }
 
@@ -278,7 +278,7 @@ final class PodActs {
             LOG.atWarn()
                     .addKeyValue("container", container.name())
                     .setCause(failure)
-                    .log("container log cannot be removed");
+                    .log("failed to remove a container log");
         }
     }
 
@@ -327,7 +327,7 @@ final class PodActs {
     private UncheckedIOException stuck(Pod pod, String reason, IOException failure) {
         environment.events().warning(pod, Optional.empty(), reason, String.valueOf(failure.getMessage()));
         return new UncheckedIOException(
-                "pod %s cannot be cleaned up: %s".formatted(ref.fullName(), failure.getMessage()), failure);
+                "failed to clean up pod %s: %s".formatted(ref.fullName(), failure.getMessage()), failure);
     }
 
     private void deleteLogs() throws IOException {

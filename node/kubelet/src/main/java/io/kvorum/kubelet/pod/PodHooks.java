@@ -127,7 +127,7 @@ final class PodHooks {
                 LOG.atWarn()
                         .addKeyValue("container", name)
                         .addKeyValue("why", failure.getMessage())
-                        .log("container cannot be stopped");
+                        .log("failed to stop a container");
             } finally {
                 news.send(name, old -> old.withStopping(Optional.empty()));
             }

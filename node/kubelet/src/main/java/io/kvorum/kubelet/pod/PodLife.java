@@ -171,16 +171,16 @@ final class PodLife {
                 LOG.atWarn()
                         .addKeyValue("pod", ref.name())
                         .addKeyValue("why", failure.getMessage())
-                        .log("pod step failed");
+                        .log("failed to sync a pod");
                 wakeAt = Optional.of(environment.clock().instant().plus(RETRY));
             } catch (UncheckedIOException | KubernetesClientException stuck) {
                 LOG.atWarn()
                         .addKeyValue("pod", ref.name())
                         .addKeyValue("why", stuck.getMessage())
-                        .log("pod step failed");
+                        .log("failed to sync a pod");
                 wakeAt = Optional.of(environment.clock().instant().plus(RETRY.multipliedBy(5)));
             } catch (RuntimeException failure) {
-                LOG.atError().addKeyValue("pod", ref.name()).setCause(failure).log("pod step failed");
+                LOG.atError().addKeyValue("pod", ref.name()).setCause(failure).log("failed to sync a pod");
                 wakeAt = Optional.of(environment.clock().instant().plus(RETRY.multipliedBy(5)));
             }
             awaitNews(wakeAt);
@@ -546,7 +546,7 @@ final class PodLife {
     private void send(String container, UnaryOperator<ContainerNote> change) {
         try {
             if (!inbox.offer(new News(container, change), 5, TimeUnit.SECONDS)) {
-                LOG.atWarn().addKeyValue("pod", ref.name()).log("pod is too busy for news");
+                LOG.atWarn().addKeyValue("pod", ref.name()).log("the pod worker's queue is full, dropping an update");
             }
         } catch (InterruptedException interrupted) {
             // Probes that are being closed have nothing to say any more; everything else must still be heard.

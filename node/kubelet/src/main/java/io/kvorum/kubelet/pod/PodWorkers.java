@@ -169,7 +169,9 @@ public final class PodWorkers implements AutoCloseable {
             try {
                 environment.cri().followTasks(this::onTask);
             } catch (CriException broken) {
-                LOG.atDebug().addKeyValue("why", broken.getMessage()).log("runtime events broke off, following again");
+                LOG.atDebug()
+                        .addKeyValue("why", broken.getMessage())
+                        .log("the runtime event stream failed, reconnecting");
             }
             if (pause(Duration.ofSeconds(1))) {
                 return;
@@ -226,7 +228,7 @@ public final class PodWorkers implements AutoCloseable {
                     cleanLeftovers(now);
                 }
             } catch (CriException down) {
-                LOG.atDebug().addKeyValue("why", down.getMessage()).log("runtime cannot be listed");
+                LOG.atDebug().addKeyValue("why", down.getMessage()).log("failed to list the runtime's pods");
             }
         } while (!pause(RELIST));
     }
@@ -243,7 +245,7 @@ public final class PodWorkers implements AutoCloseable {
 
     /** A pod that the runtime has and the API does not: deleted while the agent was away. */
     private void endOrphan(PodRef ref) {
-        LOG.atInfo().addKeyValue("pod", ref.fullName()).log("ending a pod that is not in the API any more");
+        LOG.atInfo().addKeyValue("pod", ref.fullName()).log("terminating a pod that is no longer in the API");
         Pod gone = new PodBuilder()
                 .withNewMetadata()
                 .withNamespace(ref.namespace())
@@ -273,7 +275,7 @@ public final class PodWorkers implements AutoCloseable {
         try {
             leftovers.remove(uid);
         } catch (IOException | UncheckedIOException failure) {
-            LOG.atWarn().addKeyValue("pod", uid).setCause(failure).log("leftovers of a pod cannot be removed");
+            LOG.atWarn().addKeyValue("pod", uid).setCause(failure).log("failed to clean up an orphaned pod");
         }
     }
 

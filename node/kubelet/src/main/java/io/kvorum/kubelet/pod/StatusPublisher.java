@@ -106,7 +106,7 @@ final class StatusPublisher {
             LOG.atWarn()
                     .addKeyValue("pod", report.pod().getMetadata().getName())
                     .addKeyValue("why", failure.getMessage())
-                    .log("pod status cannot be published, will try again");
+                    .log("failed to update a pod's status, retrying");
             return false;
         }
     }

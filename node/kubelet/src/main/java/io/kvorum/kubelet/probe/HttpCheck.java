@@ -167,7 +167,7 @@ final class HttpCheck {
     private static int left(long deadline) throws SocketTimeoutException {
         long millis = Duration.ofNanos(deadline - System.nanoTime()).toMillis();
         if (millis <= 0) {
-            throw new SocketTimeoutException("no answer in time");
+            throw new SocketTimeoutException("timed out waiting for a response");
         }
         return (int) Math.min(millis, Integer.MAX_VALUE);
     }

@@ -57,17 +57,17 @@ final class RegistriesFile {
     private Reading read() {
         try {
             if (Files.size(file) > LIMIT_BYTES) {
-                complaints.add("is not used: it is larger than %d bytes".formatted(LIMIT_BYTES));
+                complaints.add("is ignored: it is larger than %d bytes".formatted(LIMIT_BYTES));
             } else {
                 document(Files.readString(file));
             }
         } catch (NoSuchFileException none) {
             return new Reading(Registries.NONE, List.of());
         } catch (IOException e) {
-            complaints.add("is not used: it cannot be read: " + e.getMessage());
+            complaints.add("is ignored: it cannot be read: " + e.getMessage());
         } catch (YamlEngineException e) {
             String reason = String.valueOf(e.getMessage()).strip().replaceAll("\\s+", " ");
-            complaints.add("is not used: it is not valid YAML: " + reason);
+            complaints.add("is ignored: it is not valid YAML: " + reason);
         }
         List<String> told = complaints.stream().map(each -> file + " " + each).toList();
         return new Reading(new Registries(mirrors, access), told);
@@ -80,7 +80,7 @@ final class RegistriesFile {
                 switch (section.name()) {
                     case "mirrors" -> named(section, false).forEach(this::mirror);
                     case "configs" -> named(section, true).forEach(this::config);
-                    default -> complain(section, "is not known and left out");
+                    default -> complain(section, "is unknown and is ignored");
                 }
             }
         });
@@ -109,7 +109,7 @@ final class RegistriesFile {
             } else {
                 complain(
                         each,
-                        "is left out: a registry is a host with or without a port, such as \"%s\", or \"*\""
+                        "is ignored: a registry must be a host with an optional port, such as \"%s\", or \"*\""
                                 .formatted(hostIn(each.name()).orElse("registry.local:5000")));
             }
         }
@@ -130,7 +130,7 @@ final class RegistriesFile {
                 case "endpoint" ->
                     field.texts().forEach(text -> endpoint(field, text).ifPresent(endpoints::add));
                 case "rewrite" -> rewrite = rewrite(field);
-                default -> complain(field, "is not known and left out");
+                default -> complain(field, "is unknown and is ignored");
             }
         }
         rewrite.ifPresent(rule -> endpoints.replaceAll(rule::applyTo));
@@ -161,7 +161,9 @@ final class RegistriesFile {
         } catch (URISyntaxException malformed) {
             // told below
         }
-        complain(field, "\"%s\" is left out: an endpoint is a URL such as https://registry.local:5000".formatted(text));
+        complain(
+                field,
+                "\"%s\" is ignored: an endpoint must be a URL such as https://registry.local:5000".formatted(text));
         return Optional.empty();
     }
 
@@ -172,7 +174,7 @@ final class RegistriesFile {
             switch (field.name()) {
                 case "auth" -> credentials = credentials(field);
                 case "tls" -> tls = tls(field);
-                default -> complain(field, "is not known and left out");
+                default -> complain(field, "is unknown and is ignored");
             }
         }
         access.put(
@@ -185,7 +187,7 @@ final class RegistriesFile {
         for (YamlField field : fields(auth)) {
             switch (field.name()) {
                 case "username", "password", "auth", "identity_token" -> words.put(field.name(), field.text());
-                default -> complain(field, "is not known and left out");
+                default -> complain(field, "is unknown and is ignored");
             }
         }
         return words.values().stream().allMatch(String::isEmpty)
@@ -212,11 +214,11 @@ final class RegistriesFile {
                 case "cert_file" -> certificate = path(field);
                 case "key_file" -> key = path(field);
                 case "insecure_skip_verify" -> skipsVerification = flag(field);
-                default -> complain(field, "is not known and left out");
+                default -> complain(field, "is unknown and is ignored");
             }
         }
         if (certificate.isPresent() != key.isPresent()) {
-            complain(tls, "has one of cert_file and key_file alone, which is left out: they belong together");
+            complain(tls, "has only one of cert_file and key_file, which is ignored; set both");
         }
         Optional<Path> keyFile = key;
         return new Tls(
@@ -229,7 +231,7 @@ final class RegistriesFile {
         try {
             return Optional.of(field.text()).filter(text -> !text.isEmpty()).map(Path::of);
         } catch (InvalidPathException malformed) {
-            complain(field, "is left out: it is no file's name");
+            complain(field, "is ignored: it is not a valid path");
             return Optional.empty();
         }
     }
@@ -237,7 +239,7 @@ final class RegistriesFile {
     private boolean flag(YamlField field) {
         String text = field.text().strip().toLowerCase(Locale.ROOT);
         if (!YES.contains(text) && !NO.contains(text)) {
-            complain(field, "is true or false, not \"%s\"; false is taken".formatted(field.text()));
+            complain(field, "must be true or false, not \"%s\"; using false".formatted(field.text()));
         }
         return YES.contains(text);
     }

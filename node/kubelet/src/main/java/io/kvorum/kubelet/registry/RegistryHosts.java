@@ -76,7 +76,7 @@ public final class RegistryHosts {
         reading.complaints()
                 .forEach(each -> LOG.atWarn()
                         .addKeyValue("what", each)
-                        .log("a part of the registries' settings is left out, the rest counts"));
+                        .log("ignoring an invalid part of the registry configuration"));
         return new RegistryHosts(reading.registries());
     }
 

@@ -56,7 +56,7 @@ record YamlField(String path, Node key, Node value) {
             return List.of();
         }
         if (!(value instanceof MappingNode)) {
-            complaints.accept(complaint("must hold keys and values"));
+            complaints.accept(complaint("must be a mapping"));
             return List.of();
         }
         List<YamlField> fields = new ArrayList<>();
@@ -81,7 +81,7 @@ record YamlField(String path, Node key, Node value) {
             YamlField field =
                     new YamlField(path.isEmpty() ? name : path + "." + name, tuple.getKeyNode(), tuple.getValueNode());
             if (!names.add(name)) {
-                complaints.accept(field.complaint("is given twice; where the two differ, the later one counts"));
+                complaints.accept(field.complaint("appears twice; where the two differ, the later one applies"));
             }
             own.add(field);
         }

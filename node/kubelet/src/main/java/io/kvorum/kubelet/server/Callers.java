@@ -96,7 +96,9 @@ final class Callers {
             Thread.currentThread().interrupt();
             return otherwise;
         } catch (RuntimeException failure) {
-            LOG.atWarn().addKeyValue("why", failure.getMessage()).log("a caller's rights cannot be looked up");
+            LOG.atWarn()
+                    .addKeyValue("why", failure.getMessage())
+                    .log("failed to authenticate or authorize a kubelet API request");
             return otherwise;
         } finally {
             if (isOurTurn) {

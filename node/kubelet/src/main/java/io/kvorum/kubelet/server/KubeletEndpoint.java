@@ -170,7 +170,7 @@ public final class KubeletEndpoint implements Endpoint {
             case "POST" -> isLimited = volumeFiles.run(work, () -> LocalFolders.resize(folder, bytes));
             case "DELETE" -> isLimited = volumeFiles.run(work, () -> LocalFolders.remove(folder));
             default -> {
-                text(exchange, 405, "PUT makes a volume's folder, POST resizes it, DELETE removes it");
+                text(exchange, 405, "use PUT to create a volume directory, POST to resize it, or DELETE to remove it");
                 return;
             }
         }
@@ -233,7 +233,7 @@ public final class KubeletEndpoint implements Endpoint {
             text(
                     exchange,
                     404,
-                    "log of container %s is not there"
+                    "the log of container %s was not found"
                             .formatted(status.getMetadata().getName()));
             return;
         }

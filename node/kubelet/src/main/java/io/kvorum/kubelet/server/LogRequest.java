@@ -33,7 +33,7 @@ record LogRequest(
         try {
             return OffsetDateTime.parse(text).toInstant();
         } catch (java.time.DateTimeException malformed) {
-            throw new IllegalArgumentException("sinceTime " + text + " is not a time", malformed);
+            throw new IllegalArgumentException("sinceTime " + text + " is not a valid time", malformed);
         }
     }
 }

@@ -42,7 +42,7 @@ public final class LogRotation {
                 }
             }
         } catch (CriException down) {
-            LOG.atDebug().addKeyValue("why", down.getMessage()).log("logs cannot be rotated now");
+            LOG.atDebug().addKeyValue("why", down.getMessage()).log("failed to rotate container logs");
         }
     }
 
@@ -56,7 +56,7 @@ public final class LogRotation {
             cri.reopenContainerLog(id);
             dropOldest(log);
         } catch (IOException failure) {
-            LOG.atWarn().addKeyValue("log", log).setCause(failure).log("container log cannot be rotated");
+            LOG.atWarn().addKeyValue("log", log).setCause(failure).log("failed to rotate a container log");
         }
     }
 

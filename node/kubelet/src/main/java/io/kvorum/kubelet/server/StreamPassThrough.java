@@ -53,7 +53,7 @@ final class StreamPassThrough {
             // A caller that offers only what containerd cannot speak falls back to SPDY on this answer.
             refuse(
                     exchange,
-                    "none of the offered WebSocket subprotocols is spoken here; use v4.channel.k8s.io or SPDY/3.1");
+                    "none of the offered WebSocket subprotocols is supported; use v4.channel.k8s.io or SPDY/3.1");
             return;
         }
         try (Socket streaming = new Socket()) {
@@ -128,7 +128,7 @@ final class StreamPassThrough {
         while (matched < 4) {
             int next = in.read();
             if (next < 0 || bytes.size() > LONGEST_HEAD) {
-                throw new IOException("the container runtime's streaming server gave no answer");
+                throw new IOException("the container runtime's streaming server sent no response");
             }
             bytes.write(next);
             boolean expected = next == (matched % 2 == 0 ? '\r' : '\n');

@@ -107,7 +107,7 @@ final class AtomicFolder {
     private void writeFile(Path dated, String name, FileContent content) throws IOException {
         Path file = dated.resolve(name).normalize();
         if (!file.startsWith(dated) || file.equals(dated)) {
-            throw new IOException("path " + name + " leads out of its volume");
+            throw new IOException("path " + name + " points outside its volume");
         }
         for (Path above : dated.relativize(file.getParent())) {
             dated = dated.resolve(above);

@@ -124,7 +124,7 @@ final class ClaimedVolumes {
             throw refused(volume, "is a block device; list it in volumeDevices, not in volumeMounts");
         }
         if (!isDevice && use.asDevice()) {
-            throw refused(volume, "is no block device; list it in volumeMounts, not in volumeDevices");
+            throw refused(volume, "is not a block device; list it in volumeMounts, not in volumeDevices");
         }
     }
 
@@ -134,7 +134,7 @@ final class ClaimedVolumes {
             if (disk.fileSystem().readOnly() && !use.readOnly()) {
                 throw refused(
                         volume,
-                        "is a read-only block device; say readOnly also where the pod names persistentvolumeclaim \"%s\""
+                        "is a read-only block device; also set readOnly where the pod references persistentvolumeclaim \"%s\""
                                 .formatted(use.claim()));
             }
             return ofFibreChannel.device(pod.getMetadata().getUid(), disk);
@@ -143,7 +143,7 @@ final class ClaimedVolumes {
         if (volume.getSpec().getLocal() == null || !HostPaths.isBlockDevice(place)) {
             throw refused(
                     volume,
-                    "wants the block device %s, which is not on this node; bring it there, or give the volume's right path in local"
+                    "requires the block device %s, which does not exist on this node; attach it, or correct local.path"
                             .formatted(place));
         }
         return place.toRealPath();
@@ -197,7 +197,7 @@ final class ClaimedVolumes {
                             .formatted(
                                     owner.getNamespace(),
                                     owner.getName(),
-                                    claimName.equals(owner.getName()) ? " of before, which was deleted" : ""));
+                                    claimName.equals(owner.getName()) ? ", an earlier claim that was deleted" : ""));
         }
         return claimed;
     }
@@ -213,7 +213,7 @@ final class ClaimedVolumes {
         if (!VolumeMatch.isReachable(volume, node)) {
             throw refused(
                     volume,
-                    "has its data where %s, and this is node \"%s\"; the pod has to run there"
+                    "requires a node where %s, but this is node \"%s\"; run the pod on a matching node"
                             .formatted(NodeSelectors.text(required.get()), name));
         }
     }
@@ -227,7 +227,8 @@ final class ClaimedVolumes {
         }
         throw refused(
                 volume,
-                "is neither local, hostPath, nfs, fc nor an iscsi disk with a file system; use a CSI driver for such storage");
+                "is not a local, hostPath, nfs or fc volume, or an iscsi disk with a file system; use a CSI "
+                        + "driver for this storage");
     }
 
     /** A folder that is not there is never made: a database would begin anew in it while its data lies elsewhere. */
@@ -235,7 +236,8 @@ final class ClaimedVolumes {
         if (!Files.isDirectory(place)) {
             throw refused(
                     volume,
-                    "wants the folder %s, which is not on this node; bring the data there, or make the folder for a new volume"
+                    ("requires the directory %s, which does not exist on this node; restore the data, or create the "
+                                    + "directory for a new volume")
                             .formatted(place));
         }
     }

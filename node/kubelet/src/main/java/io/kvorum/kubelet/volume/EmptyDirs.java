@@ -92,7 +92,8 @@ final class EmptyDirs {
             throw new SetupFailed(
                     "FailedMount",
                     medium.equals(HUGE_PAGES)
-                            ? "medium HugePages needs containers with limits for huge pages of one size; name the size, as in HugePages-2Mi"
+                            ? "medium HugePages requires containers with huge page limits of exactly one size; specify the "
+                                    + "size, as in HugePages-2Mi"
                             : "medium " + medium + " is not supported on this node");
         }
         return asked.getFirst().substring(HugePages.RESOURCE.length());

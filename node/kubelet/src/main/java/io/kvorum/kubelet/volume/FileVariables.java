@@ -59,7 +59,7 @@ public final class FileVariables {
                 .anyMatch(each -> each.getName().equals(selector.getVolumeName()) && each.getEmptyDir() != null);
         if (volume == null || !isOwn) {
             // This process may read what the container must not.
-            throw new IOException("variables come only from an emptyDir volume of the pod");
+            throw new IOException("variables can only be read from an emptyDir volume of the pod");
         }
         Deque<PinnedFile> way = new ArrayDeque<>();
         try {
@@ -78,7 +78,7 @@ public final class FileVariables {
 
     private static String text(PinnedFile file) throws IOException {
         if (!file.isRegular()) {
-            throw new IOException("it is no regular file");
+            throw new IOException("it is not a regular file");
         }
         try (InputStream in = Files.newInputStream(file.path())) {
             byte[] bytes = in.readNBytes(LARGEST_FILE_BYTES + 1);

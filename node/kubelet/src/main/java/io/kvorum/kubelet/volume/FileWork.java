@@ -40,11 +40,12 @@ public final class FileWork {
         try {
             return begun(name, act).get(longest.toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException e) {
-            throw new IOException("the node's disk or share is still busy with it after %d s, which goes on"
-                    .formatted(longest.toSeconds()));
+            throw new IOException(
+                    "the operation on the node's disk or share did not finish within %d s and is still running"
+                            .formatted(longest.toSeconds()));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new InterruptedIOException("the node's agent is stopping");
+            throw new InterruptedIOException("the kubelet is stopping");
         } catch (ExecutionException e) {
             if (e.getCause() instanceof RuntimeException failure) {
                 throw failure;
@@ -59,7 +60,8 @@ public final class FileWork {
             return known;
         }
         if (underWay.size() >= most) {
-            throw new IOException("too much waits for this node's disks and shares; see that they answer");
+            throw new IOException(
+                    "too many operations are waiting for this node's disks and shares; check that they are responding");
         }
         FutureTask<Boolean> task = new FutureTask<>(() -> {
             try {

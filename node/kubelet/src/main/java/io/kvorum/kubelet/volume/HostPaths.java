@@ -29,7 +29,7 @@ final class HostPaths {
             case "Socket" -> require(path, SOCKET_BITS, "socket file");
             case "CharDevice" -> require(path, CHARACTER_BITS, "character device");
             case "BlockDevice" -> require(path, BLOCK_BITS, "block device");
-            default -> throw new SetupFailed("FailedMount", "hostPath type " + type + " is not known");
+            default -> throw new SetupFailed("FailedMount", "hostPath type " + type + " is unknown");
         }
         return path;
     }

@@ -17,7 +17,8 @@ public record LocalFolder(Path root, Path path) {
     /** One that is named after its volume. */
     public static LocalFolder of(String parent, String name) {
         if (!NAME.matcher(name).matches()) {
-            throw new IllegalArgumentException("\"%s\" is no name of a volume; those begin with pvc-".formatted(name));
+            throw new IllegalArgumentException(
+                    "\"%s\" is not a valid volume name; it must start with pvc-".formatted(name));
         }
         Path root = root(parent);
         return new LocalFolder(root, root.resolve(name));
@@ -28,7 +29,8 @@ public record LocalFolder(Path root, Path path) {
         Path all = root(root);
         Path path = all.resolve(folder);
         if (folder.isEmpty() || !path.equals(path.normalize()) || !path.startsWith(all) || path.equals(all)) {
-            throw new IllegalArgumentException("\"%s\" is no folder for a volume below %s".formatted(folder, root));
+            throw new IllegalArgumentException(
+                    "\"%s\" is not a valid volume directory under %s".formatted(folder, root));
         }
         return new LocalFolder(all, path);
     }
@@ -37,7 +39,7 @@ public record LocalFolder(Path root, Path path) {
         Path folder = Path.of(text);
         if (!folder.isAbsolute() || !folder.equals(folder.normalize()) || folder.getNameCount() == 0) {
             throw new IllegalArgumentException(
-                    "\"%s\" is no folder for volumes; give an absolute path".formatted(text));
+                    "\"%s\" is not a valid directory for volumes; use an absolute path".formatted(text));
         }
         return folder;
     }
@@ -51,7 +53,8 @@ public record LocalFolder(Path root, Path path) {
     void requireNoLinks() throws IOException {
         for (Path each = parent(); !each.equals(root); each = each.resolve("..").normalize()) {
             if (Files.isSymbolicLink(each)) {
-                throw new IOException("%s is a link, where volumes' folders are to be; remove it".formatted(each));
+                throw new IOException(
+                        "%s is a symbolic link where a volume directory is expected; remove it".formatted(each));
             }
         }
     }

@@ -56,7 +56,7 @@ public final class LocalFolders {
      */
     public static boolean makeOnShare(LocalFolder folder) throws IOException {
         if (!Files.isDirectory(folder.root())) {
-            throw new IOException("there is no folder %s; mount the share".formatted(folder.root()));
+            throw new IOException("the directory %s does not exist; mount the share".formatted(folder.root()));
         }
         make(folder);
         return false;

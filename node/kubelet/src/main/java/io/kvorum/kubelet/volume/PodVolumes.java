@@ -116,7 +116,7 @@ public final class PodVolumes {
                         .ifPresent(device -> {
                             throw new SetupFailed(
                                     "FailedMapVolume",
-                                    "container \"%s\" wants volume \"%s\" as a block device, which is no claim; mount it as a folder"
+                                    "container \"%s\" uses volume \"%s\" as a block device, but it is not a claim; list it in volumeMounts"
                                             .formatted(container.getName(), device.getName()));
                         }));
     }
@@ -250,7 +250,7 @@ public final class PodVolumes {
             return new PreparedVolume(ofImage(pod, volume), true);
         }
         throw new SetupFailed(
-                REASON, "this kind of volume is not mounted on this node; use a CSI driver for such storage");
+                REASON, "this volume type is not supported on this node; use a CSI driver for this storage");
     }
 
     private static PreparedVolume ofDisk(Pod pod, Path place, boolean readOnly, Stage stage) throws IOException {
@@ -397,7 +397,7 @@ public final class PodVolumes {
         }
         List<Path> left = mounts.below(folder);
         if (!left.isEmpty()) {
-            throw new IOException("nothing below %s is deleted as long as %s is mounted".formatted(folder, left));
+            throw new IOException("cannot delete anything under %s while %s is mounted".formatted(folder, left));
         }
     }
 

@@ -85,7 +85,7 @@ final class SubPath implements AutoCloseable {
         }
         next.close();
         if (++links > MOST_LINKS) {
-            throw new IOException("subPath " + text + " goes through too many links");
+            throw new IOException("subPath " + text + " has too many levels of symbolic links");
         }
         enqueue(Files.readSymbolicLink(here.path().resolve(name)));
     }
@@ -108,7 +108,7 @@ final class SubPath implements AutoCloseable {
     }
 
     private IOException leadsOut() {
-        return new IOException("subPath " + text + " leads out of its volume");
+        return new IOException("subPath " + text + " points outside its volume");
     }
 
     @Override

@@ -51,7 +51,8 @@ final class TargetDisks {
                 .flatMap(secret -> Optional.ofNullable(secret.getData()))
                 .orElseThrow(() -> new SetupFailed(
                         "FailedMount",
-                        "secret \"%s/%s\" with the target's user not found".formatted(name.namespace(), name.name())))
+                        "secret \"%s/%s\" with the target's credentials not found"
+                                .formatted(name.namespace(), name.name())))
                 .forEach((key, value) ->
                         plain.put(key, new String(Base64.getDecoder().decode(value), StandardCharsets.UTF_8)));
         return plain;

@@ -156,8 +156,8 @@ class ClaimedDevicesTest {
 
     @Test
     void aDeviceThatNeedsMoreThanTheRuntimeCanBeAskedForIsNotGivenInPart() {
-        assertNotGiven("hooked", "needs hooks");
-        assertNotGiven("scratch", "needs a mount of type tmpfs");
+        assertNotGiven("hooked", "requires hooks");
+        assertNotGiven("scratch", "requires a mount of type tmpfs");
     }
 
     private void assertNotGiven(String device, String why) {
@@ -189,7 +189,7 @@ class ClaimedDevicesTest {
     void aDriverOfAnUnknownVersionLearnsWhy() {
         assertThatThrownBy(() -> drivers.add("old", folder.resolve("old.sock"), List.of("1.0.0")))
                 .isInstanceOf(PluginRefused.class)
-                .hasMessageContaining("bring a newer driver");
+                .hasMessageContaining("upgrade the driver");
     }
 
     private void assertRefused(Pod pod, String why) {

@@ -54,6 +54,7 @@ class AlternativeRuntimesTest {
         AlternativeRuntimes.require("nvidia", configuration);
         assertThatThrownBy(() -> AlternativeRuntimes.require("crun", configuration))
                 .isInstanceOf(ContainerdUnavailable.class)
-                .hasMessageContaining("the default runtime crun is neither on this machine nor in config.toml.tmpl");
+                .hasMessageContaining(
+                        "the default runtime crun is neither installed on this host nor defined in config.toml.tmpl");
     }
 }

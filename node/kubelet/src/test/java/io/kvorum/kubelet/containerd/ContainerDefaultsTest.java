@@ -24,7 +24,7 @@ class ContainerDefaultsTest {
 
         assertThatThrownBy(() -> defaults.requireSnapshotter("snapshotter = \"stargz\"\n", folder))
                 .isInstanceOf(ContainerdUnavailable.class)
-                .hasMessageContaining("the snapshotter stargz is not built into containerd here");
+                .hasMessageContaining("the snapshotter stargz is not built into this containerd");
         assertThatCode(() -> defaults.requireSnapshotter("[proxy_plugins.stargz]\n  type = \"snapshot\"\n", folder))
                 .doesNotThrowAnyException();
         assertThatCode(() -> new ContainerDefaults("runc", "native").requireSnapshotter("", folder))

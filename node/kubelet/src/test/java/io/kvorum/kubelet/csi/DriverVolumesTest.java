@@ -232,7 +232,7 @@ class DriverVolumesTest {
     void aDriverWhoseVolumesAreAttachedGetsWhatAttachingBrought() throws IOException {
         objects.storageDrivers.clear();
         assertThatThrownBy(() -> volumes.mount(pod("a"), claimed(volume()), false))
-                .hasMessageContaining("not attached to node h2");
+                .hasMessageContaining("not been attached to node h2");
 
         String name = DriverVolume.of(volume().build(), false).attachmentName("h2");
         objects.attachments.put(

@@ -129,7 +129,8 @@ class DevicePluginsTest {
 
             assertThatThrownBy(() -> devices.give(second, container(second)))
                     .isInstanceOf(SetupFailed.class)
-                    .hasMessage("wants 1 of shop.example/camera, and 0 of the 1 healthy devices on this node are free");
+                    .hasMessage(
+                            "requested 1 of shop.example/camera, but only 0 of the 1 healthy devices on this node are free");
 
             devices.release("a");
             assertThat(given(second)).containsExactly("door");

@@ -175,7 +175,7 @@ class FibreChannelVolumesTest {
     void aDiskThatNoHostShowsIsNamedInTheFailure() {
         assertThatThrownBy(() -> volumes().mount("a", "orders", byPort()))
                 .isInstanceOf(SetupFailed.class)
-                .hasMessageContaining("show no disk fc-0x%s-lun-1".formatted(PORT));
+                .hasMessageContaining("disk fc-0x%s-lun-1 was not found".formatted(PORT));
     }
 
     @Test
@@ -189,7 +189,7 @@ class FibreChannelVolumesTest {
 
         volumes.letGo("a");
         assertThat(inUse.names("a")).isEmpty();
-        assertThatThrownBy(() -> volumes.letGo("b")).hasMessageContaining("still has files of it open");
+        assertThatThrownBy(() -> volumes.letGo("b")).hasMessageContaining("still has files open on it");
         assertThat(inUse.names()).containsExactly("kubernetes.io/fc/scsi-" + WWID);
 
         held = List.of();
@@ -209,7 +209,7 @@ class FibreChannelVolumesTest {
                         .withLun(1))) {
             assertThatThrownBy(() -> disk(wrong.build()))
                     .isInstanceOf(SetupFailed.class)
-                    .hasMessageContaining("give it wwids, or targetWWNs");
+                    .hasMessageContaining("set wwids, or targetWWNs");
         }
     }
 }

@@ -136,7 +136,7 @@ class IscsiVolumesTest {
         isMounted = false;
         isHeld = true;
 
-        assertThatThrownBy(() -> volumes.letGo(IQN, List.of(1))).hasMessageContaining("still has files of it open");
+        assertThatThrownBy(() -> volumes.letGo(IQN, List.of(1))).hasMessageContaining("still has files open on it");
 
         assertThat(said()).doesNotContain("--logout");
     }
@@ -149,7 +149,7 @@ class IscsiVolumesTest {
         unmounted = List.of("sdx");
         isHeld = true;
 
-        assertThatThrownBy(() -> volumes.letGo(IQN, List.of(1))).hasMessageContaining("still has files of it open");
+        assertThatThrownBy(() -> volumes.letGo(IQN, List.of(1))).hasMessageContaining("still has files open on it");
 
         isHeld = false;
         volumes.letGo(IQN, List.of(1));
@@ -294,7 +294,7 @@ class IscsiVolumesTest {
         volumes.letGo(IQN, List.of(1));
         assertThatThrownBy(() -> mount(source().withTargetPortal("192.0.2.66").build(), "b"))
                 .isInstanceOf(SetupFailed.class)
-                .hasMessageContaining("no login to target " + IQN + " at 192.0.2.66:3260: no route");
+                .hasMessageContaining("failed to log in to target " + IQN + " at 192.0.2.66:3260: no route");
         volumes.letGo(IQN, List.of(1));
         assertThat(said()).as("what open-iscsi noted of the target").endsWith("-o delete\n");
     }

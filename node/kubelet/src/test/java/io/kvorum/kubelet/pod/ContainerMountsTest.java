@@ -67,7 +67,7 @@ class ContainerMountsTest {
 
         assertThatThrownBy(() -> mount(container(null), new PreparedVolume(gone, false)))
                 .isInstanceOf(SetupFailed.class)
-                .hasMessageContaining(gone + ", which is gone from this node");
+                .hasMessageContaining(gone + ", no longer exists on this node");
     }
 
     private Mount mount(Container container, PreparedVolume volume) {

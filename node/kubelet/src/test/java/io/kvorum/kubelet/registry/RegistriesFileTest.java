@@ -31,7 +31,7 @@ class RegistriesFileTest {
                 .containsEntry("docker.io", List.of(URI.create("http://192.0.2.10:5000")));
         assertThat(read.complaints())
                 .containsExactly(folder.resolve("registries.yaml")
-                        + " line 3: mirrors.docker.io.endpoint \"not a url\" is left out: an endpoint is a URL such as"
+                        + " line 3: mirrors.docker.io.endpoint \"not a url\" is ignored: an endpoint must be a URL such as"
                         + " https://registry.local:5000");
     }
 
@@ -123,7 +123,7 @@ class RegistriesFileTest {
                   quay.io: {endpoint: ["http://192.0.2.10:5000"]}
                 """);
         assertThat(read.registries().names()).containsExactly("docker.io", "quay.io");
-        assertThat(read.complaints()).singleElement().asString().contains("line 3: mirrors is given twice");
+        assertThat(read.complaints()).singleElement().asString().contains("line 3: mirrors appears twice");
     }
 
     @ParameterizedTest

@@ -140,7 +140,7 @@ class ClaimedVolumesTest {
                 .endContainer()
                 .endSpec()
                 .build();
-        assertThatThrownBy(() -> node.begin(pod)).hasMessageContaining("wants the block device " + data);
+        assertThatThrownBy(() -> node.begin(pod)).hasMessageContaining("requires the block device " + data);
 
         Optional<Path> device = blockDevice();
         assumeTrue(device.isPresent(), "this machine has no block device");
@@ -170,16 +170,17 @@ class ClaimedVolumesTest {
                 .endFc()
                 .endSpec());
 
-        assertThatThrownBy(() -> node.begin(CLAIMED)).hasMessageContaining("is a read-only block device; say readOnly");
+        assertThatThrownBy(() -> node.begin(CLAIMED))
+                .hasMessageContaining("is a read-only block device; also set readOnly");
     }
 
     @Test
     void aFibreChannelVolumeThatNamesNoDiskIsRefused() {
         bind(local().editSpec().withLocal(null).withNewFc().withLun(1).endFc().endSpec());
 
-        assertThatThrownBy(() -> node.begin(CLAIMED)).hasMessageContaining("give it wwids, or targetWWNs");
+        assertThatThrownBy(() -> node.begin(CLAIMED)).hasMessageContaining("set wwids, or targetWWNs");
         assertThatThrownBy(() -> node.begin(volume().withNewFc().endFc().build()))
-                .hasMessageContaining("give it wwids, or targetWWNs");
+                .hasMessageContaining("set wwids, or targetWWNs");
     }
 
     private static Optional<Path> blockDevice() throws IOException {
@@ -232,7 +233,7 @@ class ClaimedVolumesTest {
                 .withNewHostPath(data.toString(), "DirectoryOrCreate")
                 .endSpec());
 
-        assertThatThrownBy(() -> node.begin(CLAIMED)).hasMessageContaining("bring the data there");
+        assertThatThrownBy(() -> node.begin(CLAIMED)).hasMessageContaining("restore the data");
         assertThat(data).doesNotExist();
     }
 

@@ -85,6 +85,6 @@ class FileVariablesTest {
         assertRefused("host", "env", "A", "emptyDir");
         assertRefused("shared", "link", "A", "link");
         assertRefused("shared", "../" + folder.getFileName() + "/env", "A", "leave the volume");
-        assertRefused("shared", ".", "A", "no regular file");
+        assertRefused("shared", ".", "A", "not a regular file");
     }
 }

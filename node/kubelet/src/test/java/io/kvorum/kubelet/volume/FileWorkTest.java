@@ -27,9 +27,9 @@ class FileWorkTest {
 
         assertThatThrownBy(() -> work.run("one", silent))
                 .isInstanceOf(IOException.class)
-                .hasMessageContaining("still busy");
-        assertThatThrownBy(() -> work.run("one", silent)).hasMessageContaining("still busy");
-        assertThatThrownBy(() -> work.run("two", () -> false)).hasMessageContaining("too much waits");
+                .hasMessageContaining("still running");
+        assertThatThrownBy(() -> work.run("one", silent)).hasMessageContaining("still running");
+        assertThatThrownBy(() -> work.run("two", () -> false)).hasMessageContaining("too many operations are waiting");
         assertThat(virtual).containsExactly(false);
 
         answer.release(2);

@@ -109,8 +109,8 @@ class LocalFoldersTest {
         Files.createSymbolicLink(folder.resolve("volumes/shop/db"), folder.resolve("kept"));
         LocalFolder place = LocalFolder.below(folder.resolve("volumes").toString(), "shop/db/data");
 
-        assertThatThrownBy(() -> LocalFolders.make(place, 0)).hasMessageContaining("is a link");
-        assertThatThrownBy(() -> LocalFolders.remove(place)).hasMessageContaining("is a link");
+        assertThatThrownBy(() -> LocalFolders.make(place, 0)).hasMessageContaining("is a symbolic link");
+        assertThatThrownBy(() -> LocalFolders.remove(place)).hasMessageContaining("is a symbolic link");
         assertThat(kept).isDirectory();
     }
 

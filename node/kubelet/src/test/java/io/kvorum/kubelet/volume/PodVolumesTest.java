@@ -101,7 +101,7 @@ class PodVolumesTest {
 
         assertThatThrownBy(() -> node.begin(pod))
                 .isInstanceOf(SetupFailed.class)
-                .hasMessageContaining("container \"main\" wants volume \"v\" as a block device");
+                .hasMessageContaining("container \"main\" uses volume \"v\" as a block device");
     }
 
     @Test

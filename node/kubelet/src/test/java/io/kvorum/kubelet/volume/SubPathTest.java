@@ -33,15 +33,15 @@ class SubPathTest {
         Files.createSymbolicLink(volume.resolve("up"), Path.of("../foreign"));
         Files.createSymbolicLink(volume.resolve("absolute"), folder.resolve("foreign"));
 
-        assertThatThrownBy(() -> real("up")).hasMessageContaining("leads out of its volume");
-        assertThatThrownBy(() -> real("absolute/x")).hasMessageContaining("leads out of its volume");
+        assertThatThrownBy(() -> real("up")).hasMessageContaining("points outside its volume");
+        assertThatThrownBy(() -> real("absolute/x")).hasMessageContaining("points outside its volume");
         assertThat(folder.resolve("foreign")).isEmptyDirectory();
     }
 
     @Test
     void aPathThatNamesTheFolderAboveIsRefused() {
-        assertThatThrownBy(() -> real("a/../b")).hasMessageContaining("leads out of its volume");
-        assertThatThrownBy(() -> real("/etc")).hasMessageContaining("leads out of its volume");
+        assertThatThrownBy(() -> real("a/../b")).hasMessageContaining("points outside its volume");
+        assertThatThrownBy(() -> real("/etc")).hasMessageContaining("points outside its volume");
         assertThat(volume).isEmptyDirectory();
     }
 
@@ -59,7 +59,7 @@ class SubPathTest {
         Files.createSymbolicLink(volume.resolve("a"), Path.of("b"));
         Files.createSymbolicLink(volume.resolve("b"), Path.of("a"));
 
-        assertThatThrownBy(() -> real("a")).hasMessageContaining("too many links");
+        assertThatThrownBy(() -> real("a")).hasMessageContaining("too many levels of symbolic links");
     }
 
     @Test

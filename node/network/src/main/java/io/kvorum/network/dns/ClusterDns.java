@@ -73,7 +73,7 @@ public final class ClusterDns implements AutoCloseable {
         try {
             return Name.fromString(text, Name.root);
         } catch (TextParseException notAName) {
-            throw new IllegalArgumentException("the cluster domain is no DNS name: " + text, notAName);
+            throw new IllegalArgumentException("the cluster domain is not a valid DNS name: " + text, notAName);
         }
     }
 
@@ -88,7 +88,7 @@ public final class ClusterDns implements AutoCloseable {
     private void keepTrying() {
         try {
             while (!closing.await(RETRY.toMillis(), TimeUnit.MILLISECONDS) && !tryToListen()) {
-                LOG.atDebug().log("cluster DNS waits for its port");
+                LOG.atDebug().log("cluster DNS is waiting for its port");
             }
         } catch (InterruptedException ended) {
             Thread.currentThread().interrupt();
@@ -105,13 +105,13 @@ public final class ClusterDns implements AutoCloseable {
             LOG.atInfo()
                     .addKeyValue("address", config.listen())
                     .addKeyValue("service", config.serviceAddress())
-                    .log("cluster DNS answers");
+                    .log("cluster DNS is listening");
             return true;
         } catch (IOException | CommandFailed failure) {
             LOG.atError()
                     .addKeyValue("address", config.listen())
                     .addKeyValue("why", failure.getMessage())
-                    .log("cluster DNS cannot listen, find out what holds the port; will try again");
+                    .log("cluster DNS failed to listen, retrying; check which process uses the port");
             return false;
         }
     }

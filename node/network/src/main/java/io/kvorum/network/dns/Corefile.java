@@ -48,7 +48,7 @@ final class Corefile {
         var file = new Corefile(tokens(text));
         List<Entry> entries = file.entries();
         if (file.next < file.tokens.size()) {
-            throw new Malformed(file.tokens.get(file.next).line(), "a brace is closed that was never opened");
+            throw new Malformed(file.tokens.get(file.next).line(), "unmatched closing brace");
         }
         return entries;
     }

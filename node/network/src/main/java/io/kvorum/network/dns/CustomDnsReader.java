@@ -100,7 +100,7 @@ final class CustomDnsReader {
         String rest = text.startsWith("dns://") ? text.substring("dns://".length()) : text;
         int colon = rest.lastIndexOf(':');
         if (colon >= 0 && !rest.substring(colon + 1).equals(Integer.toString(PORT))) {
-            throw new IllegalArgumentException("cluster DNS answers on port 53 alone");
+            throw new IllegalArgumentException("cluster DNS supports only port 53");
         }
         return name(colon < 0 ? rest : rest.substring(0, colon));
     }
@@ -110,7 +110,7 @@ final class CustomDnsReader {
         try {
             return Name.fromString(text, Name.root);
         } catch (TextParseException notAName) {
-            throw new IllegalArgumentException("\"" + text + "\" is no DNS name", notAName);
+            throw new IllegalArgumentException("\"" + text + "\" is not a valid DNS name", notAName);
         }
     }
 }

@@ -44,7 +44,7 @@ final class CustomDnsWatch implements Supplier<CustomDns>, AutoCloseable {
                     && now.containsKey(COREFILE)
                     && !now.get(COREFILE).equals(data(before).get(COREFILE))) {
                 LOG.atWarn()
-                        .addKeyValue("remedy", "put what you add into the ConfigMap " + CUSTOM)
+                        .addKeyValue("remedy", "move your changes to the ConfigMap " + CUSTOM)
                         .log("cluster DNS does not read the Corefile of the ConfigMap coredns");
             }
             now.keySet().retainAll(Set.of(CustomDnsReader.NODE_HOSTS));
@@ -74,11 +74,11 @@ final class CustomDnsWatch implements Supplier<CustomDns>, AutoCloseable {
         LOG.atInfo()
                 .addKeyValue("configMap", name)
                 .addKeyValue("servers", custom.servers().size())
-                .log("cluster DNS follows a ConfigMap");
+                .log("cluster DNS loaded a ConfigMap");
         custom.problems()
                 .forEach(problem -> LOG.atWarn()
                         .addKeyValue("what", problem)
-                        .log("a part of the ConfigMaps of cluster DNS is left out"));
+                        .log("ignoring an unsupported part of the cluster DNS configuration"));
     }
 
     /** Returns at once. */

@@ -69,7 +69,7 @@ final class DnsServer implements AutoCloseable {
         try {
             datagrams.setOption(StandardSocketOptions.SO_RCVBUF, 1 << 20);
         } catch (IOException refused) {
-            LOG.atDebug().log("the kernel keeps its own receive buffer size");
+            LOG.atDebug().log("failed to set the DNS socket's receive buffer size");
         }
         threads.execute(this::receive);
         threads.execute(this::accept);
@@ -82,7 +82,7 @@ final class DnsServer implements AutoCloseable {
             try {
                 datagrams.receive(packet);
             } catch (IOException failure) {
-                LOG.atDebug().setCause(failure).log("no question was received");
+                LOG.atDebug().setCause(failure).log("failed to receive a DNS query");
                 continue;
             }
             byte[] question = Arrays.copyOf(packet.getData(), packet.getLength());
@@ -97,7 +97,7 @@ final class DnsServer implements AutoCloseable {
             try {
                 task.run();
             } catch (RuntimeException failure) {
-                LOG.atWarn().setCause(failure).log("a DNS question was not answered");
+                LOG.atWarn().setCause(failure).log("failed to answer a DNS query");
             } finally {
                 room.release();
             }
@@ -109,7 +109,7 @@ final class DnsServer implements AutoCloseable {
             try {
                 datagrams.send(new DatagramPacket(answer, answer.length, from.getSocketAddress()));
             } catch (IOException gone) {
-                LOG.atDebug().setCause(gone).log("an answer could not be sent");
+                LOG.atDebug().setCause(gone).log("failed to send a DNS response");
             }
         });
     }
@@ -124,7 +124,7 @@ final class DnsServer implements AutoCloseable {
                     socket.close();
                 }
             } catch (IOException failure) {
-                LOG.atDebug().setCause(failure).log("no connection was accepted");
+                LOG.atDebug().setCause(failure).log("failed to accept a DNS connection");
             }
         }
     }
@@ -141,7 +141,7 @@ final class DnsServer implements AutoCloseable {
             }
         } catch (IOException ended) {
             // The caller is done, or was silent for too long.
-            LOG.atTrace().log("connection ended");
+            LOG.atTrace().log("DNS connection closed");
         }
     }
 
@@ -181,7 +181,7 @@ final class DnsServer implements AutoCloseable {
         try {
             connections.close();
         } catch (IOException failure) {
-            LOG.atDebug().setCause(failure).log("the TCP door did not close cleanly");
+            LOG.atDebug().setCause(failure).log("failed to close the DNS TCP listener");
         }
         threads.shutdownNow();
     }

@@ -38,7 +38,7 @@ public final class DnsService implements AutoCloseable {
     private void run() {
         try {
             while (!ensure() && !closing.await(RETRY.toMillis(), TimeUnit.MILLISECONDS)) {
-                LOG.atDebug().log("the Service of cluster DNS is not there yet");
+                LOG.atDebug().log("failed to create the cluster DNS Service, retrying");
             }
         } catch (InterruptedException ended) {
             Thread.currentThread().interrupt();
@@ -58,7 +58,7 @@ public final class DnsService implements AutoCloseable {
                 LOG.atWarn()
                         .addKeyValue("address", address)
                         .addKeyValue("why", failure.getMessage())
-                        .log("the Service of cluster DNS is refused");
+                        .log("the API server rejected the cluster DNS Service");
             }
             return false;
         }

@@ -54,7 +54,9 @@ final class Forwarder {
             return known;
         }
         if (!room.tryAcquire()) {
-            LOG.atWarn().addKeyValue("most", MOST_AT_ONCE).log("too many questions wait for name servers outside");
+            LOG.atWarn()
+                    .addKeyValue("most", MOST_AT_ONCE)
+                    .log("too many queries are waiting for upstream name servers");
             return Optional.empty();
         }
         try {
@@ -77,7 +79,10 @@ final class Forwarder {
                 failure = Optional.of(answer);
             } catch (IOException silent) {
                 silentSince.put(server, clock.instant());
-                LOG.atDebug().addKeyValue("server", server).setCause(silent).log("name server does not answer");
+                LOG.atDebug()
+                        .addKeyValue("server", server)
+                        .setCause(silent)
+                        .log("upstream name server is not responding");
             }
         }
         return failure;

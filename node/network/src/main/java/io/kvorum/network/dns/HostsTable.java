@@ -47,7 +47,7 @@ final class HostsTable implements AddedNames {
                 addresses.computeIfAbsent(name, each -> new ArrayList<>()).add(address);
                 names.putIfAbsent(ReverseMap.fromAddress(address), name);
             } catch (TextParseException notAName) {
-                throw new IllegalArgumentException("\"" + word + "\" is no DNS name", notAName);
+                throw new IllegalArgumentException("\"" + word + "\" is not a valid DNS name", notAName);
             }
         }
     }

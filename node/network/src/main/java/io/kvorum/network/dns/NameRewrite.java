@@ -25,12 +25,12 @@ record NameRewrite(Pattern pattern, String replacement, boolean goesOn) {
         boolean goesOn = words.indexOf("continue") == 0;
         List<String> rule = goesOn || words.indexOf("stop") == 0 ? words.subList(1, words.size()) : words;
         if (rule.indexOf("name") != 0) {
-            throw new IllegalArgumentException("only names are rewritten, as in: rewrite name FROM TO");
+            throw new IllegalArgumentException("only names can be rewritten, as in: rewrite name FROM TO");
         }
         boolean hasKind = rule.size() > 1 && KINDS.contains(rule.get(1));
         int first = hasKind ? 2 : 1;
         if (rule.size() < first + 2) {
-            throw new IllegalArgumentException("it needs two names, as in: rewrite name FROM TO");
+            throw new IllegalArgumentException("expected two names, as in: rewrite name FROM TO");
         }
         String from = rule.get(first);
         String to = rule.get(first + 1);

@@ -80,18 +80,18 @@ final class PluginReader {
     private static void refuseUnknown(Corefile.Entry plugin) {
         if (!WITHOUT_EFFECT.contains(plugin.name())) {
             throw new IllegalArgumentException(
-                    "cluster DNS has the plugins file, hosts, template, rewrite name and forward");
+                    "cluster DNS supports only the plugins file, hosts, template, rewrite name and forward");
         }
     }
 
     private static RecordTemplate template(Corefile.Entry plugin, List<Name> usualZones) {
         List<String> words = plugin.arguments();
         if (words.size() < 2 || !List.of("IN", "ANY").contains(words.getFirst())) {
-            throw new IllegalArgumentException("it needs a class and a type, as in: template IN A shop.example");
+            throw new IllegalArgumentException("expected a class and a type, as in: template IN A shop.example");
         }
         int type = Type.value(words.get(1));
         if (type < 0) {
-            throw new IllegalArgumentException("there is no type " + words.get(1));
+            throw new IllegalArgumentException("unknown record type " + words.get(1));
         }
         List<Name> zones = words.size() == 2
                 ? usualZones
@@ -108,7 +108,8 @@ final class PluginReader {
                 case "answer" -> answers.addAll(entry.arguments());
                 case "rcode" -> deniesNames = entry.arguments().contains("NXDOMAIN");
                 case "fallthrough" -> fallsThrough = true;
-                default -> throw new IllegalArgumentException("it knows match, answer, rcode and fallthrough");
+                default ->
+                    throw new IllegalArgumentException("only match, answer, rcode and fallthrough are supported");
             }
         }
         if (patterns.isEmpty()) {
@@ -143,7 +144,7 @@ final class PluginReader {
     private String text(String path) {
         String text = texts.get(path.substring(path.lastIndexOf('/') + 1));
         if (text == null) {
-            throw new IllegalArgumentException("such a file must be a key of the ConfigMap");
+            throw new IllegalArgumentException("the file must be a key of the ConfigMap");
         }
         return text;
     }
@@ -152,7 +153,7 @@ final class PluginReader {
     private List<ZoneFile> zoneFiles(Corefile.Entry plugin, List<Name> usualZones) {
         List<String> words = plugin.arguments();
         if (words.isEmpty()) {
-            throw new IllegalArgumentException("it needs a file, as in: file /etc/coredns/custom/db.shop.example");
+            throw new IllegalArgumentException("expected a file, as in: file /etc/coredns/custom/db.shop.example");
         }
         List<Name> zones = words.size() == 1
                 ? usualZones
@@ -180,7 +181,7 @@ final class PluginReader {
     private Optional<ServerBlock.Forwarding> forward(Corefile.Entry plugin) {
         List<String> words = plugin.arguments();
         if (words.size() < 2) {
-            throw new IllegalArgumentException("it needs a zone and servers, as in: forward . 192.168.1.1");
+            throw new IllegalArgumentException("expected a zone and servers, as in: forward . 192.168.1.1");
         }
         List<InetSocketAddress> servers = new ArrayList<>();
         for (String word : words.subList(1, words.size())) {
@@ -206,7 +207,7 @@ final class PluginReader {
     private static InetSocketAddress server(String text) {
         String rest = text.startsWith("dns://") ? text.substring("dns://".length()) : text;
         if (rest.contains("://")) {
-            throw new IllegalArgumentException("servers are asked by plain DNS alone, not by " + text);
+            throw new IllegalArgumentException("only plain DNS upstreams are supported, not " + text);
         }
         int colon = rest.lastIndexOf(':');
         boolean hasPort = colon >= 0 && (rest.charAt(colon - 1) == ']' || rest.indexOf(':') == colon);

@@ -45,7 +45,7 @@ record RecordTemplate(
         for (String answer : answers) {
             if (EXPRESSION.matcher(answer).replaceAll("").contains("{{")) {
                 throw new IllegalArgumentException(
-                        "answers may hold {{ .Name }}, {{ .Zone }}, {{ .Group.x }} and {{ index .Match 1 }}, not "
+                        "answers may contain {{ .Name }}, {{ .Zone }}, {{ .Group.x }} and {{ index .Match 1 }}, not "
                                 + answer);
             }
         }

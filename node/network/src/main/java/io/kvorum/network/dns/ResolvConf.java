@@ -53,11 +53,11 @@ final class ResolvConf {
                 LOG.atInfo()
                         .addKeyValue("file", file)
                         .addKeyValue("servers", servers)
-                        .log("name servers for names outside the cluster");
+                        .log("loaded the upstream name servers");
             }
         } catch (IOException unreadable) {
             // What was read last stays good: editors and DHCP clients replace this file.
-            LOG.atDebug().addKeyValue("file", file).log("list of name servers cannot be read");
+            LOG.atDebug().addKeyValue("file", file).log("failed to read the upstream name servers");
         }
     }
 
@@ -72,7 +72,7 @@ final class ResolvConf {
                         found.add(new InetSocketAddress(address, DNS_PORT));
                     }
                 } catch (IllegalArgumentException notAnAddress) {
-                    LOG.atWarn().addKeyValue("line", line).log("name server is not an address");
+                    LOG.atWarn().addKeyValue("line", line).log("ignoring a name server that is not an IP address");
                 }
             }
         }

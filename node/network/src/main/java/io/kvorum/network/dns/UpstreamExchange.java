@@ -87,7 +87,7 @@ final class UpstreamExchange {
                 && answer.getHeader().getFlag(Flags.QR)
                 && query.getQuestion().equals(answer.getQuestion());
         if (!fits) {
-            throw new ProtocolException("answer to another question: " + answer.getQuestion());
+            throw new ProtocolException("the response does not match the query: " + answer.getQuestion());
         }
         return answer;
     }
@@ -95,7 +95,7 @@ final class UpstreamExchange {
     private static int millisUntil(long end) throws SocketTimeoutException {
         long millis = (end - System.nanoTime()) / 1_000_000;
         if (millis <= 0) {
-            throw new SocketTimeoutException("no answer in time");
+            throw new SocketTimeoutException("timed out waiting for a response");
         }
         return Math.toIntExact(millis);
     }

@@ -45,7 +45,7 @@ final class ZoneFile implements AddedNames {
             file.disableIncludes(true); // who may write a ConfigMap may not read the node's files by it
             for (Record record = file.nextRecord(); record != null; record = file.nextRecord()) {
                 if (++count > MOST_RECORDS) {
-                    throw new IllegalArgumentException("a zone has %d records at most".formatted(MOST_RECORDS));
+                    throw new IllegalArgumentException("a zone may have at most %d records".formatted(MOST_RECORDS));
                 }
                 if (record.getName().subdomain(zone)) {
                     records.computeIfAbsent(record.getName(), _ -> new ArrayList<>())

@@ -127,7 +127,7 @@ public final class NodeOverlay implements AutoCloseable {
             return true;
         } catch (RuntimeException failure) {
             links = new OverlayLinks(config); // whatever stands now, the next attempt replaces it
-            LOG.atError().setCause(failure).log("ways to other nodes cannot be set, will try again");
+            LOG.atError().setCause(failure).log("failed to set routes to other nodes, retrying");
             return false;
         }
     }

@@ -98,7 +98,7 @@ final class OverlayLinks {
         try {
             run(List.of("ip", "-force", "-batch", "-"), batch.toString());
         } catch (CommandFailed failure) {
-            LOG.atWarn().addKeyValue("why", failure.getMessage()).log("old routes stay");
+            LOG.atWarn().addKeyValue("why", failure.getMessage()).log("failed to remove stale routes");
         }
     }
 }

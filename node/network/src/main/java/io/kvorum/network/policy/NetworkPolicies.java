@@ -103,7 +103,7 @@ public final class NetworkPolicies implements AutoCloseable {
             LOG.atWarn()
                     .addKeyValue("why", failure.getMessage())
                     .addKeyValue("remedy", "nft delete table ip " + PolicyTable.TABLE)
-                    .log("network policies may still be enforced");
+                    .log("failed to remove the network policy rules; they may still be enforced");
         }
     }
 
@@ -185,8 +185,7 @@ public final class NetworkPolicies implements AutoCloseable {
             return false;
         }
         loaded = null;
-        LOG.atWarn()
-                .log("somebody removed the rules of network policies, as nft flush ruleset does; loading them again");
+        LOG.atWarn().log("the network policy rules were removed, for example by nft flush ruleset; reloading them");
         return true;
     }
 
@@ -215,9 +214,10 @@ public final class NetworkPolicies implements AutoCloseable {
         if (!why.equals(lastFailure)) {
             LOG.atError()
                     .addKeyValue("meanwhile", "new pods that a policy selects do not start")
-                    .addKeyValue("remedy", "servers with --disable-network-policy enforce none")
+                    .addKeyValue(
+                            "remedy", "start the servers with --disable-network-policy to run without network policies")
                     .setCause(failure)
-                    .log("rules of network policies cannot be loaded, will try again");
+                    .log("failed to load the network policy rules, retrying");
         }
         lastFailure = why;
     }
@@ -230,7 +230,7 @@ public final class NetworkPolicies implements AutoCloseable {
         }
         Peers known = peers();
         if (!known.informers().start(LIST_DEADLINE)) {
-            LOG.atWarn().log("pods and namespaces cannot be listed, network policies wait for them");
+            LOG.atWarn().log("failed to list pods and namespaces for network policies, retrying");
             return Optional.empty();
         }
         List<PolicyPod> pods = new ArrayList<>(StartingPods.merge(known.pods().all(), waiting));

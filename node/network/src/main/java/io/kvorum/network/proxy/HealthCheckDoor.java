@@ -46,7 +46,7 @@ final class HealthCheckDoor implements AutoCloseable {
                     caller.close();
                 }
             } catch (IOException failure) {
-                LOG.atDebug().setCause(failure).log("no health check was accepted");
+                LOG.atDebug().setCause(failure).log("failed to accept a health check connection");
             }
         }
     }
@@ -62,7 +62,7 @@ final class HealthCheckDoor implements AutoCloseable {
             caller.getOutputStream().write(head.getBytes(StandardCharsets.US_ASCII));
             caller.getOutputStream().write(body);
         } catch (IOException gone) {
-            LOG.atTrace().log("a health check ended early");
+            LOG.atTrace().log("a health check connection closed early");
         } finally {
             room.release();
         }
@@ -95,7 +95,7 @@ final class HealthCheckDoor implements AutoCloseable {
         try {
             socket.close();
         } catch (IOException failure) {
-            LOG.atDebug().setCause(failure).log("a health check port did not close cleanly");
+            LOG.atDebug().setCause(failure).log("failed to close a health check listener");
         }
         threads.shutdownNow();
     }

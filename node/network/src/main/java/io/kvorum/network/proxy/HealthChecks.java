@@ -48,7 +48,7 @@ final class HealthChecks implements AutoCloseable {
             LOG.atError()
                     .addKeyValue("port", port)
                     .addKeyValue("why", taken.getMessage())
-                    .log("health checks of a Service cannot be answered");
+                    .log("failed to listen on a Service's health check node port");
         }
     }
 

@@ -54,7 +54,7 @@ final class NodeChecks implements AutoCloseable {
         try {
             this.selector = Selector.open();
         } catch (IOException noRoom) {
-            throw new UncheckedIOException("other nodes cannot be asked whether they answer", noRoom);
+            throw new UncheckedIOException("failed to start the node reachability checks", noRoom);
         }
         Thread.ofPlatform().name("node-checks").daemon().start(this::run);
     }
@@ -89,7 +89,9 @@ final class NodeChecks implements AutoCloseable {
             }
             selector.keys().forEach(NodeChecks::end);
         } catch (IOException failure) {
-            LOG.atError().setCause(failure).log("nodes that stop answering will not be noticed until the next start");
+            LOG.atError()
+                    .setCause(failure)
+                    .log("node reachability checks failed and stay disabled until the next restart");
         }
     }
 
@@ -136,7 +138,7 @@ final class NodeChecks implements AutoCloseable {
             SelectionKey key = channel.register(selector, SelectionKey.OP_CONNECT, new Question(node, now));
             hear(key, () -> channel.connect(node.address()));
         } catch (IOException noRoom) {
-            LOG.atDebug().setCause(noRoom).log("a node could not be asked");
+            LOG.atDebug().setCause(noRoom).log("failed to start a node reachability check");
         }
     }
 
@@ -158,7 +160,7 @@ final class NodeChecks implements AutoCloseable {
         } catch (ConnectException refused) {
             answered(question, NodeCheck.Answer.REFUSED);
         } catch (IOException | UnsupportedAddressTypeException unreachable) {
-            LOG.atTrace().setCause(unreachable).log("no way to a node");
+            LOG.atTrace().setCause(unreachable).log("no route to a node");
         }
         end(key);
     }
@@ -184,7 +186,7 @@ final class NodeChecks implements AutoCloseable {
         try {
             key.channel().close();
         } catch (IOException failure) {
-            LOG.atDebug().setCause(failure).log("a question did not end cleanly");
+            LOG.atDebug().setCause(failure).log("failed to close a reachability check connection");
         }
     }
 
@@ -203,10 +205,10 @@ final class NodeChecks implements AutoCloseable {
                 .filter(name -> !before.contains(name))
                 .forEach(name -> LOG.atWarn()
                         .addKeyValue("node", name)
-                        .log("a node does not answer; Services go to their pods on other nodes"));
+                        .log("a node is unreachable; routing Services to endpoints on other nodes"));
         before.stream()
                 .filter(name -> !now.contains(name) && asked.containsKey(name))
-                .forEach(name -> LOG.atInfo().addKeyValue("node", name).log("a node answers again"));
+                .forEach(name -> LOG.atInfo().addKeyValue("node", name).log("a node is reachable again"));
         silent = Collections.unmodifiableSortedSet(now);
         changed.run();
     }

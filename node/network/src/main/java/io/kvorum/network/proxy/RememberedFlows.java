@@ -73,7 +73,8 @@ final class RememberedFlows {
         } catch (CommandFailed failure) {
             LOG.atWarn()
                     .addKeyValue("why", failure.getMessage())
-                    .log("the kernel may send callers to ended pods for a while");
+                    .log(
+                            "failed to delete stale conntrack entries; traffic may go to terminated pods until they expire");
         }
     }
 }

@@ -138,7 +138,7 @@ public final class ServiceProxy implements AutoCloseable {
             return false;
         }
         loaded = null;
-        LOG.atWarn().log("somebody removed the rules of Services, as nft flush ruleset does; loading them again");
+        LOG.atWarn().log("the Service rules were removed, for example by nft flush ruleset; reloading them");
         return true;
     }
 
@@ -182,7 +182,7 @@ public final class ServiceProxy implements AutoCloseable {
         } catch (RuntimeException failure) {
             // one strange object must not end the thread that serves all others
             loaded = null; // whatever is there now, the next attempt replaces it
-            LOG.atError().setCause(failure).log("service rules cannot be loaded, will try again");
+            LOG.atError().setCause(failure).log("failed to load the Service rules, retrying");
             return false;
         }
     }

@@ -33,7 +33,7 @@ record Interface(String name, int index, String hardware) {
                             .map(HexFormat.of()::formatHex)
                             .orElse(""));
         } catch (SocketException e) {
-            throw new IllegalStateException("the interfaces cannot be listed", e);
+            throw new IllegalStateException("failed to list the network interfaces", e);
         }
     }
 

@@ -30,7 +30,7 @@ final class InterfaceAddresses implements AutoCloseable {
      * @param lifetimeSeconds after which the kernel removes it by itself
      */
     void lend(InetAddress address, int interfaceIndex, int lifetimeSeconds) {
-        String attempt = "putting the address %s on an interface".formatted(address.getHostAddress());
+        String attempt = "adding the address %s to an interface".formatted(address.getHostAddress());
         int errno = ask(message(RTM_NEWADDR, CREATE_OR_REPLACE, address, interfaceIndex, lifetimeSeconds), attempt);
         if (errno != 0) {
             throw new KernelRefused(attempt, errno);
@@ -50,7 +50,7 @@ final class InterfaceAddresses implements AutoCloseable {
         socket.send(message, new byte[0], attempt);
         ByteBuffer answer = ByteBuffer.wrap(socket.receive(attempt)).order(ByteOrder.nativeOrder());
         if (answer.remaining() < HEADER_BYTES + Integer.BYTES || answer.getShort(4) != NLMSG_ERROR) {
-            throw new IllegalStateException(attempt + ": the kernel answered something else");
+            throw new IllegalStateException(attempt + ": unexpected response from the kernel");
         }
         return -answer.getInt(HEADER_BYTES);
     }

@@ -7,13 +7,13 @@ final class KernelRefused extends RuntimeException {
 
     /** @param errno as in errno.h */
     KernelRefused(String attempt, int errno) {
-        super("%s was refused: %s".formatted(attempt, reason(errno)));
+        super("%s failed: %s".formatted(attempt, reason(errno)));
     }
 
     private static String reason(int errno) {
         return switch (errno) {
-            case EPERM -> "this takes root, or CAP_NET_ADMIN and CAP_NET_RAW";
-            case ENODEV -> "the interface is gone";
+            case EPERM -> "this requires root, or CAP_NET_ADMIN and CAP_NET_RAW";
+            case ENODEV -> "the interface no longer exists";
             default -> "errno " + errno;
         };
     }

@@ -92,7 +92,7 @@ public final class VirtualAddresses implements AutoCloseable {
             device = null;
             String text = String.valueOf(failure.getMessage());
             if (!text.equals(lastFailure)) {
-                LOG.atError().setCause(failure).log("this node cannot have its virtual addresses, will try again");
+                LOG.atError().setCause(failure).log("failed to assign the virtual IP addresses to this node, retrying");
             }
             lastFailure = text;
         }
@@ -108,7 +108,7 @@ public final class VirtualAddresses implements AutoCloseable {
             LOG.atInfo()
                     .addKeyValue("address", address.getHostAddress())
                     .addKeyValue("interface", on.name())
-                    .log("this node has the virtual address");
+                    .log("this node holds the virtual IP address");
         }
         if (renewals <= RENEWALS_ANNOUNCED_AT_FIRST || renewals % RENEWALS_BETWEEN_ANNOUNCEMENTS == 0) {
             announce(address, on);
@@ -131,9 +131,9 @@ public final class VirtualAddresses implements AutoCloseable {
             }
             LOG.atInfo()
                     .addKeyValue("address", address.getHostAddress())
-                    .log("this node does not have the virtual address any more");
+                    .log("this node released the virtual IP address");
         } catch (RuntimeException failure) {
-            LOG.atWarn().setCause(failure).log("a virtual address ends by itself in a moment");
+            LOG.atWarn().setCause(failure).log("failed to remove a virtual IP address; it will expire shortly");
         }
         return true;
     }

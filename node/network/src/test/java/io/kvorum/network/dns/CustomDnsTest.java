@@ -287,7 +287,8 @@ class CustomDnsTest {
 
         assertThat(custom.problems())
                 .hasSize(2)
-                .anySatisfy(problem -> assertThat(problem).startsWith("acl: cluster DNS has the plugins file, hosts"))
+                .anySatisfy(problem ->
+                        assertThat(problem).startsWith("acl: cluster DNS supports only the plugins file, hosts"))
                 .anySatisfy(problem -> assertThat(problem).startsWith("rewrite ttl"));
         assertThat(addresses("nas.home.example")).containsExactly("10.20.30.40");
     }
@@ -295,7 +296,7 @@ class CustomDnsTest {
     @ParameterizedTest
     @CsvSource({
         "'example.org {\n  log\n',           'line 1: this brace is never closed'",
-        "'log\n}',                           'line 2: a brace'",
+        "'log\n}',                           'line 2: unmatched closing brace'",
         "'example.org:5300 {\n  log\n}',     'port 53'",
         "'example.org {\n  forward .\n}',    'forward . 192.168.1.1'",
         "'example.org {\n  forward . tls://1.1.1.1\n}', 'plain DNS'",

@@ -22,7 +22,7 @@ final class FirstFlight {
         byte[] bytes = new byte[MAX_BYTES];
         int count = in.read(bytes, 0, RECORD_HEAD);
         if (count < 0) {
-            throw new EOFException("the client left without a word");
+            throw new EOFException("the client disconnected without sending data");
         }
         if (bytes[0] != HANDSHAKE) {
             return Arrays.copyOf(bytes, count);
@@ -60,7 +60,7 @@ final class FirstFlight {
         while (have < wanted) {
             int more = in.read(bytes, have, wanted - have);
             if (more < 0) {
-                throw new EOFException("the client left in the middle of its first words");
+                throw new EOFException("the client disconnected during its first message");
             }
             have += more;
         }

@@ -70,7 +70,8 @@ public final class LoadBalancer implements AutoCloseable {
             return socket;
         } catch (IOException taken) {
             throw new UncheckedIOException(
-                    "the load balancer cannot listen on %s (%s); stop whatever does, or set --lb-server-port"
+                    ("the load balancer cannot listen on %s (%s); stop the process that uses the port, or set "
+                                    + "--lb-server-port")
                             .formatted(listen, taken.getMessage()),
                     taken);
         }
@@ -82,7 +83,7 @@ public final class LoadBalancer implements AutoCloseable {
         LOG.atInfo()
                 .addKeyValue("at", address())
                 .addKeyValue("servers", known())
-                .log("load balancer listens");
+                .log("the load balancer is listening");
     }
 
     public InetSocketAddress address() {
@@ -97,7 +98,7 @@ public final class LoadBalancer implements AutoCloseable {
         List<ServerAddress> sorted = List.copyOf(new TreeSet<>(servers));
         if (follow(sorted)) {
             list.write(sorted);
-            LOG.atInfo().addKeyValue("servers", sorted).log("list of servers changed");
+            LOG.atInfo().addKeyValue("servers", sorted).log("the server list changed");
         }
     }
 
@@ -195,12 +196,14 @@ public final class LoadBalancer implements AutoCloseable {
                 } else {
                     LOG.atWarn()
                             .addKeyValue("connections", config.maxConnections())
-                            .log("too many connections through the load balancer, one more is refused");
+                            .log("the load balancer has too many connections, rejecting a new one");
                     client.close();
                 }
             } catch (IOException failure) {
                 if (!closed) {
-                    LOG.atWarn().addKeyValue("why", failure.getMessage()).log("connection cannot be accepted");
+                    LOG.atWarn()
+                            .addKeyValue("why", failure.getMessage())
+                            .log("the load balancer failed to accept a connection");
                 }
             }
         }
@@ -229,7 +232,7 @@ public final class LoadBalancer implements AutoCloseable {
         try {
             door.close();
         } catch (IOException failure) {
-            LOG.atDebug().setCause(failure).log("load balancer's port did not close cleanly");
+            LOG.atDebug().setCause(failure).log("failed to close the load balancer's listener");
         }
         all.forEach(Upstream::remove);
         passages.forEach(Passage::close);

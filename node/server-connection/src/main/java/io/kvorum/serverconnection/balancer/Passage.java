@@ -52,7 +52,7 @@ final class Passage implements AutoCloseable {
             byte[] flight = FirstFlight.read(client.getInputStream());
             Answered answered = search(candidates.get(), flight);
             if (answered == null) {
-                LOG.atDebug().log("no server answers");
+                LOG.atDebug().log("no server is responding");
                 return;
             }
             try {
@@ -67,7 +67,7 @@ final class Passage implements AutoCloseable {
                 answered.upstream().leave(this);
             }
         } catch (IOException gone) {
-            LOG.atTrace().setCause(gone).log("connection ended");
+            LOG.atTrace().setCause(gone).log("connection closed");
         } catch (InterruptedException ended) {
             Thread.currentThread().interrupt();
         }
@@ -103,7 +103,7 @@ final class Passage implements AutoCloseable {
             byte[] buffer = new byte[BUFFER_BYTES];
             int count = socket.getInputStream().read(buffer);
             if (count < 0) {
-                throw new IOException("closed before it said anything");
+                throw new IOException("closed without a response");
             }
             socket.setSoTimeout(0);
             return new Answered(upstream, socket, ByteBuffer.wrap(buffer, 0, count));
@@ -114,8 +114,8 @@ final class Passage implements AutoCloseable {
                 boolean isSlow = failure instanceof SocketTimeoutException;
                 LOG.atDebug()
                         .addKeyValue("server", upstream.address())
-                        .addKeyValue("why", isSlow ? "no answer in time" : failure.getMessage())
-                        .log("server does not answer, trying the next");
+                        .addKeyValue("why", isSlow ? "timed out waiting for a response" : failure.getMessage())
+                        .log("server is not responding, trying the next one");
                 upstream.report(false);
             }
             return null;
@@ -168,7 +168,7 @@ final class Passage implements AutoCloseable {
         try {
             socket.close();
         } catch (IOException alreadyGone) {
-            LOG.atTrace().setCause(alreadyGone).log("socket was gone already");
+            LOG.atTrace().setCause(alreadyGone).log("failed to close a socket");
         }
     }
 }

@@ -9,7 +9,7 @@ public record ServerAddress(String host, int port) implements Comparable<ServerA
 
     public ServerAddress {
         if (host.isEmpty() || port < 1 || port > 65535) {
-            throw new IllegalArgumentException("not a server's address: \"%s\" port %d".formatted(host, port));
+            throw new IllegalArgumentException("invalid server address: \"%s\" port %d".formatted(host, port));
         }
     }
 

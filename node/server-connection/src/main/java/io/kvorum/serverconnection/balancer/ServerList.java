@@ -48,7 +48,7 @@ final class ServerList {
             LOG.atWarn()
                     .addKeyValue("file", file)
                     .addKeyValue("why", damaged.getMessage())
-                    .log("list of servers cannot be read, starting from the given address");
+                    .log("failed to read the saved server list, using the configured server address");
             return List.of();
         }
     }
@@ -65,7 +65,7 @@ final class ServerList {
             LOG.atWarn()
                     .addKeyValue("file", file)
                     .addKeyValue("why", refused.toString())
-                    .log("list of servers cannot be kept");
+                    .log("failed to save the server list");
         }
     }
 }

@@ -100,7 +100,7 @@ final class Upstream {
                     .addKeyValue("server", address)
                     .addKeyValue("before", before)
                     .addKeyValue("now", after)
-                    .log("server's standing changed");
+                    .log("a server's health state changed");
             if (after == Standing.FAILED) {
                 cut();
             }

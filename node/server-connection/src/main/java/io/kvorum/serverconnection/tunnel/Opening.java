@@ -60,14 +60,14 @@ final class Opening {
         while (head.length() < MAX_HEAD_BYTES) {
             int next = in.read();
             if (next < 0) {
-                throw new IOException("the connection ended before an answer");
+                throw new IOException("the connection closed before a response");
             }
             head.append((char) next);
             if (next == '\n' && head.indexOf("\r\n\r\n", head.length() - 4) >= 0) {
                 return head.toString();
             }
         }
-        throw new IOException("the answer's head is longer than %d bytes".formatted(MAX_HEAD_BYTES));
+        throw new IOException("the response head is longer than %d bytes".formatted(MAX_HEAD_BYTES));
     }
 
     private static void requireAcceptance(String head, String key) throws IOException {

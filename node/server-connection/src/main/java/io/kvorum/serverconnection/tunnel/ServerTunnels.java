@@ -121,14 +121,14 @@ public final class ServerTunnels implements AutoCloseable {
                         ServerTunnels.this::dial,
                         random);
                 if (take(fresh)) {
-                    LOG.atInfo().addKeyValue("server", server).log("a tunnel to a server is open");
+                    LOG.atInfo().addKeyValue("server", server).log("opened a tunnel to a server");
                     fresh.serve();
                 }
             } catch (IOException e) {
                 LOG.atDebug()
                         .addKeyValue("server", server)
                         .addKeyValue("reason", e.getMessage())
-                        .log("no tunnel to a server");
+                        .log("failed to open a tunnel to a server");
             }
         }
 
