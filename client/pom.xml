@@ -8,7 +8,7 @@
     <relativePath>../pom.xml</relativePath>
   </parent>
   <artifactId>client</artifactId>
-  <description>The Kubernetes client for our own components: informers, work queues.</description>
+  <description>The Kubernetes client of Kvorum's components, with informers and work queues.</description>
 
   <dependencies>
     <dependency>
@@ -58,7 +58,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
         <executions>
-          <!-- The in-memory API that the rooms above test against. -->
+          <!-- An in-memory API server for the tests of other modules. -->
           <execution>
             <goals>
               <goal>test-jar</goal>

@@ -8,7 +8,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>kinds</artifactId>
-  <description>What the server does for each kind of object: defaults, rules, columns, selectable fields, conversion.</description>
+  <description>Kind-specific API server behaviour: defaults, validation, table columns, selectable fields and conversion.</description>
 
   <dependencies>
     <dependency>

@@ -8,7 +8,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>apimachinery</artifactId>
-  <description>The catalogue of Kubernetes types and what can be done with an object without I/O.</description>
+  <description>The catalogue of Kubernetes types, and operations on objects: encoding, patching, server-side apply, selectors and OpenAPI.</description>
 
   <dependencies>
     <dependency>
@@ -59,7 +59,7 @@
       </resource>
     </resources>
     <plugins>
-      <!-- The catalogue of types is written anew by each build; the model classes it comes from stay out of the product. -->
+      <!-- Each build generates the type catalogue. The model classes that it is generated from are not shipped. -->
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>exec-maven-plugin</artifactId>

@@ -8,7 +8,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>catalogue-generator</artifactId>
-  <description>Writes the catalogue of built-in types, from the Java model classes and a list of facts; runs in the build alone.</description>
+  <description>Generates the catalogue of built-in types from the Java model classes and supplementary text files. Used only at build time.</description>
 
   <dependencies>
     <dependency>
@@ -18,7 +18,7 @@
     <dependency>
       <groupId>io.kubernetes</groupId>
       <artifactId>client-java-api</artifactId>
-      <!-- the classes are only looked at, never run -->
+      <!-- these classes are only inspected, never run -->
       <exclusions>
         <exclusion>
           <groupId>com.squareup.okhttp3</groupId>

@@ -8,7 +8,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>etcd-api</artifactId>
-  <description>The messages and services of etcd's v3 API, generated at build time: docs/decisions/etcd-api.md says why.</description>
+  <description>The messages and services of etcd's v3 API, generated at build time. See docs/decisions/etcd-api.md.</description>
 
   <dependencies>
     <dependency>

@@ -8,7 +8,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>files</artifactId>
-  <description>Files and folders that survive a power cut. The JDK and nothing else.</description>
+  <description>Crash-safe file and directory operations. Depends only on the JDK.</description>
 
   <dependencies>
     <dependency>

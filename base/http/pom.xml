@@ -8,7 +8,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>http</artifactId>
-  <description>One HTTPS door for the API server, the supervisor and the kubelet.</description>
+  <description>The HTTP and HTTPS server of the API server, the supervisor and the kubelet.</description>
 
   <dependencies>
     <dependency>

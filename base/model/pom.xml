@@ -8,7 +8,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>model</artifactId>
-  <description>Value types that every room shares. The JDK and nothing else.</description>
+  <description>Value types that all modules share. Depends only on the JDK.</description>
 
   <dependencies>
     <dependency>

@@ -8,7 +8,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>pki</artifactId>
-  <description>Certificate authorities, leaf certificates, join tokens, service-account keys.</description>
+  <description>CAs, leaf certificates, join tokens and service account keys.</description>
 
   <dependencies>
     <dependency>
@@ -48,7 +48,7 @@
   </dependencies>
 
   <properties>
-    <!-- Both: much is signed here. -->
+    <!-- Use C2 too, because these tests sign many certificates. -->
     <test.compilers/>
   </properties>
 </project>

@@ -8,7 +8,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>spdy</artifactId>
-  <description>SPDY/3.1 as kubelets and container runtimes speak it.</description>
+  <description>The SPDY/3.1 streaming protocol of kubelets and container runtimes.</description>
 
   <dependencies>
     <dependency>
@@ -27,7 +27,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
         <executions>
-          <!-- A streaming server that the rooms above test against. -->
+          <!-- A streaming server for the tests of other modules. -->
           <execution>
             <goals>
               <goal>test-jar</goal>

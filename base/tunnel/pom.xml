@@ -8,7 +8,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>tunnel</artifactId>
-  <description>Connections from servers to nodes over a connection that the node opened.</description>
+  <description>The agent tunnel, which carries connections from servers to a node over a WebSocket that the node opened.</description>
 
   <dependencies>
     <dependency>

@@ -8,7 +8,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>controllers</artifactId>
-  <description>One package per controller.</description>
+  <description>The built-in controllers of kube-controller-manager, one package per controller.</description>
 
   <dependencies>
     <dependency>

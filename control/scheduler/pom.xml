@@ -8,7 +8,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>scheduler</artifactId>
-  <description>Filter, score, bind.</description>
+  <description>The scheduler, which filters and scores nodes and binds pods to them.</description>
 
   <dependencies>
     <dependency>

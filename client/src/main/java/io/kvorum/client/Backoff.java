@@ -4,7 +4,7 @@ import java.time.Duration;
 
 /** Exponential backoff between two bounds; the delay after the first failure is {@code first}. */
 public record Backoff(Duration first, Duration most) {
-    /** What every controller of the field waits after a failure. */
+    /** The usual backoff of Kubernetes controllers. */
     public static final Backoff CONTROLLER = new Backoff(Duration.ofMillis(5), Duration.ofSeconds(1000));
 
     public Duration after(int failures) {

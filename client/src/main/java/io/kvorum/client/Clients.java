@@ -35,7 +35,7 @@ public final class Clients {
         return inProcess("kvorum", endpoint, () -> chain);
     }
 
-    /** As the other, by an identity that is asked for anew for each call. */
+    /** Creates an in-process client whose identity is fetched for each call. */
     public static KubernetesClient inProcess(
             String program, Endpoint endpoint, Supplier<List<X509Certificate>> identity) {
         Config config =
@@ -48,7 +48,7 @@ public final class Clients {
                 .build();
     }
 
-    /** A client for {@code https://host:port}; certificates and tokens are asked for anew per connection and per request. */
+    /** Creates a client for {@code https://host:port}. The certificate is fetched for each connection and the token for each request. */
     public static KubernetesClient overTls(String program, URI server, TlsMaterial material) {
         ConfigBuilder settings = settings(program).withMasterUrl(server.toString());
         material.token().ifPresent(token -> settings.withOauthTokenProvider(token::get));

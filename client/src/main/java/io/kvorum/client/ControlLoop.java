@@ -82,7 +82,7 @@ public final class ControlLoop implements AutoCloseable {
                 case Result.Done done -> {}
                 case Result.Again again -> queue.addAfter(key, again.in());
             }
-        } catch (RuntimeException e) { // the top of the work on one key: it is tried again later
+        } catch (RuntimeException e) { // top-level handler for one key, which is retried later
             if (!queue.isClosed()) {
                 int failures = queue.addFailed(key);
                 report(key, failures, e);

@@ -33,7 +33,7 @@ public final class EventRecorder implements AutoCloseable {
         this.writer = writer;
     }
 
-    /** For another component of the same program; open as long as this one. */
+    /** Returns a recorder for another component of the same process, which is closed with this one. */
     public EventRecorder of(String otherComponent) {
         return new EventRecorder(otherComponent, writer);
     }

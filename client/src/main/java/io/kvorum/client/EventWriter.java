@@ -33,7 +33,7 @@ final class EventWriter implements AutoCloseable {
     private static final int WAITING = 10_000;
 
     private static final int REMEMBERED = 1024;
-    /** One object may be told of once in so long, and has saved up a burst of 25 when it begins. */
+    /** The rate limit per object, after an initial burst of 25. */
     private static final Duration PER_EVENT = Duration.ofMinutes(5);
 
     private static final Duration MOST_SAVED = PER_EVENT.multipliedBy(25);
@@ -121,7 +121,7 @@ final class EventWriter implements AutoCloseable {
                 }
             } catch (InterruptedException e) {
                 return;
-            } catch (RuntimeException e) { // an event is not worth more than this attempt
+            } catch (RuntimeException e) { // events are best-effort, so there is no retry
                 if (!closed) {
                     LOG.atDebug().setCause(e).log("failed to write an event");
                 }

@@ -46,7 +46,7 @@ final class InProcessBody implements AsyncBody {
         }
     }
 
-    /** Runs until the source ends, breaks or is cancelled; a waiting pump ends with {@link #cancel}. */
+    /** Runs until the source ends, fails or is cancelled; {@link #cancel} stops a waiting pump. */
     void pump() {
         try (source) {
             while (!done.isDone()) {
@@ -61,12 +61,12 @@ final class InProcessBody implements AsyncBody {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             done.completeExceptionally(e);
-        } catch (Exception e) { // a consumer may throw anything; it is handed to whoever waits for the end
+        } catch (Exception e) { // a consumer may throw anything; it is passed to the waiting caller
             done.completeExceptionally(e);
         }
     }
 
-    /** What there is to read now; nothing is held while a watch waits for its next event. */
+    /** Returns the available bytes. No buffer is held while a watch waits for its next event. */
     private ByteBuffer piece(byte first) throws IOException {
         byte[] piece = new byte[1 + Math.min(source.available(), PIECE_BYTES - 1)];
         piece[0] = first;

@@ -80,7 +80,7 @@ final class InProcessHttpClient
             body = new InProcessBody(response.body(), consumer);
             open.add(body);
             answer.complete(new Answer(response.status(), fieldsOf(response.headers()), body, request));
-        } catch (Exception e) { // the top of this thread: whatever broke belongs to the caller
+        } catch (Exception e) { // top-level handler: any failure is passed to the caller
             answer.completeExceptionally(e);
             return;
         }

@@ -12,7 +12,7 @@ import tools.jackson.databind.node.ObjectNode;
 /** Converts between JSON text, JSON trees and fabric8 objects. Thread-safe. */
 public final class Json {
     private static final JsonMapper MAPPER = JsonMapper.builder().build();
-    /** One for the process: what it learns of the model's classes takes megabytes, and the time to learn it. */
+    /** Shared by the process, because introspecting the model classes takes time and megabytes of memory. */
     private static final ModelSerialization MODELS = models();
 
     private Json() {}

@@ -19,7 +19,7 @@ public final class LabelSelectors {
                 && selector.getMatchExpressions().stream().allMatch(requirement -> matches(requirement, present));
     }
 
-    /** Whether each wanted pair is present. */
+    /** Returns true if each wanted pair is present. */
     public static boolean matches(@Nullable Map<String, String> wanted, @Nullable Map<String, String> labels) {
         Map<String, String> present = labels == null ? Map.of() : labels;
         return wanted == null

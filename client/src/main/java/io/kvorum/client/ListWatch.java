@@ -31,7 +31,7 @@ final class ListWatch implements AutoCloseable {
     /** A watch lasts up to twice as long, by the clock's microseconds, so that clients do not all reconnect at once. */
     private static final Duration SHORTEST_WATCH = Duration.ofMinutes(5);
 
-    /** A connection is dead if the server has not ended the watch so long after its timeout. */
+    /** A connection is considered dead if the server has not closed the watch this long after its timeout. */
     private static final Duration GRACE = Duration.ofSeconds(10);
 
     /** A watch that ends sooner counts as a failure. */
@@ -94,7 +94,7 @@ final class ListWatch implements AutoCloseable {
                     startedNanos = System.nanoTime();
                 }
                 watch();
-            } catch (IOException | RuntimeException e) { // the top of the thread
+            } catch (IOException | RuntimeException e) { // top-level handler of the thread
                 LOG.atDebug().addKeyValue("path", source.path()).setCause(e).log("list or watch failed");
             }
             failures = resourceVersion == null || System.nanoTime() - startedNanos < BRIEF.toNanos() ? failures + 1 : 0;

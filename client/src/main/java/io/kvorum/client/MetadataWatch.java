@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
  * objects, and notifies its listener of one change at a time.
  */
 public final class MetadataWatch implements AutoCloseable {
-    /** Metadata alone, or whole objects from a server that has nothing else. */
+    /** Requests only metadata, or whole objects if the server does not support that. */
     static final String LIST_TYPES =
             "application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1,application/json";
 
@@ -47,7 +47,7 @@ public final class MetadataWatch implements AutoCloseable {
         return this;
     }
 
-    /** Whether the first list arrived within the wait. */
+    /** Returns true if the first list arrived within the wait. */
     public boolean awaitListed(Duration wait) throws InterruptedException {
         return listed.await(wait.toNanos(), TimeUnit.NANOSECONDS);
     }

@@ -14,7 +14,7 @@ final class ModelSerialization extends KubernetesSerialization {
     /** Assigned while the superclass is constructed, so it must have no initializer. */
     private @Nullable ObjectMapper configured;
 
-    /** With Jackson 2's defaults, as the library's own has it. To find the classes of all kinds by itself, it would load them. */
+    /** Uses Jackson 2's defaults, like fabric8's own serializer, which would load the classes of all kinds to discover them. */
     ModelSerialization() {
         super(
                 JsonMapper.builderWithJackson2Defaults()

@@ -55,7 +55,7 @@ public final class NodeSelectors {
         }
     }
 
-    /** For people, such as {@code kubernetes.io/hostname In [a]}. */
+    /** Formats a selector for messages, such as {@code kubernetes.io/hostname In [a]}. */
     public static String text(NodeSelector selector) {
         return selector.getNodeSelectorTerms().stream()
                 .map(term -> Stream.concat(term.getMatchExpressions().stream(), term.getMatchFields().stream())

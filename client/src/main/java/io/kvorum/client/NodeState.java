@@ -17,7 +17,7 @@ public final class NodeState {
                                 "Ready".equals(condition.getType()) && "True".equals(condition.getStatus()));
     }
 
-    /** Whether somebody vouches by a taint that the node is off for good, and nothing of its pods runs on. */
+    /** Returns true if the out-of-service taint declares that the node is shut down and none of its pods is running. */
     public static boolean isOutOfService(Node node) {
         return node.getSpec() != null
                 && node.getSpec().getTaints().stream().anyMatch(taint -> OUT_OF_SERVICE.equals(taint.getKey()));

@@ -50,7 +50,7 @@ public final class ObjectApi {
         return client;
     }
 
-    /** Asks the server, not a cache. */
+    /** Reads from the API server, not from a cache. */
     public <T extends HasMetadata> Optional<T> find(Class<T> kind, ObjectKey key) {
         if (local == null || !isAddressable(kind, key)) {
             return Optional.ofNullable(at(kind, key).get());
@@ -121,7 +121,7 @@ public final class ObjectApi {
         }
     }
 
-    /** Creates unless an object of that name exists; says whether it did. */
+    /** Creates the object unless it exists; returns true if it was created. */
     public <T extends HasMetadata> boolean createIfAbsent(T object) {
         try {
             create(object);
@@ -155,7 +155,7 @@ public final class ObjectApi {
                 Json.readWithoutManagedFields(local.send("PUT", path, JSON, Json.bytes(object)), 0, kindOf(object)));
     }
 
-    /** Reads, changes and writes back until nobody else wrote in between; empty when the object is gone. */
+    /** Reads, modifies and updates the object, retrying on conflict; empty if it does not exist. */
     public <T extends HasMetadata> Optional<T> change(Class<T> kind, ObjectKey key, UnaryOperator<T> change) {
         return retrying(kind, key, change, this::update);
     }
@@ -165,7 +165,7 @@ public final class ObjectApi {
         return retrying(kind, key, change, this::updateStatus);
     }
 
-    /** The same for the very object that was looked at, never a later one of its name. */
+    /** The same for exactly this object, never a later one with the same name. */
     public <T extends HasMetadata> Optional<T> change(T object, UnaryOperator<T> change) {
         return change(kindOf(object), ObjectKey.of(object), ifSame(object, change));
     }
@@ -231,7 +231,7 @@ public final class ObjectApi {
         }
     }
 
-    /** Deletes exactly this object; false when it is gone or another one has its name. */
+    /** Deletes exactly this object; false if it no longer exists or was replaced by one with the same name. */
     public boolean delete(HasMetadata object, Dependents dependents) {
         Map<String, Object> options = new LinkedHashMap<>();
         options.put("propagationPolicy", dependents.text);
@@ -252,7 +252,7 @@ public final class ObjectApi {
         return deleteAt(ApiResource.of(object.getClass()).path(ObjectKey.of(object)), options);
     }
 
-    /** Deletes what stands at a path with the given DeleteOptions; false when it is gone or a precondition fails. */
+    /** Deletes the object at a path with the given DeleteOptions; false if it does not exist or a precondition fails. */
     public boolean deleteAt(String path, Map<String, Object> options) {
         try {
             send("DELETE", path, options);
@@ -266,8 +266,8 @@ public final class ObjectApi {
     }
 
     /**
-     * The objects of a list at a path, with their metadata alone: custom resources need no conversion for it, so that they can be had
-     * when the webhook that converts them is gone.
+     * Lists only the metadata of the objects at a path. This needs no conversion, so it works for custom resources whose conversion
+     * webhook is gone.
      */
     public List<ObjectMetadata> metadataAt(String path) {
         List<ObjectMetadata> items = new ArrayList<>();
@@ -280,7 +280,7 @@ public final class ObjectApi {
         RawRequest.deleteList(client, path, Json.of(options).toString());
     }
 
-    /** A JSON merge patch of what stands at a path; false when it is gone. */
+    /** Applies a JSON merge patch to the object at a path; false if it does not exist. */
     public boolean mergePatchAt(String path, String json) {
         return mergePatched(path, json).isPresent();
     }

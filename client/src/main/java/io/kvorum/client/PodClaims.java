@@ -16,7 +16,7 @@ public final class PodClaims {
                 .toList();
     }
 
-    /** Whether the pod has the claim; one that was made for an ephemeral volume is another pod's when that has gone. */
+    /** Returns true if the pod uses the claim. The claim of an ephemeral volume must be owned by this pod. */
     public static boolean isUsedBy(Pod pod, PersistentVolumeClaim claim) {
         ObjectKey key = ObjectKey.of(claim);
         return pod.getSpec().getVolumes().stream()
@@ -24,7 +24,7 @@ public final class PodClaims {
                 .anyMatch(volume -> volume.getEphemeral() == null || isMadeFor(pod, claim));
     }
 
-    /** Whether the claim belongs to an ephemeral volume of this very pod. */
+    /** Returns true if the claim belongs to an ephemeral volume of this very pod. */
     public static boolean isMadeFor(Pod pod, PersistentVolumeClaim claim) {
         return claim.getMetadata().getOwnerReferences().stream()
                 .anyMatch(owner -> owner.getUid().equals(pod.getMetadata().getUid()));

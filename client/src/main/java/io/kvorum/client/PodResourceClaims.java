@@ -10,15 +10,15 @@ import java.util.Optional;
 
 /** The ResourceClaims that a pod uses: named in its spec, or in its status if they are created from templates. Pure functions. */
 public final class PodResourceClaims {
-    /** Held by claims that have devices, so that these are given back before the claim goes. */
+    /** The finalizer of allocated claims, which ensures that their devices are deallocated before deletion. */
     public static final String FINALIZER = "resource.kubernetes.io/delete-protection";
 
-    /** As many pods as one claim can be reserved for. */
+    /** The maximum number of pods that a claim can be reserved for. */
     public static final int MOST_CONSUMERS = 256;
 
     private PodResourceClaims() {}
 
-    /** Those that are named by now. */
+    /** Returns the claims whose names are known so far. */
     public static List<ObjectKey> of(Pod pod) {
         return pod.getSpec().getResourceClaims().stream()
                 .flatMap(reference -> keyOf(pod, reference).stream())
@@ -26,21 +26,21 @@ public final class PodResourceClaims {
                 .toList();
     }
 
-    /** Whether each claim has its name, as it has once it is made from its template. */
+    /** Returns true if every claim has a name, which a claim from a template gets when it is created. */
     public static boolean areNamed(Pod pod) {
         return pod.getSpec().getResourceClaims().stream()
                 .allMatch(reference ->
                         isUnneeded(pod, reference) || keyOf(pod, reference).isPresent());
     }
 
-    /** Empty while nobody has made the claim from its template, and for good where the template asks for nothing. */
+    /** Empty until the claim is created from its template, and permanently if no claim is needed. */
     public static Optional<ObjectKey> keyOf(Pod pod, PodResourceClaim reference) {
         return Optional.ofNullable(reference.getResourceClaimName())
                 .or(() -> statusOf(pod, reference).map(PodResourceClaimStatus::getResourceClaimName))
                 .map(name -> new ObjectKey(pod.getMetadata().getNamespace(), name));
     }
 
-    /** A status without a name says that the template asked for nothing. */
+    /** A status entry without a name means that no claim is needed. */
     public static boolean isUnneeded(Pod pod, PodResourceClaim reference) {
         return reference.getResourceClaimName() == null
                 && statusOf(pod, reference)

@@ -26,7 +26,7 @@ public final class PodState {
         return phase.equals("Succeeded") || phase.equals("Failed");
     }
 
-    /** Neither finished nor on its way out. */
+    /** Returns true if the pod is neither finished nor terminating. */
     public static boolean isActive(Pod pod) {
         return !isFinished(pod) && !isDeleting(pod);
     }

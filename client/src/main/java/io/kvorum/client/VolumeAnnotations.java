@@ -8,19 +8,19 @@ public final class VolumeAnnotations {
     /** On a claim: the node that its pod is going to run on. */
     public static final String SELECTED_NODE = "volume.kubernetes.io/selected-node";
 
-    /** On a claim: who is asked to make a volume for it. */
+    /** On a claim: the provisioner that is to create its volume. */
     public static final String PROVISIONER = "volume.kubernetes.io/storage-provisioner";
 
-    /** The same, for provisioners of before. */
+    /** The same, for legacy provisioners. */
     public static final String OLD_PROVISIONER = "volume.beta.kubernetes.io/storage-provisioner";
 
-    /** On a claim: it has had its volume, which is therefore lost when it is not there. */
+    /** On a claim: binding has completed, so the claim is Lost if its volume is missing. */
     public static final String BIND_COMPLETED = "pv.kubernetes.io/bind-completed";
 
-    /** On a claim or a volume: the binder chose the other one, no person did. */
+    /** On a claim or a volume: it was bound by the controller, not pre-bound by a user. */
     public static final String BOUND_BY_CONTROLLER = "pv.kubernetes.io/bound-by-controller";
 
-    /** On a volume: who made it and removes it. */
+    /** On a volume: the provisioner that created it and deletes it. */
     public static final String PROVISIONED_BY = "pv.kubernetes.io/provisioned-by";
 
     private VolumeAnnotations() {}

@@ -24,7 +24,7 @@ public final class VolumeMatch {
 
     private VolumeMatch() {}
 
-    /** The smallest of the volumes that nobody has and that gives the claim all it asks for. */
+    /** Returns the smallest unbound volume that satisfies the claim. */
     public static Optional<PersistentVolume> best(PersistentVolumeClaim claim, Stream<PersistentVolume> volumes) {
         return volumes.filter(volume -> volume.getSpec().getClaimRef() == null
                         && volume.getMetadata().getDeletionTimestamp() == null
@@ -34,7 +34,7 @@ public final class VolumeMatch {
                         .thenComparing(volume -> volume.getMetadata().getName()));
     }
 
-    /** What speaks against a volume that the claim names, in upstream's words. */
+    /** Returns upstream's reason why the volume that the claim names does not match. */
     public static Optional<String> mismatch(PersistentVolume volume, PersistentVolumeClaim claim) {
         if (capacity(volume).compareTo(requested(claim)) < 0) {
             return Optional.of("requested PV is too small");
@@ -51,7 +51,7 @@ public final class VolumeMatch {
                 : Optional.of("incompatible accessMode");
     }
 
-    /** Whether the volume is free or reserved for this very claim, not for one of before that had its name. */
+    /** Returns true if the volume is unreserved or reserved for this claim, and not for an earlier claim with the same name. */
     public static boolean isFor(PersistentVolume volume, PersistentVolumeClaim claim) {
         ObjectReference holder = volume.getSpec().getClaimRef();
         return holder == null
@@ -68,7 +68,7 @@ public final class VolumeMatch {
                 .orElse(true);
     }
 
-    /** Which nodes can reach the volume; empty for all. */
+    /** Returns the volume's node affinity; empty if all nodes can access it. */
     public static Optional<NodeSelector> requiredNodes(PersistentVolume volume) {
         return Optional.ofNullable(volume.getSpec().getNodeAffinity()).map(VolumeNodeAffinity::getRequired);
     }
@@ -78,28 +78,28 @@ public final class VolumeMatch {
         return className(claim, claim.getSpec().getStorageClassName());
     }
 
-    /** Whether the claim says neither which class it wants nor that it wants none. */
+    /** Returns true if the claim's class is unset, as opposed to the empty string. */
     public static boolean isWithoutClass(PersistentVolumeClaim claim) {
         return claim.getSpec().getStorageClassName() == null
                 && VolumeAnnotations.of(claim, OLD_CLASS).isEmpty();
     }
 
-    /** Whether claims of the class get their volumes only when their first pod has a node. */
+    /** Returns true if the class has the binding mode WaitForFirstConsumer. */
     public static boolean waitsForPod(StorageClass storageClass) {
         return "WaitForFirstConsumer".equals(storageClass.getVolumeBindingMode());
     }
 
-    /** Whether somebody makes volumes of the class, or only those are there that people make. */
+    /** Returns true if the class supports dynamic provisioning. */
     public static boolean hasProvisioner(StorageClass storageClass) {
         return !storageClass.getProvisioner().equals("kubernetes.io/no-provisioner");
     }
 
-    /** Whether containers get the volume as a block device instead of a folder. */
+    /** Returns true if containers get the volume as a block device instead of a directory. */
     public static boolean isBlockDevice(PersistentVolume volume) {
         return mode(volume.getSpec().getVolumeMode()).equals("Block");
     }
 
-    /** Whether one node alone may have the volume at a time. */
+    /** Returns true if only one node may use the volume at a time. */
     public static boolean isForOneNode(PersistentVolume volume) {
         return volume.getSpec().getAccessModes().stream()
                 .noneMatch(mode -> mode.equals("ReadWriteMany") || mode.equals("ReadOnlyMany"));
@@ -109,7 +109,7 @@ public final class VolumeMatch {
         return !isUnset(claim.getSpec().getVolumeName());
     }
 
-    /** Whether a bound claim asks for more than it has been given. */
+    /** Returns true if a bound claim requests more than its capacity. */
     public static boolean wantsToGrow(PersistentVolumeClaim claim) {
         return claim.getStatus() != null
                 && "Bound".equals(claim.getStatus().getPhase())

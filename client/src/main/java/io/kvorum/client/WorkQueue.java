@@ -39,7 +39,7 @@ public final class WorkQueue<K extends Comparable<K>> implements AutoCloseable {
         this.backoff = backoff;
     }
 
-    /** Asks for work on the key as soon as a worker is free. */
+    /** Enqueues the key. */
     public void add(K key) {
         lock.lock();
         try {
@@ -49,7 +49,7 @@ public final class WorkQueue<K extends Comparable<K>> implements AutoCloseable {
         }
     }
 
-    /** Asks for work on the key after a while; of several such wishes the earliest counts. */
+    /** Enqueues the key after a delay; the earliest of several pending delays applies. */
     public void addAfter(K key, Duration delay) {
         if (delay.isZero() || delay.isNegative()) {
             add(key);
@@ -69,7 +69,7 @@ public final class WorkQueue<K extends Comparable<K>> implements AutoCloseable {
         }
     }
 
-    /** Asks for work after the key's own growing wait; returns how often in a row it has failed. */
+    /** Enqueues the key after its backoff; returns its number of consecutive failures. */
     public int addFailed(K key) {
         int count;
         lock.lock();
@@ -82,7 +82,7 @@ public final class WorkQueue<K extends Comparable<K>> implements AutoCloseable {
         return count;
     }
 
-    /** The key's work went well: its next failure waits briefly again. */
+    /** Resets the key's backoff after a success. */
     public void forgetFailures(K key) {
         lock.lock();
         try {
@@ -92,7 +92,7 @@ public final class WorkQueue<K extends Comparable<K>> implements AutoCloseable {
         }
     }
 
-    /** Waits for the next key and marks it as worked on; empty at the deadline or when closed. */
+    /** Waits for the next key and marks it as being processed; empty at the deadline or when closed. */
     public Optional<K> take(Duration wait) throws InterruptedException {
         long deadline = System.nanoTime() + wait.toNanos();
         lock.lockInterruptibly();
@@ -118,7 +118,7 @@ public final class WorkQueue<K extends Comparable<K>> implements AutoCloseable {
         }
     }
 
-    /** Ends the work on a key that {@link #take} gave; one that was added meanwhile is ready again. */
+    /** Marks a key from {@link #take} as processed. If it was added meanwhile, it is queued again. */
     public void done(K key) {
         lock.lock();
         try {
@@ -131,7 +131,7 @@ public final class WorkQueue<K extends Comparable<K>> implements AutoCloseable {
         }
     }
 
-    /** How many keys are ready. */
+    /** Returns the number of ready keys. */
     public int depth() {
         lock.lock();
         try {

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 class ApiErrorsTest {
     @Test
-    void aTerminatingNamespaceIsToldApartFromOtherRejections() {
+    void terminatingNamespaceIsDistinguishedFromOtherRejections() {
         var terminating = forbidden("unable to create new content in namespace shop because it is being terminated");
         var quota = forbidden("exceeded quota: q");
 

@@ -29,7 +29,7 @@ class ClientsTest {
     }
 
     @Test
-    void anObjectMakesTheRoundTripWithoutASocket() {
+    void objectRoundTripsWithoutASocket() {
         api.create(configMap("a", "1"));
         ConfigMap read =
                 api.find(ConfigMap.class, new ObjectKey("default", "a")).orElseThrow();
@@ -39,7 +39,7 @@ class ClientsTest {
     }
 
     @Test
-    void aPatchNeedsNoRightToRead() {
+    void patchNeedsNoReadPermission() {
         api.create(configMap("a", "1"));
         try (KubernetesClient blind = Clients.inProcess(
                 exchange -> {
@@ -57,7 +57,7 @@ class ClientsTest {
     }
 
     @Test
-    void aClientNamesItsProgram() {
+    void clientSendsItsComponentName() {
         List<String> programs = new CopyOnWriteArrayList<>();
         try (KubernetesClient client = Clients.inProcess(
                 "kube-scheduler",
@@ -72,7 +72,7 @@ class ClientsTest {
     }
 
     @Test
-    void aRefusalCarriesItsCode() {
+    void rejectionHasItsStatusCode() {
         api.create(configMap("a", "1"));
         assertThatThrownBy(() -> api.create(configMap("a", "1")))
                 .isInstanceOfSatisfying(
@@ -82,7 +82,7 @@ class ClientsTest {
     }
 
     @Test
-    void anUpdateOfAnOldStateIsRefusedAndAChangeIsTriedAgain() {
+    void staleUpdateIsRejectedAndChangeRetries() {
         ConfigMap old = api.create(configMap("a", "1"));
         api.change(ConfigMap.class, ObjectKey.of(old), found -> {
             found.setData(Map.of("value", "2"));
@@ -105,7 +105,7 @@ class ClientsTest {
     }
 
     @Test
-    void anInformerSeesWhatWasThereAndWhatComes() throws Exception {
+    void informerSeesExistingAndNewObjects() throws Exception {
         api.create(configMap("a", "1"));
         List<String> seen = new CopyOnWriteArrayList<>();
         try (Informers informers = new Informers(client)) {

@@ -72,7 +72,7 @@ class EventRecorderTest {
     }
 
     @Test
-    void anObjectThatTellsSomethingEveryMinuteIsHeardAgainAfterItsBurst() {
+    void rateLimitedObjectRecordsEventsAgainAfterItsBurst() {
         var now = new AtomicReference<>(Instant.parse("2026-01-01T00:00:00Z"));
         try (KubernetesClient client = Clients.inProcess(server, List.of());
                 EventRecorder events = new EventRecorder(new ObjectApi(client), "kubelet", "h1", now::get)) {

@@ -11,14 +11,14 @@ public final class Eventually {
 
     private Eventually() {}
 
-    /** Tries the claim until it passes; after a minute its last failure is the test's. */
+    /** Retries the assertion until it passes; after a minute, throws its last failure. */
     public static void eventually(ThrowingCallable claim) {
         long deadline = System.nanoTime() + PATIENCE.toNanos();
         while (true) {
             try {
                 claim.call();
                 return;
-            } catch (Throwable e) { // any failure of the claim counts, assertion or not
+            } catch (Throwable e) { // retry on any failure, not only on assertion errors
                 if (System.nanoTime() - deadline > 0) {
                     throw new AssertionError("not true within " + PATIENCE + ": " + e.getMessage(), e);
                 }

@@ -27,7 +27,7 @@ class InformersTest {
     }
 
     @Test
-    void startingWaitsUntilListenersHaveHeardOfAllObjects() throws InterruptedException {
+    void startWaitsUntilListenersHaveReceivedAllObjects() throws InterruptedException {
         ObjectApi api = new ObjectApi(client);
         api.create(configMap("a"));
         api.create(configMap("b"));

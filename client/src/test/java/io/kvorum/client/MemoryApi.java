@@ -61,7 +61,7 @@ public final class MemoryApi implements Endpoint {
         MemoryApiKinds.all().forEach(resources::add);
     }
 
-    /** Makes one more resource known, such as that of a custom kind. */
+    /** Adds a resource, such as that of a custom kind. */
     public synchronized void serve(ApiResource resource) {
         resources.add(resource);
     }
@@ -71,7 +71,7 @@ public final class MemoryApi implements Endpoint {
         return List.copyOf(writes);
     }
 
-    /** Refuses the next write of this method and path, as a webhook can. */
+    /** Rejects the next write with this method and path, as a webhook can. */
     public synchronized void refuseOnce(String write) {
         forbidden = write;
     }
@@ -265,7 +265,7 @@ public final class MemoryApi implements Endpoint {
         return store(at, null, object);
     }
 
-    /** The namespace {@code default} needs not be made first. */
+    /** The namespace {@code default} always exists. */
     private void checkNamespace(String name) {
         JsonNode namespace = objects.get("namespaces//" + name);
         if (namespace == null && !name.equals("default")) {
@@ -383,7 +383,7 @@ public final class MemoryApi implements Endpoint {
         }
     }
 
-    /** No real one: it names what it is bound to. */
+    /** Returns a fake token that names the object that it is bound to. */
     private ObjectNode token(Target target, ObjectNode request) {
         existing(new Target(target.resource, target.namespace, target.name, ""));
         String bond = request.at("/spec/boundObjectRef/name").asString("");

@@ -23,7 +23,7 @@ class ModelSerializationTest {
     }
 
     @Test
-    void whatStandsBehindAnObjectIsPassedOver() {
+    void dataAfterAnObjectIsSkipped() {
         ConfigMap read = serialization.unmarshal("{\"metadata\":{\"name\":\"a\"}}\n---\n# the end", ConfigMap.class);
 
         assertThat(read.getMetadata().getName()).isEqualTo("a");

@@ -30,7 +30,7 @@ class NodeSelectorsTest {
     }
 
     @Test
-    void eachOperatorLooksAtTheNodesLabels() {
+    void eachOperatorMatchesNodeLabels() {
         assertThat(NodeSelectors.matches(expression("disk", "In", "ssd", "nvme"), NODE))
                 .isTrue();
         assertThat(NodeSelectors.matches(expression("disk", "NotIn", "ssd"), NODE))

@@ -67,7 +67,7 @@ class TlsClientTest {
     }
 
     @Test
-    void aClientCertificateSpeaksForItsHolderInRequestsAndWatches() throws Exception {
+    void clientCertificateAuthenticatesRequestsAndWatches() throws Exception {
         var identity = new ReloadableKeyManager(authority.issue(LeafProfile.client("system:node:a", "system:nodes")));
         try (KubernetesClient client = Clients.overTls("test", uri(), TlsMaterial.certificate(trust, identity));
                 Informers informers = new Informers(client)) {
@@ -81,7 +81,7 @@ class TlsClientTest {
     }
 
     @Test
-    void aTokenIsAskedForAnewForEachRequest() {
+    void tokenIsFetchedForEachRequest() {
         List<String> tokens = new CopyOnWriteArrayList<>(List.of("first", "second"));
         try (KubernetesClient client = Clients.overTls(
                 "test",

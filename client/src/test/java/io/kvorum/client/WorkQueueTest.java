@@ -23,7 +23,7 @@ class WorkQueueTest {
     }
 
     @Test
-    void aKeyAddedWhileWorkedOnComesBackAfterwards() throws Exception {
+    void keyAddedDuringProcessingIsRequeued() throws Exception {
         queue.add("a");
         queue.take(NOW);
         queue.add("a");
@@ -33,7 +33,7 @@ class WorkQueueTest {
     }
 
     @Test
-    void ofSeveralDelaysTheShortestCounts() throws Exception {
+    void shortestDelayApplies() throws Exception {
         queue.addAfter("a", Duration.ofHours(1));
         queue.addAfter("a", Duration.ofMillis(20));
         queue.addAfter("a", Duration.ofHours(2));

@@ -16,18 +16,17 @@ import tools.jackson.databind.node.ObjectNode;
  * <p>The kind's names, verbs, storage location and fields are in the type catalogue.
  */
 public interface Kind extends Strategy {
-    /** Of a kind that has nothing of its own. */
+    /** A kind without specific behaviour. */
     Kind PLAIN = new Kind() {};
 
-    /** Fills in, in place, what a client left out. */
+    /** Applies the defaults in place. */
     default void setDefaults(ObjectNode object) {}
 
-    /** What its objects must fulfil, beyond the rules of metadata and the values that the schema allows. */
+    /** Returns the validation rules beyond those for metadata and the schema. */
     default KindRules rules() {
         return KindRules.NONE;
     }
 
-    /** Where it differs from most in a plain yes. */
     default Set<Trait> traits() {
         return Set.of();
     }
@@ -37,12 +36,15 @@ public interface Kind extends Strategy {
         return List.of();
     }
 
-    /** Whose notation is judged for all kinds alike. */
+    /** Returns the fields whose IP address notation is validated. */
     default List<AddressField> addressFields() {
         return List.of();
     }
 
-    /** What is wrong with an object's name; nothing for a good one. Kinds differ by where their names end up: host names, URLs, labels. */
+    /**
+     * Returns the errors of an object's name; empty if it is valid. The rule depends on where names are used: in host names, URLs or
+     * labels.
+     */
     default List<String> checkName(String name) {
         return Names.dns1123Subdomain(name);
     }
@@ -63,12 +65,12 @@ public interface Kind extends Strategy {
         return traits().contains(Trait.NAMED_IN_LISTS);
     }
 
-    /** Whether its lists have merge keys, so that a strategic merge patch has a meaning. */
+    /** Returns true if the kind supports strategic merge patches. */
     default boolean takesStrategicMerge() {
         return true;
     }
 
-    /** Where the {@code scale} subresource, if there is one, finds its numbers. */
+    /** Returns the field paths of the {@code scale} subresource, if there is one. */
     default ScalePaths scale() {
         return ScalePaths.STANDARD;
     }

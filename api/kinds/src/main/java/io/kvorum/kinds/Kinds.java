@@ -29,7 +29,7 @@ public final class Kinds implements Catalogue {
 
     private final Catalogue builtIn;
     private final Function<GroupVersionResource, Kind> builtInKinds;
-    /** Built-in ones that somebody has asked for; shared with the values that follow this one. */
+    /** The built-in kinds loaded so far; shared with later snapshots. */
     private final Map<GroupVersionResource, Kind> loaded;
 
     private final List<GroupVersion> groupVersions;
@@ -39,7 +39,7 @@ public final class Kinds implements Catalogue {
     /** By the name of the schema of a whole object. */
     private final Map<String, CustomResource> customSchemas = new HashMap<>();
 
-    /** By the names of schemas that somebody has asked for. */
+    /** By the names of the schemas requested so far. */
     private final Map<String, CustomResource> owners = new ConcurrentHashMap<>();
 
     /** @param builtInKinds gives the kind of a resource; called when it is first needed, and perhaps more than once */
@@ -64,7 +64,7 @@ public final class Kinds implements Catalogue {
         this.resources = added.isEmpty() ? builtIn.resources() : allResources();
     }
 
-    /** These built-in kinds with others beside them. A custom resource never takes a built-in one's place. */
+    /** Returns the built-in kinds plus these custom resources. A custom resource never replaces a built-in kind. */
     public Kinds with(Collection<CustomResource> added) {
         List<CustomResource> fitting = added.stream()
                 .filter(each -> builtIn.resource(each.type().id()).isEmpty())
@@ -102,7 +102,7 @@ public final class Kinds implements Catalogue {
         return List.copyOf(all);
     }
 
-    /** What the server does for the type's objects; {@link Kind#PLAIN} for a type that has left. */
+    /** Returns the behaviour of the type's kind; {@link Kind#PLAIN} for a type that was removed. */
     public Kind of(ResourceType type) {
         Kind custom = customKinds.get(type.id());
         if (custom != null) {
@@ -143,7 +143,7 @@ public final class Kinds implements Catalogue {
                         .map(resource -> resource.schemas().get().get(name)));
     }
 
-    /** The custom resource that has a schema of this name, or whose part's it is. */
+    /** Returns the custom resource that has a schema or nested schema of this name. */
     private Optional<CustomResource> definingResource(String schema) {
         CustomResource known = owners.get(schema);
         if (known == null && !customSchemas.isEmpty()) {

@@ -51,7 +51,7 @@ public record ScalePaths(List<String> wanted, List<String> present, List<String>
                 : LabelSelector.ofLabels(Tree.textMap(selector)).toString();
     }
 
-    /** Writes into an object how many replicas are wanted. */
+    /** Sets the desired number of replicas. */
     public void put(ObjectNode object, JsonNode replicas) {
         ObjectNode holder = object;
         for (String field : wanted.subList(0, wanted.size() - 1)) {

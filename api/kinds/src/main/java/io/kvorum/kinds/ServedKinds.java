@@ -21,18 +21,18 @@ public final class ServedKinds implements Catalogue {
         this.now = first;
     }
 
-    /** For who asks more than once and wants answers that fit together. */
+    /** Returns a snapshot, for callers that need several consistent lookups. */
     public Kinds now() {
         return now;
     }
 
-    /** Serves exactly these beside the built-in kinds, and tells the followers. */
+    /** Replaces the served custom resources and notifies the listeners. */
     public synchronized void serve(Collection<CustomResource> added) {
         now = now.with(added);
         followers.forEach(follower -> follower.accept(now));
     }
 
-    /** @param follower gets each value that follows the present one, one after the other */
+    /** @param follower receives each later snapshot, in order */
     public synchronized void follow(Consumer<Kinds> follower) {
         followers.add(follower);
     }

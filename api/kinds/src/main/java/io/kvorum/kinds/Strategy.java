@@ -7,50 +7,50 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** The kind-specific steps of creating, updating and deleting an object. Stateless. */
 public interface Strategy {
-    /** Fills what the server decides at creation; metadata is complete, a client's status is gone already. */
+    /** Sets the server-managed fields on create. The metadata is complete, and the client's status has been removed. */
     default void prepareCreate(ObjectNode object) {}
 
-    /** Puts back what clients may not change; status and metadata have been put back already. */
+    /** Restores the fields that clients may not change. The status and metadata are already restored. */
     default void prepareUpdate(ObjectNode next, ObjectNode old) {}
 
     /** Drops fields after the generation has been set, so that sending them counts as a change. */
     default void finishUpdate(ObjectNode next, ObjectNode old) {}
 
-    /** Puts back what a write of the status alone may not change. */
+    /** Restores the fields that a status update may not change. */
     default void prepareStatus(ObjectNode next, ObjectNode old) {}
 
     /** Sets the timestamps that the server maintains in a status, on a write to a status or approval subresource. */
     default void stampStatus(ObjectNode next, ObjectNode old, Instant now) {}
 
-    /** How long the object is given to end; 0 for at once. */
+    /** Returns the grace period of a deletion; 0 deletes immediately. */
     default long graceSeconds(ObjectNode object, @Nullable Long asked) {
         return 0;
     }
 
-    /** Changes an object that begins to wait for its end. */
+    /** Updates an object whose graceful deletion starts. */
     default void markDeleted(ObjectNode object, Instant now) {}
 
-    /** Whether something beside finalizers and grace holds an object that is being deleted. */
+    /** Returns true if something other than finalizers and the grace period blocks the deletion. */
     default boolean isHeld(ObjectNode object) {
         return false;
     }
 
-    /** What must be done before the object may go: finalizers that its deletion begins with. */
+    /** Returns the finalizers that are added when the deletion starts. */
     default List<String> finalizersOfDeletion() {
         return List.of();
     }
 
-    /** Whether dependents stay when nobody says otherwise. */
+    /** Returns true if the default propagation policy is Orphan. */
     default boolean orphansByDefault() {
         return false;
     }
 
-    /** Whether a status given at creation is kept. */
+    /** Returns true if a status given at creation is kept. */
     default boolean keepsStatusAtCreation() {
         return false;
     }
 
-    /** Whether its objects have addresses and node ports of the cluster, each for itself alone. */
+    /** Returns true if objects are allocated exclusive cluster IPs and node ports. */
     default boolean hasClusterAddresses() {
         return false;
     }

@@ -6,10 +6,10 @@ public enum Trait {
     VALIDATED_BY_RULES,
     /** Its changes are not counted in {@code metadata.generation}. */
     WITHOUT_GENERATION,
-    /** An update makes the object that it does not find. */
+    /** An update creates the object if it does not exist. */
     CREATED_BY_UPDATE,
     /** An update must name the version that it replaces; for other kinds that is the client's choice. */
     NEEDS_VERSION_TO_UPDATE,
-    /** Each item of a list says its kind and version, and does not leave that to the list: clients without types need it. */
+    /** Each list item includes its kind and apiVersion, which untyped clients need. */
     NAMED_IN_LISTS
 }

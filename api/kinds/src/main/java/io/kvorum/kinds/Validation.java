@@ -40,7 +40,7 @@ public final class Validation {
         this.schema = new SchemaRules(catalogue);
     }
 
-    /** What is wrong with a new object; empty when nothing is. */
+    /** Returns the validation errors of a new object. */
     public List<Cause> create(ResourceType type, Kind kind, ObjectNode object) {
         Problems problems = new Problems();
         if (!hasMinimalMetadataRules(type)) {
@@ -57,8 +57,8 @@ public final class Validation {
     }
 
     /**
-     * What is wrong with a changed object. A rule judges what changes: another release may have stored what breaks it, and all else
-     * of that object must still be free to change.
+     * Returns the validation errors of an update. Only changed values are rejected: another release may have stored an invalid value,
+     * and the rest of that object must remain updatable.
      */
     public List<Cause> update(ResourceType type, Kind kind, ObjectNode object, ObjectNode before) {
         Problems problems = metadata(type, kind, object, before);
@@ -95,7 +95,7 @@ public final class Validation {
         problems.addAll(found);
     }
 
-    /** A status without a URL of its own is content like any other. */
+    /** A status that is not a subresource is treated like any other field. */
     private static ObjectNode content(ResourceType type, ObjectNode object) {
         ObjectNode content = Tree.object();
         content.setAll(object);
@@ -113,7 +113,7 @@ public final class Validation {
         }
     }
 
-    /** What is wrong with an object of which a subresource has changed a part of the spec. */
+    /** Returns the validation errors of a subresource update that changes part of the spec. */
     public List<Cause> updateOfSpec(
             ResourceType type, Kind kind, String subresource, ObjectNode object, ObjectNode before) {
         Problems problems = metadata(type, kind, object, before);
@@ -123,7 +123,7 @@ public final class Validation {
         return problems.causes();
     }
 
-    /** What is wrong with an object of which only the status, and what metadata goes with it, has changed. */
+    /** Returns the validation errors of a status update, including its metadata changes. */
     public List<Cause> updateOfStatus(ResourceType type, Kind kind, ObjectNode object, ObjectNode before) {
         Problems problems = metadata(type, kind, object, before);
         if (!Tree.at(object, "status").equals(Tree.at(before, "status"))) {
@@ -135,7 +135,7 @@ public final class Validation {
         return problems.causes();
     }
 
-    /** What is wrong with the metadata alone, for updates of another part with its own URL. */
+    /** Returns the validation errors of the metadata, for updates of other subresources. */
     public List<Cause> updateOfPart(ResourceType type, Kind kind, ObjectNode object, ObjectNode before) {
         return metadata(type, kind, object, before).causes();
     }

@@ -11,23 +11,23 @@ import tools.jackson.databind.node.ObjectNode;
  * <p>By default the versions of a group have the same fields, so only {@code apiVersion} differs.
  */
 public interface VersionConversion {
-    /** From what stands in the store, in place or anew. */
+    /** Converts from the storage version, either in place or to a new tree. */
     ObjectNode served(ObjectNode stored);
 
-    /** To what shall stand in the store; leaves the argument alone. */
+    /** Converts to the storage version without modifying the argument. */
     ObjectNode stored(ObjectNode served);
 
-    /** Whether it asks a program elsewhere: many objects are then best converted at once, and the results kept. */
+    /** Returns true if conversion calls a webhook, in which case callers should batch objects and cache the results. */
     default boolean isRemote() {
         return false;
     }
 
-    /** Whether an object that was stored at this revision needs {@link #served} even if it has the served version. */
+    /** Returns true if an object that was stored at this revision needs {@link #served} even if it has the served version. */
     default boolean isOutdated(long revision) {
         return false;
     }
 
-    /** As {@link #served(ObjectNode)}, of many, in their order. */
+    /** Converts several objects like {@link #served(ObjectNode)}, preserving their order. */
     default List<ObjectNode> served(List<ObjectNode> stored) {
         return stored.stream().map(this::served).toList();
     }

@@ -28,7 +28,7 @@ final class AddressNotationTest {
                 "'loadBalancerSourceRanges':['10.0.0.0/08']|spec.LoadBalancerSourceRanges[0]: Invalid value: \"10.0.0.0/08\": must not have leading 0s in IP or prefix length",
                 "'loadBalancerSourceRanges':['10.0.0.1/8']|spec.LoadBalancerSourceRanges[0]: Invalid value: \"10.0.0.1/8\": must not have bits set beyond the prefix length",
             })
-    void anAddressIsWrittenSoThatEveryProgramReadsItAlike(String fields, String complaint) {
+    void rejectsAmbiguousAddressNotation(String fields, String complaint) {
         if (complaint == null) {
             assertThat(Validated.create("v1", "services", service(fields))).isEmpty();
         } else {
@@ -53,7 +53,7 @@ final class AddressNotationTest {
         "fd00:0:1:0:0:0:0:2, fd00:0:1::2",
         "1:0:2:3:4:5:6:7,"
     })
-    void longWindedIpv6IsToldItsShortForm(String address, String best) {
+    void nonCanonicalIpv6CausesAWarningWithTheCanonicalForm(String address, String best) {
         ObjectNode service = Tree.object();
         service.putObject("spec").putArray("externalIPs").add(address);
 

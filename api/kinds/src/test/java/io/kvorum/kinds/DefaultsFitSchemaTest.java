@@ -35,7 +35,7 @@ final class DefaultsFitSchemaTest {
     }
 
     @Test
-    void whatAnEmptyObjectOfAnyKindGetsIsKnownToItsSchema() {
+    void defaultsOfEveryKindFitItsSchema() {
         for (ResourceType type : KINDS.resources()) {
             assertFits(type, known(type, "{'metadata':{'name':'a'}}"));
         }
@@ -62,7 +62,7 @@ final class DefaultsFitSchemaTest {
                 "admissionregistration.k8s.io/v1|mutatingwebhookconfigurations|{'webhooks':[{'name':'x','rules':[{'operations':['*']}],'clientConfig':{'service':{'name':'x'}}}]}",
                 "flowcontrol.apiserver.k8s.io/v1|prioritylevelconfigurations|{'spec':{'type':'Limited','limited':{'limitResponse':{'type':'Queue','queuing':{}}}}}"
             })
-    void whatGoesIntoNestedObjectsIsKnownToo(String version, String plural, String json) {
+    void defaultsOfNestedObjectsFitTheSchema(String version, String plural, String json) {
         ResourceType type =
                 KINDS.resource(GroupVersion.parse(version).resource(plural)).orElseThrow();
 

@@ -52,7 +52,7 @@ final class DefaultsTest {
         "nginx@sha256:abcd, IfNotPresent",
         "nginx:latest@sha256:abcd, Always"
     })
-    void imagesThatMayMoveAreAlwaysPulled(String image, String policy) {
+    void imagesWithMutableTagsAreAlwaysPulled(String image, String policy) {
         assertThat(ContainerDefaults.pullPolicy(image)).isEqualTo(policy);
     }
 
@@ -92,7 +92,7 @@ final class DefaultsTest {
     }
 
     @Test
-    void aDeploymentRollsByQuarters() {
+    void deploymentDefaultsToRollingUpdatesOf25Percent() {
         ObjectNode deployment = defaulted(
                 "apps", "Deployment", "deployments", "{'spec':{'template':{'spec':{'containers':[{'image':'a'}]}}}}");
 
@@ -114,7 +114,7 @@ final class DefaultsTest {
     }
 
     @Test
-    void aServiceForwardsToItsOwnPort() {
+    void targetPortDefaultsToThePort() {
         assertThat(defaulted("", "Service", "services", "{'spec':{'type':'NodePort','ports':[{'port':80}]}}"))
                 .isEqualTo(Samples.json(
                         "{'spec':{'type':'NodePort','ports':[{'port':80,'protocol':'TCP','targetPort':80}],"
@@ -123,7 +123,7 @@ final class DefaultsTest {
     }
 
     @Test
-    void plainTextOfASecretMovesIntoItsData() {
+    void stringDataIsMovedIntoData() {
         assertThat(defaulted("", "Secret", "secrets", "{'data':{'a':'eA=='},'stringData':{'b':'y'}}"))
                 .isEqualTo(Samples.json("{'data':{'a':'eA==','b':'eQ=='},'metadata':{},'type':'Opaque'}"));
     }
@@ -168,7 +168,7 @@ final class DefaultsTest {
     }
 
     @Test
-    void wrongFormsAreLeftForValidation() {
+    void malformedValuesAreLeftForValidation() {
         assertThat(defaulted("apps", "Deployment", "deployments", "{'spec':'x'}"))
                 .isEqualTo(Samples.json("{'spec':'x','status':{},'metadata':{}}"));
     }
@@ -191,7 +191,7 @@ final class DefaultsTest {
                 "v1|ResourceQuota|{}",
                 "certificates.k8s.io/v1|CertificateSigningRequest|{}"
             })
-    void aStatusThatNobodyWroteIsThereAllTheSame(String apiVersion, String kind, String status) {
+    void absentStatusIsDefaulted(String apiVersion, String kind, String status) {
         ObjectNode object = Samples.json("{}");
 
         Normalizer.normalize(
@@ -205,7 +205,7 @@ final class DefaultsTest {
     }
 
     @Test
-    void whatIsSetStaysAndWhatIsOptionalIsNotMade() {
+    void defaultsKeepSetFieldsAndCreateNoOptionalOnes() {
         ObjectNode pod = Samples.json("""
                 {'status':{'phase':'Running','containerStatuses':[{'restartCount':3,'state':{'terminated':{}}}]}}""");
 
@@ -218,7 +218,7 @@ final class DefaultsTest {
     }
 
     @Test
-    void anAddressOfALoadBalancerSaysHowItIsReached() {
+    void loadBalancerIngressGetsADefaultIpMode() {
         ObjectNode service = defaulted("", "Service", "services", """
                 {'spec':{'type':'LoadBalancer'},'status':{'loadBalancer':{'ingress':[{'ip':'10.0.0.1'},{'hostname':'a.b'}]}}}""");
 

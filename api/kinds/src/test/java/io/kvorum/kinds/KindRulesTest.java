@@ -69,7 +69,7 @@ final class KindRulesTest {
                 "flowcontrol.apiserver.k8s.io/v1/prioritylevelconfigurations|'spec':{'type':'Limited','limited':{'limitResponse':{'type':'Queue','queuing':{}}}}",
                 "admissionregistration.k8s.io/v1/validatingadmissionpolicybindings|'spec':{'policyName':'p','validationActions':['Deny','Audit']}"
             })
-    void aGoodObjectHasNoProblems(String resource, String rest) {
+    void validObjectHasNoErrors(String resource, String rest) {
         assertThat(create(resource, named(resource, rest))).isEmpty();
     }
 
@@ -131,7 +131,7 @@ final class KindRulesTest {
                 "discovery.k8s.io/v1/endpointslices|'addressType':'IPv4','endpoints':[{'addresses':['10.0.0.1'],'hostname':'A'}]|endpoints[0].hostname: Invalid value: \"A\": a lowercase RFC 1123 label must consist of lower case alphanumeric characters or '-', and must start and end with an alphanumeric character (e.g. 'my-name',  or '123-abc', regex used for validation is '[a-z0-9]([-a-z0-9]*[a-z0-9])?')",
                 "discovery.k8s.io/v1/endpointslices|'addressType':'IPv4','endpoints':[{'addresses':['fd00::1']}]|endpoints[0].addresses: Invalid value: \"fd00::1\": must be an IPv4 address"
             })
-    void whatIsWrongIsSaidInUpstreamsWords(String resource, String rest, String problem) {
+    void errorsUseUpstreamsMessages(String resource, String rest, String problem) {
         assertThat(create(resource, named(resource, rest))).first().isEqualTo(problem);
     }
 
@@ -178,7 +178,7 @@ final class KindRulesTest {
     }
 
     @Test
-    void aClaimAsksForNoMoreThanTheSchedulerCanGoThrough() {
+    void resourceClaimListsAreLimited() {
         String claims = "resource.k8s.io/v1/resourceclaims";
         String selectors = String.join(",", Collections.nCopies(33, "{'cel':{'expression':'true'}}"));
         String constraints = String.join(",", Collections.nCopies(33, "{'matchAttribute':'a.b/c'}"));
@@ -192,7 +192,7 @@ final class KindRulesTest {
     }
 
     @Test
-    void whatAVolumeHoldsStays() {
+    void volumeSourceIsImmutable() {
         String before = "{'metadata':{'name':'a'}," + VOLUME + "}";
 
         assertThat(update("v1/persistentvolumes", before, before.replace("1Gi", "2Gi")))
@@ -204,7 +204,7 @@ final class KindRulesTest {
     }
 
     @Test
-    void aVolumeMayGetTheSecretThatItsGrowthNeeds() {
+    void expansionSecretCanBeAddedToAVolume() {
         String before = "{'metadata':{'name':'a'},"
                 + VOLUME.replace("'hostPath':{'path':'/a'}", "'csi':{'driver':'a.b','volumeHandle':'v'%s}") + "}";
         String secret = ",'controllerExpandSecretRef':{'name':'%s','namespace':'n'}";
@@ -219,7 +219,7 @@ final class KindRulesTest {
     }
 
     @Test
-    void aPriorityStays() {
+    void priorityIsImmutable() {
         String before = "{'metadata':{'name':'a'},'value':1}";
 
         assertThat(update("scheduling.k8s.io/v1/priorityclasses", before, before.replace("1}", "2}")))
@@ -227,7 +227,7 @@ final class KindRulesTest {
     }
 
     @Test
-    void ofASuspendedJobOnlyWhereItRunsAndWhatItGetsMayChange() {
+    void onlySchedulingAndResourcesOfASuspendedJobMayChange() {
         String job = "{'metadata':{'name':'a','namespace':'n'},'spec':{'suspend':true,'template':{'spec':{%s"
                 + "'restartPolicy':'Never','containers':[{'name':'a','image':'%s'}]}}}}";
 
@@ -251,7 +251,7 @@ final class KindRulesTest {
                 "'securityContext':{'runAsUser':-1}|spec.securityContext.runAsUser: Invalid value: -1: must be between 0 and 2147483647, inclusive",
                 "'securityContext':{'seccompProfile':{'type':'Localhost'}}|spec.securityContext.seccompProfile.localhostProfile: Required value: must be set when seccomp type is Localhost"
             })
-    void aPodsPlaceAndRightsAreChecked(String spec, String problem) {
+    void podPlacementAndPrivilegesAreValidated(String spec, String problem) {
         assertThat(create("v1/pods", named("v1/pods", "'spec':{" + spec + ",'containers':[{'name':'a','image':'i'}]}")))
                 .containsExactly(problem);
     }

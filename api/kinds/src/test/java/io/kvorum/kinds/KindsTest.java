@@ -30,7 +30,7 @@ final class KindsTest {
     }
 
     @Test
-    void anAddedKindTakesNoBuiltInOnesPlace() {
+    void customKindDoesNotReplaceABuiltInKind() {
         ResourceType pods = Samples.KINDS
                 .resource(new GroupVersion("", "v1").resource("pods"))
                 .orElseThrow();

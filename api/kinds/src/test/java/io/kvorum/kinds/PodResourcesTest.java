@@ -17,7 +17,7 @@ class PodResourcesTest {
     }
 
     @Test
-    void anInitContainerCountsBesideTheSidecarsBeforeItOnly() {
+    void initContainerIsAddedOnlyToPrecedingSidecars() {
         String sidecar = ",'restartPolicy':'Always'";
         JsonNode spec = json("{'containers':[%s,%s],'initContainers':[%s,%s,%s]}"
                 .formatted(
@@ -30,7 +30,7 @@ class PodResourcesTest {
     }
 
     @Test
-    void whatIsSaidOfThePodGoesBeforeItsContainersAndTheOverheadComesOnTop() {
+    void podLevelResourcesOverrideContainersAndOverheadIsAdded() {
         JsonNode spec =
                 json("{'containers':[%s],'resources':{'requests':{'cpu':'2'}},'overhead':{'cpu':'1','memory':'1Mi'}}"
                         .formatted(container("100m", "")));

@@ -49,7 +49,7 @@ final class SelectableFieldsTest {
     }
 
     @Test
-    void fieldsThatAKindDoesNotOfferAreRefused() {
+    void fieldsThatAKindDoesNotOfferAreRejected() {
         assertThatThrownBy(() -> Selection.parse(fields("", "pods"), "", "spec.foo=1"))
                 .isInstanceOf(ApiException.class)
                 .hasMessage("field label not supported: spec.foo");

@@ -27,7 +27,7 @@ final class ServiceRulesTest {
                 "'trafficDistribution':'PreferSameZone','sessionAffinity':'ClientIP','ports':[{'port':80}]",
                 "'type':'NodePort','ports':[{'port':53,'name':'a','nodePort':30053},{'port':53,'name':'b','protocol':'UDP','nodePort':30053}]"
             })
-    void aGoodServiceHasNoProblems(String spec) {
+    void validServiceHasNoErrors(String spec) {
         assertThat(create(spec)).isEmpty();
     }
 
@@ -45,7 +45,7 @@ final class ServiceRulesTest {
                 "'sessionAffinity':'ClientIP','sessionAffinityConfig':{'clientIP':{'timeoutSeconds':86401}}|spec.sessionAffinityConfig.clientIP.timeoutSeconds: Invalid value: 86401: must be greater than 0 and less than 86400",
                 "'type':'ExternalName','externalName':'a.b','ipFamilies':['IPv4']|spec.ipFamilies: Forbidden: may not be set for ExternalName services"
             })
-    void whatIsWrongIsSaidInUpstreamsWords(String spec, String problem) {
+    void errorsUseUpstreamsMessages(String spec, String problem) {
         assertThat(create(spec + ",'ports':[{'port':80}]")).containsExactly(problem);
     }
 
@@ -58,7 +58,7 @@ final class ServiceRulesTest {
     }
 
     @Test
-    void thePortThatABalancerAsksForHealthStays() {
+    void healthCheckNodePortIsPreserved() {
         String before =
                 "'type':'LoadBalancer','externalTrafficPolicy':'Local','healthCheckNodePort':%d,'ports':[{'port':80}]";
 

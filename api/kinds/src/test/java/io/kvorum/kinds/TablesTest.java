@@ -57,7 +57,7 @@ final class TablesTest {
     }
 
     @Test
-    void claimsOfDevicesShowWhetherTheyHaveThem() {
+    void resourceClaimsShowTheirAllocationState() {
         String group = "resource.k8s.io";
         String named = "{'metadata':{'name':'gpu'," + MADE + "}";
 
@@ -80,7 +80,7 @@ final class TablesTest {
     }
 
     @Test
-    void onlyTheFirstEventTellsTheColumns() {
+    void onlyTheFirstEventHasColumnDefinitions() {
         ObjectNode pod = Samples.json("{'metadata':{'name':'a'}}");
 
         assertThat(TABLES.ofEvent(columns("", "pods"), pod, IncludeObject.NONE, "v1", false)
@@ -117,7 +117,7 @@ final class TablesTest {
     }
 
     @Test
-    void aFinishedPodIsCompletedAndSaysSoInACondition() {
+    void finishedPodIsCompletedAndHasARowCondition() {
         String json = "{'metadata':{'name':'a'},'spec':{'containers':[{'name':'a'}]},'status':{'phase':'Succeeded',"
                 + "'containerStatuses':[{'name':'a','state':{'terminated':{'exitCode':0,'reason':'Completed'}}}]}}";
 
@@ -140,7 +140,7 @@ final class TablesTest {
     }
 
     @Test
-    void initContainersShowHowFarTheyAre() {
+    void initContainersShowTheirProgress() {
         String spec = "'spec':{'initContainers':[{'name':'i'},{'name':'j'}],'containers':[{'name':'a'}]}";
 
         assertThat(pod("{" + spec
@@ -167,7 +167,7 @@ final class TablesTest {
     }
 
     @Test
-    void aDeletedPodIsTerminatingUntilItHasEnded() {
+    void deletedPodIsTerminatingUntilItFinishes() {
         String deleted = "'metadata':{'deletionTimestamp':'2026-01-01T00:00:00Z'}";
 
         assertThat(pod("{" + deleted + ",'spec':{'containers':[{}]},'status':{'phase':'Running'}}"))
@@ -177,7 +177,7 @@ final class TablesTest {
     }
 
     @Test
-    void aGatedPodSaysSo() {
+    void gatedPodShowsSchedulingGated() {
         assertThat(
                         pod(
                                 "{'spec':{'containers':[{}]},'status':{'phase':'Pending','conditions':[{'type':'PodScheduled','reason':'SchedulingGated'}]}}"))

@@ -36,7 +36,7 @@ final class ValidationTest {
     }
 
     @Test
-    void aGoodPodHasNoProblems() {
+    void validPodHasNoErrors() {
         assertThat(createPod("""
             'containers':[{'name':'a','image':'nginx','ports':[{'containerPort':80,'name':'http'}],
             'env':[{'name':'X','value':'1'},{'name':'Y','valueFrom':{'secretKeyRef':{'name':'s','key':'k'}}}],
@@ -152,7 +152,7 @@ final class ValidationTest {
     }
 
     @Test
-    void aNewPodBringsNoEphemeralContainers() {
+    void newPodCannotHaveEphemeralContainers() {
         String ephemeral = "'containers':[{'name':'a','image':'x'}],'ephemeralContainers':[{'name':'d','image':'x'}]";
 
         assertThat(createPod(ephemeral))
@@ -192,7 +192,7 @@ final class ValidationTest {
     }
 
     @Test
-    void anEphemeralContainerNeedsANameOfItsOwnAndAnImage() {
+    void ephemeralContainerNeedsAUniqueNameAndAnImage() {
         assertThat(debug("", "{'name':'a','image':'x'}"))
                 .containsExactly("spec.ephemeralContainers[0].name: Duplicate value: \"a\"");
         assertThat(debug("", "{'name':'d'}")).containsExactly("spec.ephemeralContainers[0].image: Required value");
@@ -203,7 +203,7 @@ final class ValidationTest {
     }
 
     @Test
-    void whatStaysAsItWasIsNotJudgedAgain() {
+    void unchangedValuesAreNotValidatedAgain() {
         String claim = "{'metadata':{'name':'c','namespace':'n','labels':{%s}},'spec':{}}";
 
         assertThat(create("v1", "persistentvolumeclaims", claim.formatted(""))).isNotEmpty();
@@ -212,7 +212,7 @@ final class ValidationTest {
     }
 
     @Test
-    void aRuleJudgesWhatChangesAndNotWhatAnotherReleaseStored() {
+    void updateKeepsInvalidValuesThatAnotherReleaseStored() {
         String before = named("'spec':{'ports':[{'port':1,'name':'A'},{'port':2,'name':'B'}]}");
 
         assertThat(create("v1", "services", before)).hasSize(2);
@@ -227,7 +227,7 @@ final class ValidationTest {
     }
 
     @Test
-    void aNameThatAnotherReleaseTookKeepsNothingFromChanging() {
+    void invalidStoredNameDoesNotBlockUpdates() {
         String before = "{'metadata':{'name':'Old_Name','namespace':'n'%s}}";
 
         assertThat(update("v1", "configmaps", before.formatted(""), before.formatted(",'labels':{'a':'b'}")))
@@ -247,7 +247,7 @@ final class ValidationTest {
     }
 
     @Test
-    void ofAPodHardlyAnythingMayChange() {
+    void mostPodFieldsAreImmutable() {
         String before =
                 pod("'containers':[{'name':'a','image':'x:1'}],'tolerations':[{'key':'k','operator':'Exists'}]");
 
@@ -280,7 +280,7 @@ final class ValidationTest {
     }
 
     @Test
-    void aSelectorMustMatchItsTemplateAndStays() {
+    void selectorMustMatchTheTemplateAndIsImmutable() {
         String good = named("'spec':{'selector':{'matchLabels':{'app':'a'}}," + TEMPLATE + "}");
         String other = named("'spec':{'selector':{'matchLabels':{'app':'b'}}," + TEMPLATE + "}");
 
@@ -301,7 +301,7 @@ final class ValidationTest {
     }
 
     @Test
-    void aStatefulSetsPodsMayMountItsClaimsAndLittleMayChange() {
+    void statefulSetPodsMayMountItsClaimsAndMostFieldsAreImmutable() {
         String set =
                 "'spec':{'selector':{'matchLabels':{'app':'a'}},'template':{'metadata':{'labels':{'app':'a'}},'spec':{'containers':"
                         + "[{'name':'a','image':'i','volumeMounts':[{'name':'data','mountPath':'/d'}]}]}},'volumeClaimTemplates':[{'metadata':{'name':'data'},"
@@ -325,7 +325,7 @@ final class ValidationTest {
     }
 
     @Test
-    void aJobEndsAndItsTemplateStays() {
+    void jobPodsMustTerminateAndTheTemplateIsImmutable() {
         String job = "'spec':{'template':{'spec':{'restartPolicy':'%s','containers':[{'name':'a','image':'%s'}]}}}";
 
         assertThat(create("batch/v1", "jobs", named(job.formatted("Never", "i"))))
@@ -402,7 +402,7 @@ final class ValidationTest {
     }
 
     @Test
-    void configMapsHaveGoodKeysAndAnImmutableOneStays() {
+    void configMapKeysAreValidatedAndImmutabilityIsEnforced() {
         assertThat(create("v1", "configmaps", named("'data':{'bad key':'x'}")).getFirst())
                 .startsWith("data[bad key]: Invalid value: \"bad key\": a valid config key must consist of");
         assertThat(create("v1", "configmaps", named("'data':{'a':'" + "x".repeat((1 << 20) + 1) + "'}")))
@@ -454,7 +454,7 @@ final class ValidationTest {
     }
 
     @Test
-    void aClaimThatCouldNotGrowMayAskForLessAgainButForMoreThanItHas() {
+    void claimRequestCanBeReducedButMustExceedItsCapacity() {
         String claim =
                 "{'metadata':{'name':'a','namespace':'n'},'spec':{'accessModes':['ReadWriteOnce'],'resources':{'requests':{'storage':'%s'}},'volumeName':'v'},'status':{'phase':'Bound','capacity':{'storage':'1Gi'}}}";
 
@@ -513,7 +513,7 @@ final class ValidationTest {
     }
 
     @Test
-    void theSchemaTellsWhatOtherKindsRequire() {
+    void requiredFieldsOfOtherKindsComeFromTheSchema() {
         assertThat(create("storage.k8s.io/v1", "storageclasses", "{'metadata':{'name':'a'}}"))
                 .containsExactly("provisioner: Required value");
         assertThat(create("node.k8s.io/v1", "runtimeclasses", "{'metadata':{'name':'a'},'handler':'runc'}"))

@@ -28,7 +28,7 @@ final class WorkloadRulesTest {
                 "'podFailurePolicy':{'rules':[{'action':'FailJob','onExitCodes':{'containerName':'a','operator':'In','values':[1,42]}},{'action':'Ignore','onPodConditions':[{'type':'DisruptionTarget'}]}]}",
                 "'managedBy':'kueue.x-k8s.io/multikueue'"
             })
-    void aGoodJobHasNoProblems(String spec) {
+    void validJobHasNoErrors(String spec) {
         assertThat(job(spec)).isEmpty();
     }
 
@@ -51,12 +51,12 @@ final class WorkloadRulesTest {
                 "'podFailurePolicy':{'rules':[]},'podReplacementPolicy':'TerminatingOrFailed'|spec.podReplacementPolicy: Unsupported value: \"TerminatingOrFailed\": supported values: \"Failed\"",
                 "'managedBy':'kueue'|spec.managedBy: Invalid value: \"kueue\": must be a domain-prefixed path (such as \"acme.io/foo\")"
             })
-    void whatIsWrongWithAJobIsSaidInUpstreamsWords(String spec, String problem) {
+    void jobErrorsUseUpstreamsMessages(String spec, String problem) {
         assertThat(job(spec)).containsExactly(problem);
     }
 
     @Test
-    void aPolicyOfFailuresNeedsPodsThatAreNotRestartedInPlace() {
+    void podFailurePolicyRequiresRestartPolicyNever() {
         assertThat(Validated.create("batch/v1", "jobs", """
                 {'metadata':{'name':'a','namespace':'n'},'spec':{'podFailurePolicy':{'rules':[]},
                  'template':{'spec':{%s}}}}""".formatted(POD.replace("Never", "OnFailure"))))
@@ -77,7 +77,7 @@ final class WorkloadRulesTest {
                 "'volumes':[{'name':'v','projected':{'sources':[{'configMap':{'name':'c','items':[{'key':'k','path':'../k'}]}}]}}]|spec.volumes[0].projected.sources[0].configMap.items[0].path: Invalid value: \"../k\": must not contain '..'",
                 "'topologySpreadConstraints':[{'maxSkew':1,'topologyKey':'zone','whenUnsatisfiable':'ScheduleAnyway','matchLabelKeys':['a']}]|spec.topologySpreadConstraints[0].matchLabelKeys: Forbidden: must not be specified when labelSelector is not set"
             })
-    void whatIsWrongWithAPodIsSaidInUpstreamsWords(String spec, String problem) {
+    void podErrorsUseUpstreamsMessages(String spec, String problem) {
         assertThat(pod(spec + "," + POD)).containsExactly(problem);
     }
 
@@ -92,7 +92,7 @@ final class WorkloadRulesTest {
                 "'readinessProbe':{'tcpSocket':{'port':1},'terminationGracePeriodSeconds':5}|readinessProbe.terminationGracePeriodSeconds: Invalid value: 5: must not be set for readinessProbes",
                 "'ports':[{'containerPort':1,'hostPort':80},{'containerPort':2,'hostPort':80}]|ports[1].hostPort: Duplicate value: \"TCP//80\""
             })
-    void whatIsWrongWithAContainerIsSaidInUpstreamsWords(String container, String problem) {
+    void containerErrorsUseUpstreamsMessages(String container, String problem) {
         assertThat(pod("'volumes':[{'name':'v','emptyDir':{}}],'containers':[{'name':'a','image':'i',%s}]"
                         .formatted(container)))
                 .containsExactly("spec.containers[0]." + problem);

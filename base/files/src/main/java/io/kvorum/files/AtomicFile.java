@@ -20,10 +20,10 @@ public final class AtomicFile {
     private AtomicFile() {}
 
     /**
-     * Writes a small file. A missing folder is made for its owner alone.
+     * Writes a small file. A missing directory is created with owner-only permissions.
      *
-     * @param mode such as {@code rw-------}; nobody else may read the file even for a moment
-     * @throws UncheckedIOException when the disk refuses; what was there stays
+     * @param mode such as {@code rw-------}; the file never has wider permissions, even briefly
+     * @throws UncheckedIOException if the write fails; the old content is preserved
      */
     public static void write(Path file, String text, String mode) {
         try {
@@ -38,14 +38,14 @@ public final class AtomicFile {
                     out.write(bytes);
                 }
             }
-            Files.setPosixFilePermissions(fresh, permissions); // whatever the process's umask is
+            Files.setPosixFilePermissions(fresh, permissions); // regardless of the process's umask
             publish(fresh, file);
         } catch (IOException e) {
             throw new UncheckedIOException("cannot write " + file, e);
         }
     }
 
-    /** Gives a finished file its name, under which another one may be. Both are in one folder. */
+    /** Renames a finished file, replacing any existing one. Both must be in the same directory. */
     public static void publish(Path finished, Path file) throws IOException {
         Folders.sync(finished);
         Files.move(finished, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 public final class Folders {
     private Folders() {}
 
-    /** Makes the folder and its parents, readable by the owner alone. */
+    /** Creates the directory and its parents with owner-only permissions. */
     public static void createPrivate(Path folder) throws IOException {
         if (!Files.isDirectory(folder)) {
             Files.createDirectories(
@@ -23,14 +23,17 @@ public final class Folders {
         }
     }
 
-    /** Waits until the disk has the content of a file, or the names in a folder: new and renamed files are on it only then. */
+    /**
+     * Syncs the content of a file or the entries of a directory to disk. New and renamed files are durable only after their directory is
+     * synced.
+     */
     public static void sync(Path path) throws IOException {
         try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
             channel.force(true);
         }
     }
 
-    /** Waits until the disk has the folder and everything below it. */
+    /** Syncs the directory recursively. */
     public static void syncAll(Path folder) throws IOException {
         try (Stream<Path> found = Files.walk(folder)) {
             for (Path each : found.filter(path -> Files.isRegularFile(path) || Files.isDirectory(path))
@@ -46,7 +49,7 @@ public final class Folders {
         }
     }
 
-    /** What is in a folder, sorted; nothing if there is no such folder. */
+    /** Returns the sorted entries of a directory; empty if it does not exist. */
     public static List<String> names(Path folder) throws IOException {
         try (Stream<Path> found = Files.list(folder)) {
             return found.map(each -> each.getFileName().toString()).sorted().toList();
@@ -55,7 +58,7 @@ public final class Folders {
         }
     }
 
-    /** Deletes a file or folder with all below it, but nothing that a link in it names; fine if there is none. */
+    /** Deletes a file or directory recursively without following symbolic links. Does nothing if it does not exist. */
     public static void delete(Path path) throws IOException {
         TreeDeletion.delete(path);
     }

@@ -14,7 +14,10 @@ import java.nio.file.attribute.BasicFileAttributeView;
  * still writes there cannot redirect the deletion. Stateless.
  */
 final class TreeDeletion {
-    /** Deeper folders are moved to the top first: a container may nest more than there are open files and stack. */
+    /**
+     * Deeper directories are first moved to the top, because a container can nest more levels than the file descriptor and stack limits
+     * allow.
+     */
     private static final int DEEPEST = 100;
 
     private final SecureDirectoryStream<Path> top;
@@ -26,7 +29,7 @@ final class TreeDeletion {
         this.name = name;
     }
 
-    /** Deletes it; fine if there is none. The folder it lies in is trusted. */
+    /** Deletes the path if it exists. Its parent directory is trusted. */
     static void delete(Path path) throws IOException {
         Path parent = path.toAbsolutePath().getParent();
         if (parent == null || !Files.isDirectory(parent)) {
@@ -65,7 +68,7 @@ final class TreeDeletion {
                 folder.deleteDirectory(child);
             }
         } catch (NoSuchFileException gone) {
-            // Somebody was faster.
+            // Already deleted concurrently.
         }
     }
 

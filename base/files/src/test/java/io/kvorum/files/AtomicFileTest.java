@@ -16,7 +16,7 @@ class AtomicFileTest {
     Path folder;
 
     @Test
-    void aFileIsReplacedWholeAndNothingStaysBesideIt() throws IOException {
+    void replacesTheFileAndLeavesNoTemporaryFile() throws IOException {
         Path file = folder.resolve("deep/down/token");
         AtomicFile.write(file, "a longer text", "rw-r--r--");
 
@@ -29,7 +29,7 @@ class AtomicFileTest {
     }
 
     @Test
-    void whatAKilledWriterLeftIsNoObstacle() throws IOException {
+    void leftoverTemporaryFileDoesNotBlockAWrite() throws IOException {
         Files.writeString(folder.resolve("token.new"), "half a te");
 
         AtomicFile.write(folder.resolve("token"), "whole", "rw-------");
@@ -39,7 +39,7 @@ class AtomicFileTest {
     }
 
     @Test
-    void aRefusingDiskLeavesWhatWasThere() throws IOException {
+    void failedWriteKeepsTheOldContent() throws IOException {
         Path occupied = Files.createDirectories(folder.resolve("token/of-somebody"));
 
         assertThatThrownBy(() -> AtomicFile.write(folder.resolve("token"), "text", "rw-------"))

@@ -13,7 +13,7 @@ class FoldersTest {
     Path folder;
 
     @Test
-    void whatIsNoFolderHasNothingInIt() throws IOException {
+    void pathThatIsNotADirectoryHasNoEntries() throws IOException {
         Path file = Files.createFile(folder.resolve("b"));
         Files.createDirectory(folder.resolve("a"));
 

@@ -13,7 +13,7 @@ class TreeDeletionTest {
     Path temporary;
 
     @Test
-    void aLinkGoesAndWhatItNamesStays() throws IOException {
+    void deletesASymbolicLinkButNotItsTarget() throws IOException {
         Path foreign = Files.createDirectory(temporary.resolve("foreign"));
         Files.writeString(foreign.resolve("a"), "precious");
         Path tree = Files.createDirectories(temporary.resolve("tree/nested"));
@@ -26,7 +26,7 @@ class TreeDeletionTest {
     }
 
     @Test
-    void foldersNestedVeryDeepGoToo() throws IOException {
+    void deletesDeeplyNestedDirectories() throws IOException {
         Path tree = temporary.resolve("tree");
         Files.createDirectories(tree.resolve("d/".repeat(450)));
 
@@ -36,7 +36,7 @@ class TreeDeletionTest {
     }
 
     @Test
-    void deletingNothingIsFine() throws IOException {
+    void deletingAMissingPathSucceeds() throws IOException {
         TreeDeletion.delete(temporary.resolve("none/at/all"));
 
         assertThat(temporary).isEmptyDirectory();

@@ -31,7 +31,7 @@ final class BoundedPipe {
     private boolean isAbandoned;
     private @Nullable IOException failure;
 
-    /** @param onAbandoned called once, without any lock, when the reader closes before the writer has ended */
+    /** @param onAbandoned called once, without any lock, when the reader closes before the writer has finished */
     BoundedPipe(int capacityBytes, Duration stallLimit, Runnable onAbandoned) {
         this.capacityBytes = capacityBytes;
         this.stallLimit = stallLimit;
@@ -46,7 +46,7 @@ final class BoundedPipe {
         return new Writer();
     }
 
-    /** What the ring takes in memory now. */
+    /** Returns the current size of the buffer. */
     int heldBytes() {
         lock.lock();
         try {
@@ -67,7 +67,7 @@ final class BoundedPipe {
         }
     }
 
-    /** The writer failed: the reader gets what was written, then this failure. Does nothing after a proper end. */
+    /** Fails the pipe: the reader gets what was written, then this exception. Does nothing after a normal close. */
     void fail(IOException cause) {
         lock.lock();
         try {

@@ -29,7 +29,7 @@ public final class CommandConnection {
         return connection;
     }
 
-    /** What the server says, in a refusal too. */
+    /** Returns the response body, also for an error status. */
     public static InputStream answer(HttpURLConnection connection) throws IOException {
         InputStream body =
                 connection.getResponseCode() < 400 ? connection.getInputStream() : connection.getErrorStream();

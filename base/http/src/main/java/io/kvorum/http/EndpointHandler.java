@@ -42,7 +42,8 @@ final class EndpointHandler extends Handler.Abstract.NonBlocking {
             Response.writeError(request, response, callback, HttpStatus.SERVICE_UNAVAILABLE_503, "shutting down");
             return true;
         }
-        // A watch may be silent for longer than any connection: only reads and writes may run into the timeout.
+        // A watch may be idle for longer than the connection's timeout, which applies only to pending reads and
+        // writes.
         request.addIdleTimeoutListener(timeout -> false);
         request.addFailureListener(gone -> thread.interrupt());
         Request.addCompletionListener(request, conversation);

@@ -32,28 +32,28 @@ public interface Exchange {
     /** The verified chain of the caller's TLS certificate, leaf first; empty without one. */
     List<X509Certificate> peerCertificates();
 
-    /** The caller's address for logs and audit, such as {@code 10.0.0.1:43210}; {@code in-process} for our own parts. */
+    /** The client address for logs and auditing, such as {@code 10.0.0.1:43210}; {@code in-process} for Kvorum's own components. */
     String remoteAddress();
 
-    /** The request's body as a stream; reading past the limit of the door throws {@link BodyTooLarge}. */
+    /** Returns the request body; reading past the listener's limit throws {@link BodyTooLarge}. */
     InputStream body() throws IOException;
 
     /** Response headers; may be changed until {@link #respond} is called. */
     Headers responseHeaders();
 
     /**
-     * Sends status and headers and gives the stream for the body. Call it once. {@code flush()} on the stream pushes what
-     * was written to the caller; {@code close()} ends the response.
+     * Sends the status and headers and returns the stream for the body. Call it once. {@code flush()} sends what was written; {@code
+     * close()} completes the response.
      */
     OutputStream respond(int status) throws IOException;
 
-    /** Whether the response has been started. */
+    /** Returns true if the response has been started. */
     boolean isCommitted();
 
     /**
-     * Sends 101 with the response headers set so far and gives the raw connection, both ways (HTTP/1.1 only).
+     * Sends 101 with the response headers set so far and returns the raw connection (HTTP/1.1 only).
      *
-     * @throws UnsupportedOperationException when this door cannot (HTTP/2, in-process)
+     * @throws UnsupportedOperationException for HTTP/2 and in-process calls
      */
     Duplex upgrade() throws IOException;
 

@@ -21,7 +21,7 @@ public record HttpConfig(
         Duration idleTimeout,
         int maxConnections,
         int compressAboveBytes) {
-    /** Room for a bearer token with many groups and for cookies of a dashboard. */
+    /** Enough for a bearer token with many groups and for a dashboard's cookies. */
     private static final int DEFAULT_HEADER_BYTES = 64 * 1024;
     /** As long as Go clients keep an unused connection. */
     private static final Duration DEFAULT_IDLE_TIMEOUT = Duration.ofSeconds(90);

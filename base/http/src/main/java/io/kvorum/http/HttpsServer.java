@@ -17,25 +17,25 @@ public final class HttpsServer implements AutoCloseable {
         this.door = new JettyDoor(config, tls, endpoint);
     }
 
-    /** @throws BindFailed when an address cannot be listened on; then none is */
+    /** @throws BindFailed if any address cannot be bound; none stays bound then */
     public void start() {
         door.start();
     }
 
-    /** Where it listens, in the configuration's order, with the ports really taken. */
+    /** Returns the bound addresses with their actual ports, in the configured order. */
     public List<InetSocketAddress> addresses() {
         return door.addresses();
     }
 
-    /** From now on no connection is accepted: whoever tries is refused at once. Those that are open go on. */
+    /** Stops accepting connections, so that new ones are refused immediately. Open connections continue. */
     public void refuseNew() {
         door.refuseNew();
     }
 
     /**
-     * Accepts nothing more, lets running requests end until the deadline, then interrupts them and closes all connections.
+     * Stops accepting requests, waits for in-flight ones until the deadline, then interrupts them and closes all connections.
      *
-     * @return whether every request ended by itself
+     * @return true if every request finished in time
      */
     public boolean stop(Duration deadline) {
         return door.stop(deadline);

@@ -138,7 +138,7 @@ final class JettyDoor {
         http.setSendServerVersion(false);
         http.setRequestHeaderSize(config.headerLimitBytes());
         http.setResponseHeaderSize(RESPONSE_HEADER_BYTES);
-        // Jetty never routes by path here: the one decoded path that Exchange shows is all that anyone judges.
+        // Jetty does not route by path here: routing and authorization use only the decoded path of Exchange.
         http.setUriCompliance(UriCompliance.UNSAFE);
         return http;
     }
@@ -184,7 +184,7 @@ final class JettyDoor {
         }
     }
 
-    /** For what Jetty itself refuses, such as a malformed request. */
+    /** For requests that Jetty itself rejects, such as malformed ones. */
     private static boolean sendPlainError(Request request, Response response, Callback callback) {
         response.getHeaders().put(HttpHeader.CONTENT_TYPE, "text/plain");
         Content.Sink.write(response, true, HttpStatus.getMessage(response.getStatus()) + "\n", callback);

@@ -149,7 +149,7 @@ final class JettyExchange implements Exchange {
         return raw.duplex();
     }
 
-    /** The endpoint has returned: its answer is complete, or there is none. */
+    /** Called after the endpoint has returned, with or without a response. */
     void finish() throws IOException {
         if (isUpgraded) {
             return;
@@ -168,7 +168,7 @@ final class JettyExchange implements Exchange {
         }
     }
 
-    /** Sends an error, or breaks the response off where it already has begun. */
+    /** Sends an error, or aborts the response if it has already started. */
     void fail(int status, Throwable cause) {
         if (isUpgraded) {
             return;

@@ -20,7 +20,7 @@ import java.util.function.Supplier;
  * fails its later writes.
  */
 public final class LocalCall {
-    /** Longer than the API server's own limit of 60 s, so that its answer wins. */
+    /** Longer than the API server's own timeout of 60 s, so that the caller gets its response. */
     private static final Duration ANSWER_DEADLINE = Duration.ofSeconds(90);
 
     private final Endpoint endpoint;
@@ -40,7 +40,7 @@ public final class LocalCall {
         return to(endpoint, () -> chain);
     }
 
-    /** @param identity asked anew for each call, so that a certificate may be renewed meanwhile */
+    /** @param identity called for each request, so that the certificate can be renewed */
     public static LocalCall to(Endpoint endpoint, Supplier<List<X509Certificate>> identity) {
         return new LocalCall(endpoint, identity, ANSWER_DEADLINE);
     }
@@ -52,8 +52,8 @@ public final class LocalCall {
     /**
      * Sends a request and returns as soon as status and headers are known.
      *
-     * @param body read by the endpoint's thread; the caller leaves it alone until the response has ended
-     * @throws IOException when no status came within the deadline or the endpoint broke before it answered
+     * @param body read by the endpoint's thread; the caller must not use it until the response is complete
+     * @throws IOException if no status arrived within the deadline, or the endpoint failed before it responded
      */
     public Response send(String method, String rawPathAndQuery, Headers headers, InputStream body) throws IOException {
         LocalExchange exchange =

@@ -76,7 +76,7 @@ final class LocalExchange implements Exchange {
         }
     }
 
-    /** Fails an answer that never came, and a body that has not ended. */
+    /** Fails a response that was never started, or whose body is incomplete. */
     private void finish(IOException why) {
         answer.completeExceptionally(why);
         pipe.fail(why);

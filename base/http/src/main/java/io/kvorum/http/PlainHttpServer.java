@@ -14,7 +14,7 @@ public final class PlainHttpServer implements AutoCloseable {
         this.door = new JettyDoor(config, null, endpoint);
     }
 
-    /** @throws BindFailed when an address cannot be listened on; then none is */
+    /** @throws BindFailed if any address cannot be bound; none stays bound then */
     public void start() {
         door.start();
     }

@@ -36,9 +36,9 @@ final class PromptChunks extends HttpConnectionFactory {
     private static final class Generator extends HttpGenerator {
         private static final int LINE_END_BYTES = 2;
 
-        /** A chunk has gone out without its end. */
+        /** A chunk was sent without its trailing CRLF. */
         private boolean owesEnd;
-        /** The end has gone out; Jetty will put it before the next chunk all the same. */
+        /** The CRLF was sent, but Jetty will still prepend it to the next chunk. */
         private boolean hasSentEnd;
 
         @Override

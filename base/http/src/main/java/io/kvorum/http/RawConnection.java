@@ -22,7 +22,7 @@ import org.eclipse.jetty.util.BufferUtil;
  */
 final class RawConnection extends AbstractConnection implements Connection.UpgradeTo {
     private static final Duration OPEN_DEADLINE = Duration.ofSeconds(30);
-    /** Upstream's limit for an exec session in which nothing moves. */
+    /** Upstream's idle timeout for exec sessions. */
     private static final Duration IDLE_TIMEOUT = Duration.ofHours(4);
 
     private static final int BUFFER_BYTES = 16 * 1024;

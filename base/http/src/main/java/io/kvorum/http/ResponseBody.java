@@ -138,7 +138,7 @@ final class ResponseBody extends OutputStream {
         callback.failed(cause);
     }
 
-    /** Grows in steps: most answers and watch events are small, and there may be a thousand watches. */
+    /** Grows in steps: most responses and watch events are small, and there may be a thousand watches. */
     private void makeRoom(int wanted) {
         if (wanted > buffer.length) {
             byte[] larger = new byte[Math.min(BUFFER_BYTES, Math.max(wanted, buffer.length * 4))];

@@ -13,7 +13,7 @@ final class RunningRequests {
     private final Set<Thread> threads = new LinkedHashSet<>();
     private boolean isClosed;
 
-    /** @return false when the gate is closed */
+    /** @return false if no more requests are accepted */
     boolean enter(Thread thread) {
         lock.lock();
         try {

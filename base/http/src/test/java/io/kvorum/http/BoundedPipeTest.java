@@ -18,7 +18,7 @@ class BoundedPipeTest {
     private final BoundedPipe pipe = new BoundedPipe(8192, SOON, () -> {});
 
     @Test
-    void whatIsWrittenInPiecesOfAnySizeIsReadAsItWas() throws Exception {
+    void writesOfAnySizeAreReadUnchanged() throws Exception {
         var random = new Random(7);
         byte[] sent = new byte[200_000];
         random.nextBytes(sent);
@@ -39,7 +39,7 @@ class BoundedPipeTest {
     }
 
     @Test
-    void aPipeTakesTheMemoryOfWhatIsInIt() throws IOException {
+    void bufferSizeFollowsItsContent() throws IOException {
         assertThat(pipe.heldBytes()).isZero();
 
         pipe.writer().write(new byte[3000]);
@@ -48,7 +48,7 @@ class BoundedPipeTest {
     }
 
     @Test
-    void aPipeWhoseReaderWaitsTakesNoMemory() throws Exception {
+    void idlePipeReleasesItsBuffer() throws Exception {
         InputStream in = pipe.reader();
         pipe.writer().write(new byte[3000]);
         in.readNBytes(3000);

@@ -27,7 +27,7 @@ class FrameRateLimitTest {
     }
 
     @Test
-    void dataEarnsNoOtherFrames() {
+    void dataDoesNotRaiseTheLimitOfOtherFrames() {
         assertThat(accepts(4096L * FLOOD, new PingFrame(false), FLOOD)).isFalse();
     }
 

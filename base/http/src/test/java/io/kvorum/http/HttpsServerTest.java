@@ -59,7 +59,7 @@ class HttpsServerTest {
 
     @ParameterizedTest
     @EnumSource(HttpClient.Version.class)
-    void bothProtocolsAreSpoken(HttpClient.Version version) throws Exception {
+    void servesHttp1AndHttp2(HttpClient.Version version) throws Exception {
         start(exchange -> {
             byte[] body = exchange.body().readAllBytes();
             exchange.responseHeaders().set("X-Seen", exchange.path() + "|" + exchange.rawQuery());
@@ -116,7 +116,7 @@ class HttpsServerTest {
     }
 
     @Test
-    void aCertificateOfAnotherAuthorityFailsTheHandshake() throws Exception {
+    void certificateOfAnotherCaFailsTheHandshake() throws Exception {
         start(HttpsServerTest::sayWhoIsThere);
         var stranger = new TestAuthority("other-ca").issue("CN=mallory").keyManager();
         HttpClient client = client(authority.clientContext(stranger), HttpClient.Version.HTTP_1_1);
@@ -124,7 +124,7 @@ class HttpsServerTest {
     }
 
     @Test
-    void largeAnswersAreCompressedForThoseWhoAccept() throws Exception {
+    void largeResponsesAreCompressedIfTheClientAcceptsIt() throws Exception {
         String large = "0123456789".repeat(1000);
         start(exchange -> exchange.respond(200, "text/plain", large.getBytes(StandardCharsets.UTF_8)));
         HttpResponse<byte[]> zipped = client(HttpClient.Version.HTTP_2)
@@ -154,7 +154,7 @@ class HttpsServerTest {
             InputStream body = client.send(request("/").build(), BodyHandlers.ofInputStream())
                     .body();
             assertThat(body.readNBytes(3)).asString().isEqualTo("one");
-            // Not a multiple of the timeout: a write that begins in the very moment it expires is failed by it.
+            // Not a multiple of the timeout, because a write that starts just as it expires fails.
             CompletableFuture.runAsync(
                             () -> events.add("two"), CompletableFuture.delayedExecutor(1300, TimeUnit.MILLISECONDS))
                     .join();
@@ -183,7 +183,7 @@ class HttpsServerTest {
     }
 
     @Test
-    void aCallerThatGoesAwayIsNoMistakeOfTheEndpoint() throws Exception {
+    void clientDisconnectIsNotAnEndpointFailure() throws Exception {
         CompletableFuture<Throwable> seen = new CompletableFuture<>();
         start(exchange -> {
             try (OutputStream out = exchange.respond(200)) {
@@ -204,7 +204,7 @@ class HttpsServerTest {
     }
 
     @Test
-    void aBodyAboveTheLimitIsRefused() throws Exception {
+    void aBodyAboveTheLimitIsRejected() throws Exception {
         start(
                 HttpConfig.listeningOn(loopback(0)).withBodyLimit(1000),
                 exchange -> exchange.respond(200, "text/plain", exchange.body().readAllBytes()));
@@ -221,7 +221,7 @@ class HttpsServerTest {
     }
 
     @Test
-    void anUpgradedConnectionCarriesBytesBothWaysFromTheFirstOneOn() throws Exception {
+    void upgradedConnectionCarriesAllBytesInBothDirections() throws Exception {
         start(exchange -> {
             exchange.responseHeaders().set("Connection", "Upgrade").set("Upgrade", "SPDY/3.1");
             try (Exchange.Duplex duplex = exchange.upgrade()) {
@@ -245,7 +245,7 @@ class HttpsServerTest {
     }
 
     @Test
-    void aTakenPortIsNamed() throws Exception {
+    void bindErrorNamesThePortInUse() throws Exception {
         try (ServerSocket other = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
             HttpsServer refused = server(HttpConfig.listeningOn(loopback(other.getLocalPort())), exchange -> {});
             assertThatThrownBy(refused::start)
@@ -256,7 +256,7 @@ class HttpsServerTest {
     }
 
     @Test
-    void aStopLetsARunningRequestEnd() throws Exception {
+    void stopWaitsForAnInFlightRequest() throws Exception {
         CountDownLatch entered = new CountDownLatch(1);
         BlockingQueue<String> go = new LinkedBlockingQueue<>();
         HttpsServer running = start(exchange -> {
@@ -272,7 +272,7 @@ class HttpsServerTest {
     }
 
     @Test
-    void aDoorThatRefusesNewCallersServesThoseThatAreInAlready() throws Exception {
+    void listenerThatStopsAcceptingStillServesOpenConnections() throws Exception {
         HttpsServer closing = start(exchange -> exchange.respond(200, "text/plain", ascii("ok")));
         int port = port();
         try (SSLSocket inside = connect()) {
@@ -305,7 +305,7 @@ class HttpsServerTest {
     }
 
     @Test
-    void aPlainDoorAnswers() throws Exception {
+    void plainHttpListenerResponds() throws Exception {
         try (PlainHttpServer plain = new PlainHttpServer(
                 HttpConfig.listeningOn(loopback(0)), exchange -> exchange.respond(200, "text/plain", ascii("ok")))) {
             plain.start();

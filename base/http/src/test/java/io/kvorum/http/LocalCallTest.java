@@ -21,7 +21,7 @@ class LocalCallTest {
     private static final InputStream EMPTY = InputStream.nullInputStream();
 
     @Test
-    void anAnswerCarriesStatusHeadersAndBody() throws Exception {
+    void responseHasStatusHeadersAndBody() throws Exception {
         Endpoint echo = exchange -> {
             byte[] body = exchange.body().readAllBytes();
             exchange.responseHeaders().set("X-Path", exchange.path());
@@ -73,7 +73,7 @@ class LocalCallTest {
     }
 
     @Test
-    void aSlowReaderMakesTheEndpointWait() throws Exception {
+    void slowReaderBlocksTheEndpoint() throws Exception {
         AtomicInteger blocks = new AtomicInteger();
         CountDownLatch full = new CountDownLatch(52);
         Endpoint flood = exchange -> {
@@ -93,7 +93,7 @@ class LocalCallTest {
     }
 
     @Test
-    void anEndpointThatBreaksOffIsNoProperEnd() throws Exception {
+    void endpointFailureIsNotReportedAsEof() throws Exception {
         Endpoint broken = exchange -> {
             exchange.respond(200).write('a');
             throw new IOException("gone");
@@ -105,7 +105,7 @@ class LocalCallTest {
     }
 
     @Test
-    void noAnswerWithinTheDeadlineIsAFailure() {
+    void missingResponseFailsAtTheDeadline() {
         Endpoint silent = exchange -> await(new CountDownLatch(1));
         LocalCall call = LocalCall.to(silent, List.of()).withAnswerDeadline(Duration.ofMillis(50));
         assertThatThrownBy(() -> call.send("GET", "/x", new Headers(), EMPTY))
@@ -115,7 +115,7 @@ class LocalCallTest {
     }
 
     @Test
-    void aBodyAboveTheLimitIsRefused() throws Exception {
+    void aBodyAboveTheLimitIsRejected() throws Exception {
         Endpoint reader = exchange -> {
             try {
                 exchange.body().readAllBytes();

@@ -28,7 +28,7 @@ class PromptChunksTest {
     }
 
     @Test
-    void anEventIsWholeBeforeTheNextOneComes() throws Exception {
+    void eventIsCompleteBeforeTheNextOneIsSent() throws Exception {
         var seen = new Semaphore(0);
         Endpoint events = exchange -> {
             try (OutputStream out = exchange.respond(200)) {

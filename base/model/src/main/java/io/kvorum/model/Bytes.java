@@ -22,12 +22,12 @@ public final class Bytes implements Comparable<Bytes> {
         this.length = length;
     }
 
-    /** Copies the array, so that the caller may go on changing it. */
+    /** Copies the array, so that the caller may still modify it. */
     public static Bytes copyOf(byte[] array) {
         return wrap(array.clone());
     }
 
-    /** Takes the array over: the caller must never change it again. */
+    /** Takes ownership of the array: the caller must not modify it afterwards. */
     public static Bytes wrap(byte[] array) {
         return array.length == 0 ? EMPTY : new Bytes(array, 0, array.length);
     }

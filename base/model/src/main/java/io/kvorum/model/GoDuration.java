@@ -31,7 +31,7 @@ public final class GoDuration {
 
     private GoDuration() {}
 
-    /** Reads one that may have a sign; empty for what is none, or longer than Go's longest of 292 years. */
+    /** Parses a duration with an optional sign; empty if it is invalid or exceeds Go's maximum of 292 years. */
     public static Optional<Duration> read(String text) {
         boolean isNegative = text.startsWith("-");
         String rest = isNegative || text.startsWith("+") ? text.substring(1) : text;
@@ -54,9 +54,9 @@ public final class GoDuration {
     }
 
     /**
-     * Reads one that is not negative.
+     * Parses a non-negative duration.
      *
-     * @throws IllegalArgumentException when it is not one
+     * @throws IllegalArgumentException if it is invalid or negative
      */
     public static Duration parse(String text) {
         return read(text)

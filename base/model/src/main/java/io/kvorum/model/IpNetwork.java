@@ -21,7 +21,7 @@ public record IpNetwork(BigInteger address, int prefix, int bits) {
     private static final BigInteger MOST = BigInteger.valueOf(Long.MAX_VALUE);
     private static final Pattern LENGTH = Pattern.compile("[0-9]{1,3}");
 
-    /** Reads an address such as {@code 10.9.8.7}; never asks a name server. */
+    /** Parses an address such as {@code 10.9.8.7}, without any DNS lookup. */
     public static Optional<IpNetwork> address(String text) {
         if (!IPV4.matcher(text).matches() && !IPV6.matcher(text).matches()) {
             return Optional.empty();
@@ -51,9 +51,9 @@ public record IpNetwork(BigInteger address, int prefix, int bits) {
     }
 
     /**
-     * As {@link #cidr}, for a setting.
+     * Like {@link #cidr}, for a configuration value.
      *
-     * @throws IllegalArgumentException when it is no network
+     * @throws IllegalArgumentException if it is not a CIDR
      */
     public static IpNetwork parse(String text) {
         return cidr(text)
@@ -65,12 +65,12 @@ public record IpNetwork(BigInteger address, int prefix, int bits) {
         return address.shiftRight(bits - prefix).shiftLeft(bits - prefix);
     }
 
-    /** The n-th address of the network; the 0th is its own. */
+    /** Returns the address at this offset; 0 is the network address. */
     public String addressAt(long number) {
         return new IpNetwork(first().add(BigInteger.valueOf(number)), bits, bits).addressText();
     }
 
-    /** How far an address of the network is from its own, as {@link #addressAt} counts; a long distance counts as the longest. */
+    /** Returns the offset of an address in the network, the inverse of {@link #addressAt}. Large offsets saturate. */
     public long offset(IpNetwork member) {
         return member.address.subtract(first()).min(MOST).longValue();
     }
@@ -130,12 +130,12 @@ public record IpNetwork(BigInteger address, int prefix, int bits) {
         return bits == 32;
     }
 
-    /** Whether the address names one host of the network instead of its beginning. */
+    /** Returns true if the address has bits set beyond the prefix. */
     public boolean hasHostBits() {
         return address.signum() != 0 && address.getLowestSetBit() < bits - prefix;
     }
 
-    /** The address as RFC 5952 wants it: in lower case, with the longest run of zeros left out. */
+    /** Formats the address by RFC 5952: in lower case, with the longest run of zeros compressed. */
     public String addressText() {
         int parts = isIpv4() ? 4 : 8;
         int width = bits / parts;
@@ -147,7 +147,7 @@ public record IpNetwork(BigInteger address, int prefix, int bits) {
         return isIpv4() ? String.join(".", groups) : shortened(groups);
     }
 
-    /** A single zero stays; of equal runs the first one goes. */
+    /** A single zero group is not compressed; of equally long runs, the first one is. */
     private static String shortened(List<String> groups) {
         int begin = 0;
         int length = 1;

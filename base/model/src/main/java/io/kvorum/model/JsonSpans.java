@@ -80,7 +80,7 @@ public final class JsonSpans {
         return NONE;
     }
 
-    /** Whether the text starts with an object that also ends in it. */
+    /** Returns true if the text starts with an object that also ends in it. */
     public static boolean isComplete(byte[] json) {
         return is(json, 0, '{') && findEnd(json, 0) != NONE;
     }

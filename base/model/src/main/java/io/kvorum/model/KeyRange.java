@@ -30,7 +30,7 @@ public record KeyRange(Bytes start, @Nullable Bytes end) {
         return new KeyRange(Bytes.EMPTY, null);
     }
 
-    /** The first key behind all keys with this prefix; null when the prefix is all 0xff. */
+    /** Returns the first key after all keys with this prefix; null if the prefix is all 0xff. */
     private static @Nullable Bytes endOfPrefix(Bytes prefix) {
         byte[] end = prefix.toByteArray();
         for (int i = end.length - 1; i >= 0; i--) {

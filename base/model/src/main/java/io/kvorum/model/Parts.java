@@ -20,7 +20,7 @@ public final class Parts implements AutoCloseable {
         return part;
     }
 
-    /** One that fails does not keep the others from being closed. */
+    /** Closes all components, even if one of them fails. */
     @Override
     public void close() {
         for (Part part = next(); part != null; part = next()) {

@@ -19,7 +19,7 @@ public record Quantity(BigDecimal amount, Format format) implements Comparable<Q
     private static final String BINARY_SUFFIXES = "KMGTPE";
     private static final int UNIT_INDEX = DECIMAL_SUFFIXES.indexOf(' ');
 
-    // Below the constants that its constructor reads.
+    // Must be declared after the constants that the constructor reads.
     public static final Quantity ZERO = new Quantity(BigDecimal.ZERO, Format.DECIMAL_SI);
 
     /** The notation of a quantity. */
@@ -77,7 +77,7 @@ public record Quantity(BigDecimal amount, Format format) implements Comparable<Q
         return new Quantity(BigDecimal.valueOf(bytes), Format.BINARY_SI);
     }
 
-    /** @throws Malformed with upstream's text when it is no quantity */
+    /** @throws Malformed with upstream's message if the text is not a quantity */
     public static Quantity parse(String text) {
         if (text.isEmpty()) {
             throw Malformed.shape();

@@ -9,7 +9,7 @@ import java.util.HexFormat;
 public final class Sha256 {
     private Sha256() {}
 
-    /** In 64 small hexadecimal digits. */
+    /** Returns the hash as 64 lower-case hexadecimal digits. */
     public static String hex(String text) {
         return hex(text.getBytes(StandardCharsets.UTF_8));
     }
@@ -18,7 +18,7 @@ public final class Sha256 {
         return HexFormat.of().formatHex(of(content));
     }
 
-    /** In 32 bytes. */
+    /** Returns the hash as 32 bytes. */
     public static byte[] of(String text) {
         return of(text.getBytes(StandardCharsets.UTF_8));
     }
@@ -27,7 +27,7 @@ public final class Sha256 {
         return digest().digest(content);
     }
 
-    /** For what comes in pieces, or is too large for the memory; for one thread. */
+    /** Returns a digest for incremental hashing. It is not thread-safe. */
     public static MessageDigest digest() {
         try {
             return MessageDigest.getInstance("SHA-256");

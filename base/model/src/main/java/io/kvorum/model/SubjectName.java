@@ -40,7 +40,7 @@ public record SubjectName(String commonName, List<String> organizations) {
                 }
             }
         } catch (NamingException e) {
-            return new SubjectName("", List.of()); // who cannot be read is nobody
+            return new SubjectName("", List.of()); // an unparsable subject identifies no user
         }
         return new SubjectName(commonNames.isEmpty() ? "" : commonNames.getLast(), organizations);
     }

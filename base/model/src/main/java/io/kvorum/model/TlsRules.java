@@ -13,13 +13,13 @@ import java.util.stream.Stream;
  */
 public record TlsRules(List<String> versions, List<String> cipherSuites) {
     private static final List<String> VERSIONS = List.of("TLSv1.3", "TLSv1.2");
-    /** Nobody chooses among these, in Go neither: each is as good as the others. */
+    /** The TLS 1.3 suites, which are all secure and, as in Go, not configurable. */
     private static final List<String> OF_TLS_13 =
             List.of("TLS_AES_128_GCM_SHA256", "TLS_AES_256_GCM_SHA384", "TLS_CHACHA20_POLY1305_SHA256");
 
     private static final Pattern SUITE = Pattern.compile("TLS_[A-Z0-9]+(_[A-Z0-9]+)+");
 
-    /** Unless somebody asks for less. */
+    /** The default, unless the configuration restricts it. */
     public static final TlsRules STANDARD = new TlsRules(VERSIONS, List.of());
 
     public TlsRules {
@@ -28,9 +28,9 @@ public record TlsRules(List<String> versions, List<String> cipherSuites) {
     }
 
     /**
-     * @param isTls13Alone whether TLS 1.2 is refused
-     * @param suites of TLS 1.2, separated by commas; empty for all that are good
-     * @throws IllegalArgumentException when one of them is no suite's name
+     * @param isTls13Alone whether TLS 1.2 is disabled
+     * @param suites of TLS 1.2, separated by commas; empty for all secure ones
+     * @throws IllegalArgumentException if a suite name is unknown
      */
     public static TlsRules of(boolean isTls13Alone, String suites) {
         List<String> versions = isTls13Alone ? VERSIONS.subList(0, 1) : VERSIONS;

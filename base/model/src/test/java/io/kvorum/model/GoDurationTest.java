@@ -31,13 +31,13 @@ class GoDurationTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "-", "5", "1m5", "s", ".s", "1 s", "1d", "soon", "--1s", "2562048h"})
-    void whatGoRefusesIsNone(String text) {
+    void rejectsWhatGoRejects(String text) {
         assertThat(GoDuration.read(text)).isEmpty();
         assertThatThrownBy(() -> GoDuration.parse(text)).hasMessageContaining("is not a duration such as 40s");
     }
 
     @Test
-    void aFlagTakesNoNegativeDuration() {
+    void flagRejectsANegativeDuration() {
         assertThat(GoDuration.parse("2s")).isEqualTo(Duration.ofSeconds(2));
         assertThatThrownBy(() -> GoDuration.parse("-2s")).isInstanceOf(IllegalArgumentException.class);
     }

@@ -25,7 +25,7 @@ class IpNetworkTest {
     }
 
     @Test
-    void anAddressBelongsToTheNetworkThatBeginsLikeIt() {
+    void networkContainsAddressesWithItsPrefix() {
         assertThat(PODS.contains(IpNetwork.address("10.42.255.255").orElseThrow()))
                 .isTrue();
         assertThat(PODS.contains(IpNetwork.address("10.43.0.1").orElseThrow())).isFalse();
@@ -35,7 +35,7 @@ class IpNetworkTest {
     }
 
     @Test
-    void whatIsNoNetworkIsRefused() {
+    void invalidCidrIsRejected() {
         for (String text : new String[] {"10.42.0.0", "10.42.0.0/33", "pods/16", "10.42.0/16", "/16", ""}) {
             assertThatThrownBy(() -> IpNetwork.parse(text)).hasMessageContaining("expected a network such as");
         }

@@ -51,7 +51,7 @@ final class QuantityTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "abc", "1.2.3", "1 Gi"})
-    void whatHasNoNumberIsRefusedWithTheRegularExpression(String text) {
+    void missingNumberIsRejectedWithTheRegularExpression(String text) {
         assertThatThrownBy(() -> Quantity.parse(text))
                 .isInstanceOf(Quantity.Malformed.class)
                 .hasMessageStartingWith("quantities must match the regular expression");
@@ -59,7 +59,7 @@ final class QuantityTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"1i", "1mi", "1ki", "1Kii", "1e1.5", "1e99999999", "1K"})
-    void anUnknownSuffixIsRefused(String text) {
+    void anUnknownSuffixIsRejected(String text) {
         assertThatThrownBy(() -> Quantity.parse(text)).isInstanceOf(Quantity.Malformed.class);
     }
 
@@ -79,7 +79,7 @@ final class QuantityTest {
     }
 
     @Test
-    void equalityLooksAtTheAmountAlone() {
+    void equalityDependsOnlyOnTheAmount() {
         assertThat(Quantity.parse("1Gi")).isEqualTo(Quantity.parse("1073741824"));
         assertThat(Quantity.parse("1Gi")).hasSameHashCodeAs(Quantity.parse("1024Mi"));
         assertThat(Quantity.parse("1Gi")).isGreaterThan(Quantity.parse("1G"));

@@ -11,7 +11,7 @@ class SubjectNameTest {
         return SubjectName.of(new X500Principal(subject));
     }
 
-    /** X500Principal takes a name from its end. */
+    /** X500Principal encodes the components of a name in reverse order. */
     @Test
     void theLastCommonNameIsTheUserAndEveryOrganizationAGroup() {
         assertThat(of("CN=bob,O=dev,CN=ann+O=system:masters"))
@@ -20,7 +20,7 @@ class SubjectNameTest {
     }
 
     @Test
-    void aNameThatLooksLikeTwoIsOne() {
+    void nameContainingASeparatorIsNotSplit() {
         assertThat(of("CN=\"x,O=system:nodes\"")).isEqualTo(new SubjectName("x,O=system:nodes", List.of()));
     }
 }

@@ -11,9 +11,9 @@ public final class AuthorityCheck {
     private AuthorityCheck() {}
 
     /**
-     * What is wrong with them; empty when nothing is.
+     * Returns the error; empty if the files are valid.
      *
-     * @param trusted what the cluster trusts now; empty when the newcomer need not be vouched for
+     * @param trusted the CAs that the cluster currently trusts; empty if the new CA need not be signed by one
      */
     public static Optional<String> problem(
             List<X509Certificate> bundle, KeyPair keys, List<X509Certificate> trusted, Instant now) {

@@ -27,7 +27,7 @@ public final class BootstrapCipher {
 
     private BootstrapCipher() {}
 
-    /** Where the data stands in the store: {@code /bootstrap/} and 12 hex digits of the password's SHA-256. */
+    /** Returns the key in the store: {@code /bootstrap/} and 12 hex digits of the password's SHA-256. */
     public static String storageKey(String password) {
         return "/bootstrap/" + Sha256.hex(password).substring(0, 12);
     }
@@ -53,7 +53,7 @@ public final class BootstrapCipher {
         }
     }
 
-    /** Empty when the password does not fit, or the text is not in this format. */
+    /** Returns empty if the password is wrong or the text is not in this format. */
     public static Optional<byte[]> decrypt(String password, String text) {
         int colon = text.indexOf(':');
         if (colon < 0) {

@@ -32,11 +32,11 @@ import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 
 /** A CA of the cluster, stored as a certificate file and a key file. Thread-safe. */
 public final class CertificateAuthority {
-    /** K3s's figures: ten years for an authority, one for a leaf. */
+    /** K3s's lifetimes: ten years for a CA, one year for a leaf certificate. */
     private static final Duration AUTHORITY_LIFE = Duration.ofDays(3650);
 
     private static final Duration LEAF_LIFE = Duration.ofDays(365);
-    /** A board without a battery-backed clock boots in the past: what was just made must be valid there too. */
+    /** A host without a battery-backed clock boots with a time in the past, and new certificates must be valid there too. */
     private static final Duration BACKDATE = Duration.ofHours(1);
 
     private final KeyPair keys;
@@ -49,7 +49,7 @@ public final class CertificateAuthority {
         this.clock = clock;
     }
 
-    /** Reads the authority from {@code <name>.crt} and {@code <name>.key}, or makes it there, named as K3s names its own. */
+    /** Reads the CA from {@code <name>.crt} and {@code <name>.key}, or creates it there with K3s's naming. */
     public static CertificateAuthority openOrCreate(Path folder, String file, String label, InstantSource clock) {
         Path certificateFile = folder.resolve(file + ".crt");
         Path keyFile = folder.resolve(file + ".key");
@@ -128,7 +128,7 @@ public final class CertificateAuthority {
         }
     }
 
-    /** Vouches for itself alone: for a door that speaks TLS before anybody gives it a certificate. */
+    /** Creates a self-signed certificate, for a listener that serves TLS before it is issued one. */
     public static Identity selfSigned(String commonName, InstantSource clock) {
         KeyPair keys = newKeys();
         return new Identity(keys.getPrivate(), List.of(selfSigned(keys, commonName, clock.instant())));
@@ -145,7 +145,7 @@ public final class CertificateAuthority {
         }
     }
 
-    /** The authority's own certificate first, then what vouches for it. */
+    /** Returns the CA's certificate followed by its issuers. */
     public List<X509Certificate> chain() {
         return chain;
     }
@@ -154,13 +154,13 @@ public final class CertificateAuthority {
         return chain.getFirst();
     }
 
-    /** Makes a key pair and a certificate for it. */
+    /** Generates a key pair and issues a certificate for it. */
     public Identity issue(LeafProfile profile) {
         KeyPair leaf = newKeys();
         return new Identity(leaf.getPrivate(), certify(profile, leaf.getPublic()));
     }
 
-    /** The chain without what stands behind its root for other uses: Java's key stores refuse leaves with such a chain. */
+    /** Returns the chain up to its root, without further bundled certificates, which Java's key stores reject in a leaf's chain. */
     private List<X509Certificate> upToRoot() {
         int length = 1;
         while (length < chain.size()
@@ -172,7 +172,7 @@ public final class CertificateAuthority {
         return chain.subList(0, length);
     }
 
-    /** Vouches for a key that its holder keeps: the leaf and this authority's chain. */
+    /** Signs a public key; returns the leaf certificate and this CA's chain. */
     public List<X509Certificate> certify(LeafProfile profile, PublicKey key) {
         Instant now = plausible(clock.instant());
         List<X509Certificate> leafChain = new ArrayList<>();
@@ -182,16 +182,17 @@ public final class CertificateAuthority {
     }
 
     /**
-     * Signs what somebody asked for: the leaf, and what vouches for this authority below its root.
+     * Signs requested content; returns the leaf certificate and this CA's chain without the root.
      *
-     * @param wantedLife a year at most, and not beyond this authority's own end
+     * @param wantedLife capped at one year and at this CA's expiry
      */
     List<X509Certificate> certify(LeafContent content, Duration wantedLife) {
         Instant now = plausible(clock.instant());
         Duration life = wantedLife.compareTo(LEAF_LIFE) < 0 ? wantedLife : LEAF_LIFE;
         Instant end = now.plus(life);
         Instant ownEnd = certificate().getNotAfter().toInstant();
-        // Clients renew after some four fifths of the whole, which a long past would use up at once.
+        // Clients renew after about 80% of the validity period, so a long backdating would make them renew
+        // immediately.
         Duration past = BACKDATE.compareTo(life.dividedBy(10)) < 0 ? BACKDATE : life.dividedBy(10);
         List<X509Certificate> leafChain = new ArrayList<>();
         leafChain.add(leaf(content, earliest(now, past), end.isBefore(ownEnd) ? end : ownEnd));
@@ -217,7 +218,7 @@ public final class CertificateAuthority {
         }
     }
 
-    /** A clock that is behind the authority's own birth is wrong. */
+    /** A clock that is earlier than the CA's creation is wrong. */
     private Instant plausible(Instant now) {
         Instant birth = certificate().getNotBefore().toInstant();
         return now.isBefore(birth) ? birth : now;

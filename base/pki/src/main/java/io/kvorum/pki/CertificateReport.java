@@ -56,7 +56,7 @@ public final class CertificateReport {
         }
     }
 
-    /** The services there are, in the order they are shown. */
+    /** Returns the known services in display order. */
     public static List<String> services() {
         return List.copyOf(filesOf(Path.of("")).keySet());
     }
@@ -87,10 +87,10 @@ public final class CertificateReport {
     }
 
     /**
-     * The certificates of these services that are there.
+     * Returns the existing certificates of these services.
      *
-     * @param services all when empty
-     * @throws IllegalArgumentException for a service there is not
+     * @param services all if empty
+     * @throws IllegalArgumentException for an unknown service
      */
     public List<Line> lines(List<String> services, Instant now) {
         List<Line> lines = new ArrayList<>();
@@ -102,7 +102,7 @@ public final class CertificateReport {
         return lines;
     }
 
-    /** The certificate files of these services that are there, each with a key of the same name. */
+    /** Returns the existing certificate files of these services. Each has a key file of the same name. */
     public List<Path> present(List<String> services) {
         Map<String, List<Path>> files = filesOf(dataFolder);
         List<Path> found = new ArrayList<>();

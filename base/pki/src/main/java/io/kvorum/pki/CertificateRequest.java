@@ -63,10 +63,10 @@ public final class CertificateRequest {
     }
 
     /**
-     * Reads a request whose sender has shown to hold its key.
+     * Parses a request and verifies its signature.
      *
-     * @param request DER, or PEM
-     * @throws PkiException when it is no request or its signature is not by that key
+     * @param request DER or PEM
+     * @throws PkiException if it is malformed or not signed by its own key
      */
     public static CertificateRequest parse(byte[] request) {
         try {
@@ -99,7 +99,7 @@ public final class CertificateRequest {
         }
     }
 
-    /** @param extensions null where the request asks for none */
+    /** @param extensions null if the request has none */
     private static List<GeneralName> names(@Nullable Extensions extensions) {
         GeneralNames names =
                 extensions == null ? null : GeneralNames.fromExtensions(extensions, Extension.subjectAlternativeName);
@@ -110,7 +110,7 @@ public final class CertificateRequest {
                         .toList();
     }
 
-    /** The key that the certificate is to be for. */
+    /** Returns the public key to certify. */
     public PublicKey key() {
         return key;
     }

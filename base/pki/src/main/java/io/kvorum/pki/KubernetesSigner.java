@@ -14,11 +14,11 @@ import org.bouncycastle.asn1.x509.KeyUsage;
 
 /** The built-in Kubernetes signers of CertificateSigningRequests, and what each may sign. Thread-safe. */
 public enum KubernetesSigner {
-    /** Clients of the API, of any name. */
+    /** API client certificates with any subject. */
     API_CLIENT("kubernetes.io/kube-apiserver-client", "client auth"),
-    /** Node agents as clients of the API. */
+    /** The client certificates of kubelets. */
     KUBELET_CLIENT("kubernetes.io/kube-apiserver-client-kubelet", "client auth"),
-    /** Node agents as servers, to whom the API server speaks. */
+    /** The serving certificates of kubelets, which the API server connects to. */
     KUBELET_SERVING("kubernetes.io/kubelet-serving", "server auth");
 
     private static final String SIGNATURE = "digital signature";
@@ -43,7 +43,7 @@ public enum KubernetesSigner {
     }
 
     /**
-     * Why this signer does not sign a request; empty when it does.
+     * Returns the reason for rejecting a request; empty if it can be signed.
      *
      * @param usages as in {@code spec.usages}
      */
@@ -82,7 +82,7 @@ public enum KubernetesSigner {
                 : Optional.of("email addresses and URIs are not allowed as subject alternative names");
     }
 
-    /** Nodes' keys have to sign; whether they encipher depends on the kind of key. */
+    /** Node certificates need digital signature; key encipherment is optional because it depends on the key type. */
     private Optional<String> wrongUsages(Collection<String> usages) {
         Set<String> required = this == API_CLIENT ? Set.of(purpose) : Set.of(SIGNATURE, purpose);
         Set<String> wrong = new TreeSet<>(usages);
@@ -97,10 +97,10 @@ public enum KubernetesSigner {
     }
 
     /**
-     * Signs a request that this signer does not refuse.
+     * Signs a request that this signer accepts.
      *
-     * @param certificates whose authorities the API server trusts: that of clients, or that of servers
-     * @param wantedLife bounded to what certificates of the cluster may last
+     * @param certificates provides the client CA or the server CA that the API server trusts
+     * @param wantedLife limited to the lifetimes that the cluster allows
      */
     public List<X509Certificate> sign(
             ServerCertificates certificates,

@@ -22,7 +22,7 @@ public final class LeafFiles {
     private static final Logger LOG = LoggerFactory.getLogger(LeafFiles.class);
     /** K3s renews leaves that have fewer than 120 days left. */
     private static final Duration RENEW_BEFORE_END = Duration.ofDays(120);
-    /** A leaf that begins so far in the future was made by a clock that was wrong. */
+    /** A certificate whose validity starts this far in the future was issued with a wrong clock. */
     private static final Duration MOST_AHEAD = Duration.ofDays(1);
 
     private final Path certificateFile;
@@ -42,8 +42,8 @@ public final class LeafFiles {
     }
 
     /**
-     * The identity on disk if it is of this authority, says what the profile says and lives long enough; else a new one. By
-     * a clock outside the authority's life nothing can be said about ends, so what is there stays.
+     * Returns the identity on disk if this CA signed it, it matches the profile and it does not expire soon; otherwise issues a new one.
+     * If the clock is outside the CA's validity period, expiry cannot be judged and the existing one is kept.
      */
     public Identity ensure(CertificateAuthority authority, LeafProfile profile, Instant now) {
         Optional<Identity> present = present().filter(identity -> fits(identity, authority, profile, now));
@@ -57,9 +57,9 @@ public final class LeafFiles {
     }
 
     /**
-     * The identity on disk; empty when there is none, or when a crash left its files empty, damaged or not belonging together.
+     * Returns the identity on disk; empty if there is none, or if a crash left its files empty, corrupt or mismatched.
      *
-     * @throws PkiException when others may read the key
+     * @throws PkiException if other users can read the key
      */
     public Optional<Identity> present() {
         if (!Files.exists(certificateFile) || !Files.exists(keyFile)) {
@@ -114,7 +114,7 @@ public final class LeafFiles {
         return canonical(names);
     }
 
-    /** IPv6 addresses have many spellings; all else is taken as it is. */
+    /** Normalizes IPv6 addresses, which have many notations; other names are unchanged. */
     private static Set<String> canonical(Collection<String> names) {
         Set<String> result = new HashSet<>();
         for (String name : names) {

@@ -33,7 +33,7 @@ public final class NodePasswordHash {
                         Base64.getEncoder().withoutPadding().encodeToString(key));
     }
 
-    /** Compares in constant time; a hash in another format fits nothing. */
+    /** Compares in constant time. A hash in another format never matches. */
     public static boolean fits(String hash, String password) {
         var parts = FORMAT.matcher(hash.strip());
         if (!parts.matches()) {

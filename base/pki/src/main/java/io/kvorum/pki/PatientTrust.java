@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * the past and must still authenticate its peers. Expired certificates are rejected. Thread-safe.
  */
 final class PatientTrust extends X509ExtendedTrustManager {
-    /** How long one manager, which judges by the moment it was made, is used. */
+    /** The time for which a manager is reused; it validates against the time of its creation. */
     private static final Duration FRESH = Duration.ofMinutes(1);
 
     private final Set<TrustAnchor> anchors = new LinkedHashSet<>();

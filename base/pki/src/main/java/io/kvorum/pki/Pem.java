@@ -53,7 +53,7 @@ public final class Pem {
         return text.toString();
     }
 
-    /** With its public half, without which many programs cannot use it. */
+    /** Includes the public key, which many programs require. */
     public static String encode(PrivateKey key) {
         return written(
                 key instanceof ECPrivateKey ec
@@ -71,7 +71,7 @@ public final class Pem {
         return text.toString();
     }
 
-    /** Names the curve inside the key, which Java leaves to the envelope that this form does not have. */
+    /** Writes the curve into the key, because SEC 1 lacks the PKCS #8 wrapper in which Java stores it. */
     private static PemObject sec1(ECPrivateKey key, @Nullable DERBitString publicHalf) {
         var curve = PrivateKeyInfo.getInstance(key.getEncoded())
                 .getPrivateKeyAlgorithm()
@@ -85,7 +85,7 @@ public final class Pem {
         }
     }
 
-    /** As {@link #keyPair}, of a file of our own: one without the public half, as earlier versions wrote it, is completed. */
+    /** Like {@link #keyPair}, for a file that Kvorum manages. Adds the public key to a file that an earlier version wrote without it. */
     public static KeyPair ownKeyPair(Path file) {
         KeyPair pair = keyPair(file);
         if (pair.getPrivate() instanceof ECPrivateKey ec && read(file).equals(written(sec1(ec, null)))) {
@@ -129,12 +129,12 @@ public final class Pem {
         return List.copyOf(certificates);
     }
 
-    /** The key pair of a private key file, the first in it; nobody but its owner may be able to read it. */
+    /** Returns the first key pair in a private key file, which only its owner may be able to read. */
     public static KeyPair keyPair(Path file) {
         return keyPairs(file).getFirst();
     }
 
-    /** The key pairs of a file of private keys, at least one; nobody but its owner may be able to read it. */
+    /** Returns all key pairs, at least one, in a private key file, which only its owner may be able to read. */
     public static List<KeyPair> keyPairs(Path file) {
         if (Files.exists(file)) {
             SecretFile.refuseIfReadableByOthers(file);
@@ -198,7 +198,7 @@ public final class Pem {
         }
     }
 
-    /** A private key of any kind, from a file that nobody but its owner may be able to read. */
+    /** Reads a private key of any type from a file, which only its owner may be able to read. */
     public static PrivateKey privateKey(Path file) {
         if (Files.exists(file)) {
             SecretFile.refuseIfReadableByOthers(file);
@@ -222,7 +222,7 @@ public final class Pem {
         };
     }
 
-    /** The public half is computed, since not every tool writes it beside the private one. */
+    /** Computes the public key, because not every tool stores it with the private key. */
     private static KeyPair withPublicKey(PrivateKey key) throws IOException {
         try {
             return switch (key) {

@@ -18,7 +18,7 @@ public final class ReloadableKeyManager extends X509ExtendedKeyManager {
         this.identity = identity;
     }
 
-    /** New handshakes show this identity from now on. */
+    /** Presents this identity in all new handshakes. */
     public void replace(Identity newIdentity) {
         identity = newIdentity;
     }

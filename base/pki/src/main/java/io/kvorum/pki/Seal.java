@@ -7,7 +7,7 @@ import java.security.PublicKey;
 public sealed interface Seal {
     /** A passphrase, which both encrypts and decrypts. */
     record Passphrase(String words) implements Seal {
-        /** @throws PkiException when it is too short to be one */
+        /** @throws PkiException if the passphrase is too short */
         public Passphrase {
             if (words.length() < 8) {
                 throw new PkiException("the passphrase must have at least 8 characters; several words are recommended");

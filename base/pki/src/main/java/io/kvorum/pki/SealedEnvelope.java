@@ -36,10 +36,10 @@ public final class SealedEnvelope {
     private static final int TAG_BITS = 128;
     private static final int KEY_BYTES = 32;
     private static final int SALT_BYTES = 16;
-    /** 64 MiB and about a quarter of a second: rare for us, much for whoever guesses. */
+    /** 64 MiB and about a quarter of a second: acceptable for rare use, but expensive for brute force. */
     private static final int COST_BITS = 16;
 
-    /** An envelope of others must not make us take all memory. */
+    /** Prevents an untrusted envelope from exhausting memory. */
     private static final int MOST_COST_BITS = 20;
 
     private static final int BLOCK = 8;
@@ -48,7 +48,7 @@ public final class SealedEnvelope {
 
     private SealedEnvelope() {}
 
-    /** @throws PkiException when it cannot be closed by that, such as by a key of an unknown kind */
+    /** @throws PkiException if the key cannot be used for encryption, for example because its type is unsupported */
     public static String close(byte[] content, Seal seal) {
         ObjectNode head = JsonMapper.shared().createObjectNode();
         try {
@@ -95,8 +95,8 @@ public final class SealedEnvelope {
     }
 
     /**
-     * @return empty when this is not what closed it, or it was changed
-     * @throws PkiException when it is no envelope, or one that is closed by something else
+     * @return empty if the key is wrong or the data was modified
+     * @throws PkiException if the data is not an envelope or was encrypted with another type of key
      */
     public static Optional<byte[]> open(String envelope, Seal seal) {
         try {

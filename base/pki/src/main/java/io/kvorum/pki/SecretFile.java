@@ -10,7 +10,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 public final class SecretFile {
     private SecretFile() {}
 
-    /** @throws PkiException when others than the owner may read it */
+    /** @throws PkiException if users other than the owner can read the file */
     public static void refuseIfReadableByOthers(Path file) {
         try {
             String mode = PosixFilePermissions.toString(Files.getPosixFilePermissions(file));

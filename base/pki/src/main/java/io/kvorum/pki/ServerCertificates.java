@@ -39,7 +39,7 @@ public final class ServerCertificates {
     private final CertificateAuthority requestHeaderCa;
     private final CertificateAuthority etcdServerCa;
     private final CertificateAuthority etcdPeerCa;
-    /** Its primes take a second of a slow processor to find, and nobody signs tokens before the API is there. */
+    /** Generated in the background: that takes a second on a slow CPU, and no token is signed before the API server is up. */
     private final FutureTask<List<KeyPair>> serviceAccountKeys;
 
     private final CertificatesInUse leaves;
@@ -64,12 +64,12 @@ public final class ServerCertificates {
         return all;
     }
 
-    /** As {@link #open}, but {@code service.key} may still be in the making; whoever asks for what is in it waits. */
+    /** Like {@link #open}, but {@code service.key} may still be being generated; methods that need it block. */
     public static ServerCertificates begin(Path folder, InstantSource clock) {
         return new ServerCertificates(folder, clock);
     }
 
-    /** Returns once {@code service.key} is there. */
+    /** Blocks until {@code service.key} exists. */
     public List<KeyPair> awaitServiceAccountKeys() {
         try {
             return serviceAccountKeys.get();
@@ -131,7 +131,7 @@ public final class ServerCertificates {
         return awaitServiceAccountKeys().getFirst();
     }
 
-    /** Those that signed tokens before, which stand behind the present one in its file. */
+    /** Returns the previous signing keys, which follow the current one in its file. */
     public List<PublicKey> earlierServiceAccountKeys() {
         return awaitServiceAccountKeys().stream()
                 .skip(1)
@@ -160,12 +160,12 @@ public final class ServerCertificates {
         return client("client-scheduler", LeafProfile.client("system:kube-scheduler"));
     }
 
-    /** What the API server shows to kubelets. */
+    /** Returns the API server's client certificate for kubelets. */
     public Identity apiServerClient() {
         return client("client-kube-apiserver", LeafProfile.client("system:apiserver", "system:masters"));
     }
 
-    /** What the API server shows to other API servers, which then believe whom it calls for. */
+    /** Returns the front-proxy client certificate, with which aggregated API servers trust the forwarded user. */
     public Identity authProxy() {
         return leaves.ensure(
                 new LeafFiles(folder, "client-auth-proxy"), requestHeaderCa, LeafProfile.client("system:auth-proxy"));
@@ -190,7 +190,7 @@ public final class ServerCertificates {
                 new LeafFiles(agentFolder, "serving-kubelet"), serverCa, LeafProfile.server(nodeName, names));
     }
 
-    /** Also shown by the supervisor. */
+    /** The supervisor also presents this certificate. */
     public Identity apiServing(Names names) {
         return leaves.ensure(
                 new LeafFiles(folder, "serving-kube-apiserver"),
@@ -198,7 +198,7 @@ public final class ServerCertificates {
                 LeafProfile.server("kube-apiserver", names.apiNames()));
     }
 
-    /** etcd's client door; K3s's file serves as a client certificate too. */
+    /** Returns the certificate of the etcd client listener. As in K3s, it is also a client certificate. */
     public Identity etcdServing(Names names) {
         return leaves.ensure(
                 new LeafFiles(folder.resolve("etcd"), "server-client"),
@@ -220,12 +220,12 @@ public final class ServerCertificates {
                 LeafProfile.peer("etcd-peer", all));
     }
 
-    /** Shows an identity that this object gave out, and what follows it when its certificate is renewed. */
+    /** Returns a key manager that presents an identity issued by this object, and its replacement after each renewal. */
     public ReloadableKeyManager live(Identity identity) {
         return leaves.live(identity);
     }
 
-    /** Makes anew what is missing or about to end of all that was given out; the names of those files. */
+    /** Reissues all certificates in use that are missing or expire soon, and returns their files. */
     public List<Path> renewDue() {
         return leaves.renewDue();
     }

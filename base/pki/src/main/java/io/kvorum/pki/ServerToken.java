@@ -95,12 +95,12 @@ public record ServerToken(@Nullable String caHash, String user, String password)
         }
     }
 
-    /** Whether this is a bootstrap token, which is sent as a bearer token. */
+    /** Returns true if this is a bootstrap token, which is sent as a bearer token. */
     public boolean isBootstrap() {
         return user.isEmpty();
     }
 
-    /** The same secret shown as another user: K3s's servers join as {@code server} and fetch node files as {@code node}. */
+    /** Returns the same secret with another user name: K3s servers join as {@code server} and fetch node files as {@code node}. */
     public ServerToken as(String otherUser) {
         return isBootstrap() ? this : new ServerToken(caHash, otherUser, password);
     }
@@ -114,7 +114,7 @@ public record ServerToken(@Nullable String caHash, String user, String password)
         return "Basic " + Base64.getEncoder().encodeToString(pair);
     }
 
-    /** The form for files and people to copy. */
+    /** Returns the secure token format, which is written to files and shown to users. */
     public String secureForm() {
         if (caHash == null) {
             throw new IllegalStateException("a token without the CA's hash has no secure form");

@@ -19,19 +19,19 @@ public final class Trust {
     }
 
     /**
-     * Trust by a clock that may be behind: a certificate that is "not yet valid" is valid, since its authority, which is
-     * ours, has surely made it before it was shown.
+     * Returns a trust manager that tolerates a clock that is behind. It accepts certificates that are not valid yet, because the
+     * cluster's own CA must have issued them before they were presented.
      */
     public static X509ExtendedTrustManager in(List<X509Certificate> authorities, InstantSource clock) {
         return new PatientTrust(authorities, clock);
     }
 
-    /** A client's TLS: trusts the authorities and shows the identity, if there is one. */
+    /** Returns a client TLS context that trusts these CAs and presents the identity, if any. */
     public static SSLContext clientContext(List<X509Certificate> authorities, @Nullable KeyManager identity) {
         return clientContext(in(authorities), identity);
     }
 
-    /** A client's TLS with a trust of its own. */
+    /** Returns a client TLS context with a custom trust manager. */
     public static SSLContext clientContext(X509ExtendedTrustManager trust, @Nullable KeyManager identity) {
         try {
             var context = SSLContext.getInstance("TLS");
@@ -42,7 +42,7 @@ public final class Trust {
         }
     }
 
-    /** Whether a certificate names this issuer and bears its signature. */
+    /** Returns true if a certificate names this issuer and bears its signature. */
     public static boolean isSignedBy(X509Certificate child, X509Certificate issuer) {
         if (!child.getIssuerX500Principal().equals(issuer.getSubjectX500Principal())) {
             return false;

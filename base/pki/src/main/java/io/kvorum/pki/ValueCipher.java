@@ -13,18 +13,18 @@ import org.bouncycastle.crypto.params.ParametersWithIV;
 
 /** Encrypts values in the formats of Kubernetes' encryption providers, without their prefix. Immutable. */
 public sealed interface ValueCipher {
-    /** The random numbers must be hard to guess, such as SecureRandom. */
+    /** The generator must be cryptographically secure, such as SecureRandom. */
     byte[] encrypt(byte[] plain, RandomGenerator random);
 
-    /** @throws PkiException when it was encrypted otherwise, or changed */
+    /** @throws PkiException if the value was encrypted with another key or was modified */
     byte[] decrypt(byte[] encrypted);
 
-    /** {@code aescbc}: AES in CBC mode; the initial vector comes first. Whoever can write the store can change values. */
+    /** {@code aescbc}: AES in CBC mode, preceded by the IV. It is not authenticated, so write access to the store allows tampering. */
     static ValueCipher aesCbc(byte[] key) {
         return new AesCbc(key.clone());
     }
 
-    /** {@code secretbox}: XSalsa20 and Poly1305; the nonce comes first, then the mark. */
+    /** {@code secretbox}: XSalsa20 and Poly1305; the nonce comes first, then the authentication tag. */
     static ValueCipher secretBox(byte[] key) {
         if (key.length != SecretBox.KEY_BYTES) {
             throw new PkiException(
@@ -119,7 +119,7 @@ public sealed interface ValueCipher {
             return stream;
         }
 
-        /** What the stream gives first. */
+        /** The Poly1305 key is the start of the key stream. */
         private static byte[] markKey(XSalsa20Engine stream) {
             byte[] first = new byte[KEY_BYTES];
             stream.processBytes(first, 0, KEY_BYTES, first, 0);

@@ -32,7 +32,7 @@ class JoinSecretsTest {
     }
 
     @Test
-    void aPasswordIsShownByItsUserAndABootstrapTokenByItself() {
+    void passwordIsSentWithItsUserAndABootstrapTokenAlone() {
         assertThat(ServerToken.parse("secret").as("node").authorization()).isEqualTo("Basic bm9kZTpzZWNyZXQ=");
         assertThat(ServerToken.parse("abcdef.0123456789abcdef").as("node").authorization())
                 .isEqualTo("Bearer abcdef.0123456789abcdef");
@@ -62,7 +62,7 @@ class JoinSecretsTest {
     }
 
     @Test
-    void aCertificateRequestTellsItsKeyInBothForms() {
+    void certificateRequestIsParsedFromPemAndDer() {
         KeyPair keys = CertificateAuthority.newKeys();
 
         assertThat(CertificateRequest.parse(CertificateRequest.of(keys, "x")).key())
@@ -71,7 +71,7 @@ class JoinSecretsTest {
     }
 
     @Test
-    void aJoinerBelievesApiServersOfItsClusterUnderAnyName() throws CertificateException {
+    void joiningNodeTrustsItsClustersApiServersUnderAnyName() throws CertificateException {
         var ours = CertificateAuthority.openOrCreate(folder.resolve("a"), "ca", "a", InstantSource.system());
         var theirs = CertificateAuthority.openOrCreate(folder.resolve("b"), "ca", "b", InstantSource.system());
         var trust = new PinnedServerTrust(ours.chain());

@@ -69,7 +69,7 @@ class KubernetesSignerTest {
                 "kube-apiserver-client-kubelet | CN=system:node:h1,O=system:nodes |                  | client",
                 "kubelet-serving               | CN=system:node:h1,O=system:nodes | dns:h1 ip:10.0.0.1 | server",
             })
-    void eachSignerSignsWhatItIsFor(String signer, String subject, String names, String use) throws Exception {
+    void eachSignerAcceptsItsOwnUsages(String signer, String subject, String names, String use) throws Exception {
         CertificateRequest request = request(subject, names == null ? "" : names);
         assertThat(signer(signer).refusal(request, use.equals("client") ? CLIENT : SERVER))
                 .isEmpty();
@@ -90,7 +90,7 @@ class KubernetesSignerTest {
                 "kubelet-serving               | CN=system:node:h1,O=system:nodes | dns:h1 uri:spiffe://a | server | URIs",
                 "kubelet-serving               | CN=system:node:h1,O=system:nodes | dns:h1   | client | usages must be",
             })
-    void noSignerSignsMoreThanItIsFor(String signer, String subject, String names, String use, String why)
+    void signersRejectOtherRequests(String signer, String subject, String names, String use, String why)
             throws Exception {
         CertificateRequest request = request(subject, names == null ? "" : names);
         assertThat(signer(signer).refusal(request, use.equals("client") ? CLIENT : SERVER))
@@ -98,13 +98,13 @@ class KubernetesSignerTest {
     }
 
     @Test
-    void othersSignersAreNotOurs() {
+    void thirdPartySignersAreIgnored() {
         assertThat(KubernetesSigner.named("example.com/signer")).isEmpty();
         assertThat(KubernetesSigner.named("kubernetes.io/legacy-unknown")).isEmpty();
     }
 
     @Test
-    void aCertificateSaysWhatWasAskedForAndIsBelievedWhereItIsShown() throws Exception {
+    void certificateMatchesTheRequestAndIsTrusted() throws Exception {
         var certificates = ServerCertificates.open(folder, InstantSource.fixed(NOW));
         CertificateRequest request = request("CN=system:node:h1,O=system:nodes", "dns:h1 ip:10.0.0.1");
 
@@ -125,7 +125,7 @@ class KubernetesSignerTest {
 
     @ParameterizedTest
     @CsvSource({"PT1M, PT10M", "PT2H, PT2H", "P9000D, P365D"})
-    void aCertificateLastsAsLongAsAskedWithinBounds(Duration wanted, Duration granted) throws Exception {
+    void certificateHasTheRequestedLifetimeWithinBounds(Duration wanted, Duration granted) throws Exception {
         var certificates = ServerCertificates.open(folder, InstantSource.fixed(NOW));
 
         X509Certificate leaf = signer("kube-apiserver-client")

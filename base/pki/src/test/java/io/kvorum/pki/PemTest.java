@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class PemTest {
-    /** As versions before wrote it. */
+    /** The format that earlier versions wrote. */
     private static final String WITHOUT_PUBLIC_HALF = """
             -----BEGIN EC PRIVATE KEY-----
             MDECAQEEIH+6VTG4xfIGdT1bUhdOd8vNGwmCXnrln7iplvmhNEtHoAoGCCqGSM49
@@ -23,7 +23,7 @@ class PemTest {
             -----END EC PRIVATE KEY-----
             """;
 
-    /** Reads a key as programs do that take its public half from the file. */
+    /** Reads a key like programs that take the public key from the file. */
     private static KeyPair asOthersRead(String text) throws IOException {
         try (var parser = new PEMParser(new StringReader(text))) {
             return new JcaPEMKeyConverter().getKeyPair((PEMKeyPair) parser.readObject());
@@ -31,14 +31,14 @@ class PemTest {
     }
 
     @Test
-    void aKeyIsWrittenWithItsPublicHalf() throws IOException {
+    void keyIsWrittenWithItsPublicKey() throws IOException {
         KeyPair pair = Pem.keyPairIn(WITHOUT_PUBLIC_HALF);
 
         assertThat(asOthersRead(Pem.encode(pair.getPrivate())).getPublic()).isEqualTo(pair.getPublic());
     }
 
     @Test
-    void aKeyOnDiskWithoutItsPublicHalfIsCompleted(@TempDir Path folder) throws IOException {
+    void missingPublicKeyIsAddedToAKeyFile(@TempDir Path folder) throws IOException {
         Path file = folder.resolve("client-admin.key");
         Files.createFile(file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
         Files.writeString(file, WITHOUT_PUBLIC_HALF);

@@ -35,7 +35,7 @@ final class RenewalTest {
     private Instant now = BIRTH;
     private final InstantSource clock = () -> now;
 
-    /** One mutual handshake by the test's clock; the leaf the server showed. */
+    /** Performs a mutual TLS handshake at the test clock's time and returns the server's leaf certificate. */
     private X509Certificate handshake(ServerCertificates certificates, KeyManager server, KeyManager client)
             throws Exception {
         SSLContext serving = SSLContext.getInstance("TLS");
@@ -70,7 +70,7 @@ final class RenewalTest {
     }
 
     @Test
-    void inTwoYearsWithoutARestartEveryHandshakeSucceedsAndNothingEnds() throws Exception {
+    void handshakesSucceedForTwoYearsWithoutARestartOrExpiry() throws Exception {
         ServerCertificates certificates = ServerCertificates.open(folder, clock);
         KeyManager server = certificates.live(certificates.apiServing(NAMES));
         ReloadableKeyManager client = certificates.live(certificates.admin());
@@ -89,7 +89,7 @@ final class RenewalTest {
     }
 
     @Test
-    void whatEndedIsRefused() throws Exception {
+    void expiredCertificateIsRejected() throws Exception {
         ServerCertificates certificates = ServerCertificates.open(folder, clock);
         X509Certificate leaf = certificates.admin().certificate();
         now = BIRTH.plus(Duration.ofDays(366));
@@ -98,9 +98,9 @@ final class RenewalTest {
                 .isInstanceOf(CertificateException.class);
     }
 
-    /** A board without a battery-backed clock starts in 1970. */
+    /** A host without a battery-backed clock starts in 1970. */
     @Test
-    void aClockThatJumpsBackBricksNothing() throws Exception {
+    void certificatesSurviveAClockThatJumpsBack() throws Exception {
         ServerCertificates certificates = ServerCertificates.open(folder, clock);
         KeyManager server = certificates.live(certificates.apiServing(NAMES));
         KeyManager client = certificates.live(certificates.admin());
@@ -120,7 +120,7 @@ final class RenewalTest {
     }
 
     @Test
-    void whatWasMadeByAClockThatRanAheadIsMadeAnewWhenItIsRightAgain() {
+    void certificateFromAFutureClockIsReissued() {
         ServerCertificates certificates = ServerCertificates.open(folder, clock);
         now = BIRTH.plus(Duration.ofDays(900));
         certificates.admin();
@@ -132,7 +132,7 @@ final class RenewalTest {
     }
 
     @Test
-    void aCertificateWhoseKeyWasExchangedByACrashIsMadeAnew() throws Exception {
+    void certificateWithAMismatchedKeyIsReissued() throws Exception {
         ServerCertificates certificates = ServerCertificates.open(folder, clock);
         certificates.admin();
         certificates.supervisor();
@@ -145,7 +145,7 @@ final class RenewalTest {
     }
 
     @Test
-    void whatSomebodyRemovedIsMadeAnew() throws Exception {
+    void deletedCertificateIsReissued() throws Exception {
         ServerCertificates certificates = ServerCertificates.open(folder, clock);
         ReloadableKeyManager shown = certificates.live(certificates.apiServing(NAMES));
         X509Certificate before = shown.identity().certificate();

@@ -15,7 +15,7 @@ class SealedEnvelopeTest {
     private static final Seal WORDS = new Seal.Passphrase("correct horse battery");
 
     @Test
-    void thePassphraseOpensWhatItClosedAndNoOtherDoes() {
+    void onlyTheSamePassphraseDecrypts() {
         String envelope = SealedEnvelope.close(SECRET, WORDS);
 
         assertThat(envelope).doesNotContain("password");
@@ -26,7 +26,7 @@ class SealedEnvelopeTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"RSA", "EC", "X25519"})
-    void thePrivateKeyOpensWhatWasClosedForItsHolder(String algorithm) throws Exception {
+    void privateKeyDecryptsForItsPublicKey(String algorithm) throws Exception {
         KeyPair keys = KeyPairGenerator.getInstance(algorithm).generateKeyPair();
         KeyPair others = KeyPairGenerator.getInstance(algorithm).generateKeyPair();
 
@@ -40,7 +40,7 @@ class SealedEnvelopeTest {
     }
 
     @Test
-    void aChangeOfHeadOrContentIsNoticed() {
+    void modifiedHeaderOrContentIsDetected() {
         String envelope = SealedEnvelope.close(SECRET, WORDS);
         String otherHead = envelope.replace("\"cost\":16", "\"cost\":16,\"more\":1");
         int last = envelope.lastIndexOf('"') - 6;
@@ -53,14 +53,14 @@ class SealedEnvelopeTest {
     }
 
     @Test
-    void anEnvelopeThatWantsAllMemoryIsNotTried() {
+    void envelopeWithExcessiveScryptCostIsRejected() {
         String greedy = SealedEnvelope.close(SECRET, WORDS).replace("\"cost\":16", "\"cost\":30");
 
         assertThat(SealedEnvelope.open(greedy, WORDS)).isEmpty();
     }
 
     @Test
-    void aPassphraseDoesNotShowAndMustNotBeShort() {
+    void passphraseIsHiddenAndHasAMinimumLength() {
         assertThat(WORDS.toString()).doesNotContain("horse");
         assertThatThrownBy(() -> new Seal.Passphrase("short")).isInstanceOf(PkiException.class);
     }

@@ -24,7 +24,7 @@ class ServerCertificatesTest {
     private Path folder;
 
     @Test
-    void everyLeafIsVouchedForByItsAuthority() throws Exception {
+    void everyLeafIsSignedByItsCa() throws Exception {
         ServerCertificates certificates = open(NOW);
 
         certificates
@@ -42,7 +42,7 @@ class ServerCertificatesTest {
     }
 
     @Test
-    void openingAgainKeepsAuthoritiesAndLeaves() {
+    void reopeningKeepsCasAndLeaves() {
         Identity first = open(NOW).apiServing(NAMES);
 
         Identity second = open(NOW.plus(Duration.ofDays(30))).apiServing(NAMES);
@@ -51,7 +51,7 @@ class ServerCertificatesTest {
     }
 
     @Test
-    void aLeafThatAPowerCutLeftEmptyIsMadeAnewButNoAuthority() throws Exception {
+    void emptyLeafFileIsReissuedButAnEmptyCaIsNot() throws Exception {
         open(NOW).etcdPeer(NAMES);
         Files.writeString(folder.resolve("etcd/peer-server-client.key"), "");
         assertThat(open(NOW).etcdPeer(NAMES).certificate()).isNotNull();
@@ -66,7 +66,7 @@ class ServerCertificatesTest {
     }
 
     @Test
-    void aLeafIsMadeAnewBeforeItEndsOrWhenANameIsNew() {
+    void leafIsReissuedBeforeExpiryOrForANewName() {
         Identity first = open(NOW).apiServing(NAMES);
         var more = new ServerCertificates.Names("h1", List.of("h1", "10.0.0.9"), List.of(), "kvorum://member/1a");
 
@@ -87,7 +87,7 @@ class ServerCertificatesTest {
     }
 
     @Test
-    void whoAsksForTheKeyOfServiceAccountsWaitsUntilItIsOnTheDisk() {
+    void readingTheServiceAccountKeyWaitsUntilItIsOnDisk() {
         KeyPair made =
                 ServerCertificates.begin(folder, InstantSource.fixed(NOW)).serviceAccountKeys();
 
@@ -95,7 +95,7 @@ class ServerCertificatesTest {
     }
 
     @Test
-    void earlierKeysOfServiceAccountsStandBehindTheOneThatSigns() throws Exception {
+    void previousServiceAccountKeysFollowTheSigningKey() throws Exception {
         KeyPair first = open(NOW).serviceAccountKeys();
         Path file = folder.resolve("service.key");
         String earlier = Files.readString(file);
@@ -111,7 +111,7 @@ class ServerCertificatesTest {
     }
 
     @Test
-    void aKeyThatOthersMayReadIsRefused() throws Exception {
+    void keyReadableByOtherUsersIsRejected() throws Exception {
         open(NOW);
         Files.setPosixFilePermissions(folder.resolve("server-ca.key"), PosixFilePermissions.fromString("rw-r--r--"));
 
@@ -122,7 +122,7 @@ class ServerCertificatesTest {
     }
 
     @Test
-    void anAuthorityWithoutItsKeyIsNotReplacedSilently() throws Exception {
+    void caWithoutItsKeyIsNotReplacedSilently() throws Exception {
         open(NOW);
         Files.delete(folder.resolve("server-ca.key"));
 
@@ -133,7 +133,7 @@ class ServerCertificatesTest {
     }
 
     @Test
-    void aTokenPinsTheServersAuthority() {
+    void tokenPinsTheServerCa() {
         String pem = open(NOW).serverCaPem();
         var token = new ServerToken(ServerToken.hash(pem), "server", "secret");
 
@@ -146,7 +146,7 @@ class ServerCertificatesTest {
     }
 
     @Test
-    void aMangledTokenIsRefusedWithAdvice() {
+    void aMangledTokenIsRejectedWithAdvice() {
         assertThatThrownBy(() -> ServerToken.parse("K10abc::server:x")).hasMessageContaining("64 hex digits");
     }
 

@@ -49,20 +49,20 @@ final class SuccessorTest {
     }
 
     @Test
-    void whoTrustsThePresentAuthorityBelievesLeavesOfItsSuccessor() {
+    void oldCaTrustAcceptsLeavesOfTheNewCa() {
         assertThatCode(() -> believe(present.chain(), next.issue(PROFILE).chain()))
                 .doesNotThrowAnyException();
     }
 
     @Test
-    void whoTrustsTheSuccessorBelievesTheLeavesThereAreAndItsOwn() {
+    void newCaBundleAcceptsOldAndNewLeaves() {
         assertThatCode(() -> believe(next.chain(), present.issue(PROFILE).chain()))
                 .doesNotThrowAnyException();
         assertThatCode(() -> believe(next.chain(), next.issue(PROFILE).chain())).doesNotThrowAnyException();
     }
 
     @Test
-    void theSuccessorsSuccessorIsBelievedAsWell() {
+    void caIsStillTrustedAfterTwoRotations() {
         var third = next.successor("k3s-server-ca");
         AtomicFile.write(folder.resolve("third/ca.key"), third.keyPem(), "rw-------");
         AtomicFile.write(folder.resolve("third/ca.crt"), third.certificatesPem(), "rw-r--r--");
@@ -72,9 +72,9 @@ final class SuccessorTest {
         assertThatCode(() -> believe(present.chain(), leaf)).doesNotThrowAnyException();
     }
 
-    /** They want each certificate vouched for by the next one. */
+    /** They require each certificate to be signed by the next one. */
     @Test
-    void javasKeyStoresTakeItsLeaves() throws Exception {
+    void javaKeyStoresAcceptItsLeaves() throws Exception {
         Identity leaf = next.issue(PROFILE);
         KeyStore store = KeyStore.getInstance("PKCS12");
         store.load(null, null);
@@ -85,14 +85,14 @@ final class SuccessorTest {
     }
 
     @Test
-    void nobodyBelievesAStranger() {
+    void unrelatedCaIsNotTrusted() {
         assertThatThrownBy(() -> believe(
                         next.chain(), authority("stranger", NOW).issue(PROFILE).chain()))
                 .isInstanceOf(CertificateException.class);
     }
 
     @Test
-    void aSuccessorIsFitAndAStrangerOnlyWhenNobodyNeedVouchForIt() {
+    void unrelatedCaIsAcceptedOnlyIfNoCrossSignatureIsRequired() {
         var stranger = authority("stranger", NOW);
         var strangersKeys = Pem.keyPair(folder.resolve("stranger/ca.key"));
 
@@ -105,7 +105,7 @@ final class SuccessorTest {
     }
 
     @Test
-    void whatCannotBeAnAuthorityIsRefused() {
+    void invalidCaFilesAreRejected() {
         Identity leaf = present.issue(PROFILE);
         var leafKeys = new java.security.KeyPair(leaf.certificate().getPublicKey(), leaf.key());
 

@@ -33,7 +33,7 @@ class ValueCipherTest {
     }
 
     @Test
-    void whatWasEncryptedIsDecryptedAndWhatWasChangedIsNot() {
+    void valuesRoundTripAndTamperingIsDetected() {
         byte[] plain = "a secret".getBytes(StandardCharsets.UTF_8);
         for (ValueCipher cipher : List.of(
                 ValueCipher.aesCbc(new byte[32]),

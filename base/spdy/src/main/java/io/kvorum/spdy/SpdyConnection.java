@@ -44,7 +44,7 @@ public final class SpdyConnection implements AutoCloseable {
     private final BlockingQueue<Object> waiting = new ArrayBlockingQueue<>(WAITING_FRAMES);
 
     private final Map<Integer, SpdyStream> streams = new ConcurrentHashMap<>();
-    /** Streams must begin in the order of their numbers. */
+    /** Streams must be opened in the order of their IDs. */
     private final ReentrantLock opening = new ReentrantLock();
 
     private int nextId = 1;
@@ -57,9 +57,9 @@ public final class SpdyConnection implements AutoCloseable {
     }
 
     /**
-     * Speaks SPDY from here on, on a connection on which both sides have agreed to that.
+     * Starts SPDY on an upgraded connection.
      *
-     * @param wire is closed with it, by which reading and writing must end
+     * @param wire closed with the connection; that must unblock reads and writes
      */
     public static SpdyConnection over(InputStream in, OutputStream out, Closeable wire) {
         var connection = new SpdyConnection(in, out, wire);
@@ -68,7 +68,7 @@ public final class SpdyConnection implements AutoCloseable {
         return connection;
     }
 
-    /** Begins a stream; the names of its headers are in lower case. */
+    /** Opens a stream. Header names must be in lower case. */
     public SpdyStream open(Map<String, String> headers, StreamSink sink) throws IOException {
         opening.lock();
         try {
@@ -171,7 +171,7 @@ public final class SpdyConnection implements AutoCloseable {
             }
             case SpdyRstStreamFrame reset -> over(reset.streamId());
             case SpdyStreamFrame other -> endIfLast(other);
-            // a full queue means that the connection is busy, which answers the question too
+            // drop the reply if the queue is full: the traffic shows that the connection is alive
             case SpdyPingFrame ping when ping.id() % 2 == 0 -> waiting.offer(ping);
             default -> {}
         }
@@ -200,7 +200,7 @@ public final class SpdyConnection implements AutoCloseable {
         try {
             wire.close();
         } catch (IOException alreadyGone) {
-            // nothing is left to close
+            // already closed
         }
         streams.values().forEach(SpdyStream::over);
         streams.clear();

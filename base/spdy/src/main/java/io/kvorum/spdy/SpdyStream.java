@@ -25,7 +25,7 @@ public final class SpdyStream {
         connection.data(id, bytes, length, false);
     }
 
-    /** Ends our direction: the other side reads the end of its input. */
+    /** Half-closes the stream, so that the peer reads EOF. */
     public void finish() throws IOException {
         connection.data(id, new byte[0], 0, true);
     }
@@ -52,7 +52,7 @@ public final class SpdyStream {
         }
     }
 
-    /** Whether the other side has ended its direction within that time. */
+    /** Returns true if the peer half-closed the stream within that time. */
     public boolean awaitEnd(long time, TimeUnit unit) throws InterruptedException {
         return ended.await(time, unit);
     }

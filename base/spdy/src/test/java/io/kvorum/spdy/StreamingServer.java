@@ -65,7 +65,7 @@ public final class StreamingServer implements AutoCloseable {
         }
     }
 
-    /** Serves a connection that was upgraded by somebody else; returns when the client ends it. */
+    /** Serves a connection that is already upgraded; returns when the client closes it. */
     public void speak(InputStream from, OutputStream to) throws IOException {
         EmbeddedChannel in = new EmbeddedChannel(new SpdyFrameCodec(SpdyVersion.SPDY_3_1));
         EmbeddedChannel out = new EmbeddedChannel(new SpdyFrameCodec(SpdyVersion.SPDY_3_1));

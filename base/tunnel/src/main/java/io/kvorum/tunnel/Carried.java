@@ -22,11 +22,11 @@ final class Carried {
     private static final int BUFFER_BYTES = 16 * 1024;
     private static final int MANY_BYTES = 256 * 1024;
     private static final int FEW_BYTES = 64 * 1024;
-    /** All that two sockets' buffers and a queue may hold when the other side hears that it is to pause. */
+    /** The most that two socket buffers and a queue can hold by the time the peer receives a pause message. */
     private static final int TOO_MANY_BYTES = 64 * MANY_BYTES;
 
     private static final Duration LOOK = Duration.ofSeconds(1);
-    /** Among what was received: that it is all. */
+    /** Marks the end of the data in the receive queue. */
     private static final byte[] NOTHING_MORE = new byte[0];
 
     /** Opens the local socket; may block. */
@@ -38,7 +38,7 @@ final class Carried {
     private final long id;
     private final Opening opening;
     private final long begun = System.nanoTime();
-    /** Bounded by what {@link #take} lets in. */
+    /** Bounded by {@link #take}. */
     private final LinkedBlockingQueue<byte[]> received = new LinkedBlockingQueue<>();
 
     private final AtomicInteger receivedBytes = new AtomicInteger();
@@ -112,7 +112,7 @@ final class Carried {
         }
     }
 
-    /** Bytes of the other side. */
+    /** Queues data from the peer. */
     void take(byte[] bytes) {
         if (bytes.length == 0 || isOver.get()) {
             return;
@@ -136,7 +136,7 @@ final class Carried {
         }
     }
 
-    /** The other side has no more, and hears no more; what it sent before is still delivered. */
+    /** The peer has closed the connection; the data that it sent before is still delivered. */
     void finish() {
         isOver.set(true);
         received.add(NOTHING_MORE);
@@ -146,7 +146,7 @@ final class Carried {
         return System.nanoTime() - begun > age.toNanos();
     }
 
-    /** This side has no more, or cannot go on; what it had is sent before. */
+    /** Closes the connection after EOF or an error on this side; pending data is sent first. */
     private void end(String reason) {
         sendEnd(reason, false);
     }
@@ -163,7 +163,7 @@ final class Carried {
         close();
     }
 
-    /** At once; the other side is not told. */
+    /** Closes immediately, without notifying the peer. */
     void close() {
         isOver.set(true);
         received.add(NOTHING_MORE);
@@ -173,7 +173,7 @@ final class Carried {
             try {
                 end.close();
             } catch (IOException alreadyGone) {
-                // nothing more can be lost with it
+                // a failure to close loses no data
             }
         }
     }

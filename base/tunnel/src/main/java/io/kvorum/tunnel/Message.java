@@ -16,7 +16,7 @@ import java.util.List;
 final class Message {
     static final int DATA = 1;
     static final int CONNECT = 2;
-    /** The connection is over; the text {@code EOF} says that all is well. */
+    /** The connection is closed; the text {@code EOF} means a normal close. */
     static final int ERROR = 3;
 
     static final int PAUSE = 6;

@@ -29,9 +29,9 @@ public final class Tunnel implements AutoCloseable {
     private static final Duration SILENCE = Duration.ofSeconds(60);
 
     private static final Duration SEND_LIMIT = Duration.ofSeconds(30);
-    /** Who fills it with data waits, and gives the wire up when nothing moves for {@link #SEND_LIMIT}. */
+    /** A sender blocks while the data queue is full, and closes the tunnel after {@link #SEND_LIMIT} without progress. */
     private static final int QUEUED = 16;
-    /** What is said in between overtakes data and never waits, since the reader says it; too much of it ends the wire. */
+    /** Control messages overtake data and never block, because the reader sends them. An overflow closes the tunnel. */
     private static final int ASIDES = 1024;
 
     private static final byte[] NOTHING = new byte[0];
@@ -40,7 +40,7 @@ public final class Tunnel implements AutoCloseable {
     public interface Dialler {
         /**
          * @param address such as {@code 127.0.0.1:10250}
-         * @throws IOException also when nobody may ask for it
+         * @throws IOException also if the address is not allowed
          */
         Socket dial(String protocol, String address) throws IOException;
     }
@@ -51,7 +51,7 @@ public final class Tunnel implements AutoCloseable {
     private final Map<Long, Carried> connections = new ConcurrentHashMap<>();
     private final BlockingQueue<Frame> data = new ArrayBlockingQueue<>(QUEUED);
     private final BlockingQueue<Frame> asides = new ArrayBlockingQueue<>(ASIDES);
-    /** How many frames there are in both. */
+    /** The number of frames in both queues. */
     private final Semaphore queued = new Semaphore(0);
 
     private final AtomicLong nextConnection = new AtomicLong(1);
@@ -66,14 +66,14 @@ public final class Tunnel implements AutoCloseable {
         this.random = random;
     }
 
-    /** Of a side that never dials for the other one. */
+    /** Returns a dialler that rejects all requests. */
     public static Dialler nobody() {
         return (protocol, address) -> {
             throw new IOException("connect not allowed");
         };
     }
 
-    /** Returns when the wire has ended, by whomever. */
+    /** Returns when either side closes the tunnel. */
     public void serve() {
         Thread writer = Thread.ofVirtual().name("tunnel-writer").start(this::write);
         Thread keeper = Thread.ofVirtual().name("tunnel-keeper").start(this::keep);
@@ -122,7 +122,7 @@ public final class Tunnel implements AutoCloseable {
             case Message.CONNECT -> dial(message);
             case Message.CONNECTIONS -> {
                 var theirs = new TreeSet<>(message.listed());
-                // the other side may not have heard yet of a new one
+                // the peer may not know a new connection yet
                 connections.forEach((id, each) -> {
                     if (!theirs.contains(id) && each.isOlderThan(SILENCE)) {
                         each.close();
@@ -147,7 +147,7 @@ public final class Tunnel implements AutoCloseable {
                 }
             }
             default -> {
-                // of servers that know each other's agents, which these do not
+                // messages for peering between servers, which Kvorum does not use
             }
         }
     }
@@ -169,10 +169,7 @@ public final class Tunnel implements AutoCloseable {
         }
     }
 
-    /**
-     * Makes the socket one end of a connection whose other end the other side dials. Returns at once; the tunnel closes the
-     * socket.
-     */
+    /** Forwards the socket to an address that the peer dials. Returns immediately; the tunnel closes the socket. */
     public void carry(Socket socket, String protocol, String address) {
         long id = nextConnection.incrementAndGet();
         send(Message.of(Message.CONNECT, id, protocol + "/" + address));
@@ -183,7 +180,7 @@ public final class Tunnel implements AutoCloseable {
         connections.remove(id);
     }
 
-    /** In order; waits while much is to be sent. */
+    /** Sends in order; blocks while the queue is full. */
     void send(Message message) {
         try {
             if (isClosed) {
@@ -200,7 +197,7 @@ public final class Tunnel implements AutoCloseable {
         }
     }
 
-    /** May overtake what was sent before. */
+    /** Sends a control message, which may overtake queued data. */
     void sendAside(Message message) {
         putAside(frame(message));
     }
@@ -239,7 +236,7 @@ public final class Tunnel implements AutoCloseable {
         }
     }
 
-    /** A wire may be dead for hours before a write shows it. */
+    /** Detects a dead connection, which a write may not reveal for hours. */
     private void keep() {
         try {
             while (!isClosed) {
@@ -263,7 +260,7 @@ public final class Tunnel implements AutoCloseable {
         try {
             wire.closing().close();
         } catch (IOException alreadyGone) {
-            // nothing more can be lost with it
+            // a failure to close loses no data
         }
         connections.values().forEach(Carried::close);
     }

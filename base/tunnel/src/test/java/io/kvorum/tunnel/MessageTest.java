@@ -15,8 +15,8 @@ import org.junit.jupiter.api.Test;
 
 class MessageTest {
     @Test
-    void aMessageLooksAsK3sAgentsExpectIt() throws IOException {
-        // number 3, connection 2, kind 2, a deadline of 15000 ms, and where to
+    void messageFormatMatchesK3sAgents() throws IOException {
+        // ID 3, connection 2, type 2, a deadline of 15000 ms, and the destination
         byte[] encoded = Message.of(Message.CONNECT, 2, "tcp/127.0.0.1:10250").encode(3);
 
         assertThat(HexFormat.of().formatHex(encoded))
@@ -29,7 +29,7 @@ class MessageTest {
     }
 
     @Test
-    void numbersOfEverySizeComeBackAsTheyWere() throws IOException {
+    void numbersOfEverySizeRoundTrip() throws IOException {
         for (long number : List.of(0L, 1L, -1L, 63L, 64L, -64L, -65L, Long.MAX_VALUE, Long.MIN_VALUE)) {
             Message read = Message.decode(new Message(Message.ERROR, number, new byte[] {7}).encode(Long.MIN_VALUE));
 
@@ -47,7 +47,7 @@ class MessageTest {
     }
 
     @Test
-    void aMessageThatIsCutOffIsRefused() {
+    void truncatedMessageIsRejected() {
         assertThatThrownBy(() -> Message.decode(new byte[] {6, (byte) 0x84})).isInstanceOf(IOException.class);
     }
 
@@ -68,7 +68,7 @@ class MessageTest {
     }
 
     @Test
-    void aFrameThatNobodySendsIsRefusedBeforeItIsRead() {
+    void invalidFrameIsRejectedBeforeItIsRead() {
         byte[] huge = {(byte) 0x82, 127, 0, 0, 1, 0, 0, 0, 0, 0};
 
         assertThatThrownBy(() -> Frame.read(new DataInputStream(new ByteArrayInputStream(huge))))
@@ -76,7 +76,7 @@ class MessageTest {
     }
 
     @Test
-    void theProofOfTheProtocolIsTheStandardsOwnExample() {
+    void acceptKeyMatchesTheRfcExample() {
         assertThat(WebSocketKey.accept("dGhlIHNhbXBsZSBub25jZQ==")).isEqualTo("s3pPLMBiTxaQ9kYGzzhZRbK+xOo=");
     }
 }

@@ -100,7 +100,7 @@ class TunnelTest {
     }
 
     @Test
-    void whatIsSaidOnOneSideIsHeardOnTheOther() throws IOException {
+    void dataFlowsInBothDirections() throws IOException {
         speakBothWays();
     }
 
@@ -119,16 +119,16 @@ class TunnelTest {
     }
 
     @Test
-    void whoAsksForAnythingElseFindsTheConnectionClosed() throws IOException {
+    void connectionToADisallowedAddressIsClosed() throws IOException {
         Socket near = through("127.0.0.1:22");
 
         assertThat(near.getInputStream().read()).isEqualTo(-1);
-        // and the others go on
+        // the other connections still work
         speakBothWays();
     }
 
     @Test
-    void oneWhoDoesNotReadHoldsNobodyUpAndLosesNothing() throws Exception {
+    void stalledReaderBlocksNoOtherConnectionAndLosesNoData() throws Exception {
         Socket slow = through("127.0.0.1:10250");
         Socket slowFar = accepted();
         Thread sender = Thread.ofVirtual().start(() -> write(slowFar, noise(1, MANY)));
@@ -157,7 +157,7 @@ class TunnelTest {
     }
 
     @Test
-    void whenTheNodeGoesAwayAllItsConnectionsEnd() throws Exception {
+    void nodeDisconnectClosesAllItsConnections() throws Exception {
         Socket near = through("127.0.0.1:10250");
         accepted();
 

@@ -24,7 +24,7 @@ public final class Claims {
         this.finalizers = List.of(finalizers);
     }
 
-    /** Those of the candidates that are the owner's in the end. */
+    /** Returns the candidates that the owner controls after adoption and release. */
     public <T extends HasMetadata> List<T> settle(HasMetadata owner, List<T> candidates, Predicate<T> matches) {
         List<T> mine = new ArrayList<>();
         Optional<Boolean> mayAdopt = Optional.empty();
@@ -51,7 +51,7 @@ public final class Claims {
         return mine;
     }
 
-    /** A late copy must not adopt for an owner that is gone or going. */
+    /** A stale cache must not cause adoption by an owner that is deleted or terminating. */
     public boolean isStillWanted(HasMetadata owner) {
         return api.find(owner.getClass(), ObjectKey.of(owner))
                 .filter(live ->

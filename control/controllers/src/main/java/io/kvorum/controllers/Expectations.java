@@ -29,7 +29,7 @@ public final class Expectations {
     private final LongSupplier nanoTime;
     private final Map<ObjectKey, Open> open = new HashMap<>();
 
-    /** @param lookAgain asks for another look at a key after a while */
+    /** @param lookAgain requeues a key after a delay */
     public Expectations(BiConsumer<ObjectKey, Duration> lookAgain) {
         this(lookAgain, System::nanoTime);
     }
@@ -39,7 +39,7 @@ public final class Expectations {
         this.nanoTime = nanoTime;
     }
 
-    /** Whether everything asked for has been seen. To be asked before the informer is read, not after. */
+    /** Returns true if all expected changes have been observed. Call it before reading the informer. */
     public synchronized boolean areMet(ObjectKey key) {
         Open wanted = open.get(key);
         if (wanted == null || (wanted.creations <= 0 && wanted.deletions.isEmpty())) {
@@ -59,7 +59,7 @@ public final class Expectations {
         wanted.creations++;
     }
 
-    /** Deletes a pod and awaits its end, unless the server refuses it; false when it is gone already. */
+    /** Deletes a pod and expects its deletion, unless the server rejects the request; false if it no longer exists. */
     public boolean delete(ObjectKey key, Pod pod, ObjectApi api) {
         String uid = pod.getMetadata().getUid();
         expectDeletion(key, uid);
@@ -78,7 +78,7 @@ public final class Expectations {
         renewed(key).deletions.add(uid);
     }
 
-    /** Seen in the informer, or refused by the server. */
+    /** Called when the informer shows the creation or the server rejects it. */
     public synchronized void creationEnded(ObjectKey key) {
         Open wanted = open.get(key);
         if (wanted != null) {
@@ -86,7 +86,7 @@ public final class Expectations {
         }
     }
 
-    /** Seen in the informer, or refused by the server. */
+    /** Called when the informer shows the deletion or the server rejects it. */
     public synchronized void deletionEnded(ObjectKey key, String uid) {
         Open wanted = open.get(key);
         if (wanted != null) {

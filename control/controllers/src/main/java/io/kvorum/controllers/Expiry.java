@@ -21,7 +21,7 @@ public record Expiry<T extends HasMetadata>(
         Class<T> kind,
         Function<T, Optional<Instant>> end,
         ObjectApi.Dependents dependents) {
-    /** Deletes the object if it is due, or says when to look again. */
+    /** Deletes the object if it has expired, or else requeues it. */
     public Result reconcile(ObjectKey key) {
         Optional<Instant> due = objects.find(key)
                 .filter(object -> object.getMetadata().getDeletionTimestamp() == null)

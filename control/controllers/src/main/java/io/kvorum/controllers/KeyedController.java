@@ -22,7 +22,7 @@ public abstract class KeyedController implements Controller {
         this.loop = new ControlLoop(name, workers, key -> pacing.reconcile(key, this::reconcile));
     }
 
-    /** Brings the world in line with what the object of this key asks for. */
+    /** Moves the actual state of this key's object towards its desired state. */
     protected abstract Result reconcile(ObjectKey key);
 
     /** Returns the objects that this reconciliation is going to visit, and delays the next one by their number. See {@link Pacing}. */
@@ -39,12 +39,12 @@ public abstract class KeyedController implements Controller {
         loop.enqueueAfter(key, delay);
     }
 
-    /** Looks at an object whenever it changes. */
+    /** Enqueues an object whenever it changes. */
     protected final <T extends HasMetadata> void follow(Informer<T> informer) {
         informer.onChange((before, after) -> enqueue(ObjectKey.of(newest(before, after))));
     }
 
-    /** Looks at the controller of the given kind whenever one of its objects changes. */
+    /** Enqueues the controlling owner of the given kind whenever one of its objects changes. */
     protected final <T extends HasMetadata> void followOwners(Informer<T> informer, String ownerKind) {
         informer.onChange((before, after) -> {
             enqueueOwner(before, ownerKind);
@@ -78,7 +78,7 @@ public abstract class KeyedController implements Controller {
         }
     }
 
-    /** Looks at the controller of the given kind whenever one of its pods changes, which it may have waited for. */
+    /** Enqueues the controlling owner of the given kind when one of its pods changes, which may satisfy an expectation. */
     protected final void podChanged(
             Expectations expectations, String ownerKind, @Nullable Pod before, @Nullable Pod after) {
         if (!Owners.isControlledByKind(before, ownerKind) && !Owners.isControlledByKind(after, ownerKind)) {

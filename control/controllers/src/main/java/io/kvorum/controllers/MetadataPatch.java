@@ -13,8 +13,8 @@ public final class MetadataPatch {
     private MetadataPatch() {}
 
     /**
-     * Writes only to the very object that was looked at: a conflict, when it has changed since, is thrown, so that its
-     * controller looks again. False when it is gone.
+     * Throws a conflict if the object has changed since it was read, so that the controller retries. Returns false if it no longer
+     * exists.
      */
     public static boolean replace(ObjectApi api, HasMetadata object, String field, Object value) {
         return replace(api, object, Map.of(field, value));

@@ -34,7 +34,7 @@ public final class Pacing {
         pauseEndNanos.put(key, nanoTime.getAsLong() + pause(objects).toNanos());
     }
 
-    /** Runs the reconciler, or during a pause asks for the key again at its end. */
+    /** Runs the reconciler, or during a pause requeues the key for its end. */
     Result reconcile(ObjectKey key, Reconciler reconciler) {
         Long end = pauseEndNanos.get(key);
         if (end != null) {

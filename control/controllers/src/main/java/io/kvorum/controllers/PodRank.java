@@ -17,7 +17,7 @@ public final class PodRank {
 
     private PodRank() {}
 
-    /** The first to go in front; {@code related} are the pods whose crowding on a node counts. */
+    /** Sorts the pods in deletion order; {@code related} are the pods that count towards the crowding of a node. */
     public static List<Pod> leastWantedFirst(List<Pod> pods, List<Pod> related) {
         Map<String, Integer> crowd = countByNode(related);
         Map<String, Integer> readyCrowd =
@@ -59,7 +59,7 @@ public final class PodRank {
         try {
             return Integer.parseInt(text);
         } catch (NumberFormatException e) {
-            return 0; // the API refuses such text; an old object may still hold it
+            return 0; // validation rejects such values, but an old object may still have one
         }
     }
 

@@ -58,7 +58,7 @@ public final class PodTemplates {
         return safe.toString();
     }
 
-    /** Whether two templates ask for the same pods, apart from one label. */
+    /** Returns true if two templates are equal apart from one label. */
     public static boolean areEqual(PodTemplateSpec one, PodTemplateSpec other, String exceptLabel) {
         boolean isPlainlyEqual = Objects.equals(one.getSpec(), other.getSpec())
                 && without(one.getMetadata(), exceptLabel).equals(without(other.getMetadata(), exceptLabel));

@@ -23,14 +23,14 @@ public final class ScaleTarget {
             return scale.getStatus() == null ? 0 : Values.or(scale.getStatus().getReplicas(), 0);
         }
 
-        /** Of its pods, as in a URL; empty when the object tells none. */
+        /** Returns the pod selector in query syntax; empty if the object has none. */
         public String selector() {
             return scale.getStatus() == null ? "" : Values.or(scale.getStatus().getSelector(), "");
         }
     }
 
     private final KubernetesClient client;
-    /** Resources by version and kind; one that has left is looked up again. */
+    /** Resource names by version and kind. A removed resource is looked up again. */
     private final Map<String, String> plurals = new ConcurrentHashMap<>();
 
     public ScaleTarget(KubernetesClient client) {

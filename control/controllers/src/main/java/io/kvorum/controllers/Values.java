@@ -44,7 +44,7 @@ public final class Values {
         return at.truncatedTo(ChronoUnit.SECONDS).toString();
     }
 
-    /** The beginning of time when absent. */
+    /** Returns the earliest time if absent. */
     public static Instant time(@Nullable String text) {
         return text == null || text.isEmpty() ? Instant.EPOCH : Instant.parse(text);
     }

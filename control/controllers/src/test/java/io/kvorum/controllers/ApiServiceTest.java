@@ -23,7 +23,7 @@ class ApiServiceTest {
     private final ObjectApi api = cluster.api;
 
     @Test
-    void anApiServiceSaysWhetherItsApiIsServed() {
+    void apiServiceReportsItsAvailability() {
         cluster.namespace("kube-system");
         api.create(apiService("v1.apps", null));
         api.create(apiService("v1beta1.metrics.k8s.io", "metrics-server"));

@@ -88,7 +88,7 @@ class AttachTest {
         return api.create(new PodBuilder(cluster.pod("on-" + node, Map.of()))
                 .editSpec()
                 .withNodeName(node)
-                .addNewToleration() // nobody renews these nodes
+                .addNewToleration() // these nodes send no heartbeats
                 .withOperator("Exists")
                 .endToleration()
                 .addNewVolume()
@@ -127,7 +127,7 @@ class AttachTest {
     }
 
     @Test
-    void aVolumeFollowsItsPodOnceTheNodeHasLetGo() {
+    void volumeFollowsItsPodAfterTheOldNodeReleasesIt() {
         Pod first = podOn("a");
         attach("a");
         eventually(() -> assertThat(api.find(Node.class, ObjectKey.ofCluster("a"))
@@ -149,7 +149,7 @@ class AttachTest {
     }
 
     @Test
-    void ofTwoNodesThatWantAVolumeAtTheSameMomentOneGetsIt() {
+    void onlyOneOfTwoCompetingNodesGetsTheVolume() {
         volume("late", "vol-2", "late");
         List<Pod> both = List.of(podOn("a", "late"), podOn("b", "late"));
         eventually(() ->

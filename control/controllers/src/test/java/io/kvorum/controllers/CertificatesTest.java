@@ -68,7 +68,7 @@ class CertificatesTest {
     }
 
     @Test
-    void anApprovedRequestIsSignedOrSaysWhyNot() {
+    void approvedRequestIsSignedOrReportsTheFailure() {
         request("waiting", CLIENT, "eve", "trusted");
         request("foreign", "example.com/signer", "ann", "trusted");
         request("refused", CLIENT, "bad", "trusted");
@@ -90,7 +90,7 @@ class CertificatesTest {
     }
 
     @Test
-    void aNodesCertificateIsApprovedForWhoHasTheRightToIt() {
+    void nodeCertificateIsApprovedForAnAuthorizedRequester() {
         request("stranger", KUBELET, "system:node:h1", "strangers");
         request("person", CLIENT, "ann", "trusted");
         request("node", KUBELET, "system:node:h1", "trusted");
@@ -102,7 +102,7 @@ class CertificatesTest {
     }
 
     @Test
-    void aSettledRequestIsClearedAwayAfterAnHour() {
+    void finishedRequestIsDeletedAfterAnHour() {
         request("old", CLIENT, "ann", "trusted");
         request("new", CLIENT, "ann", "trusted");
 

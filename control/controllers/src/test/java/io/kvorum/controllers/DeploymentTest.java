@@ -21,7 +21,7 @@ class DeploymentTest {
     private final ObjectApi api = cluster.api;
 
     @Test
-    void aDeploymentComesUpAndSaysSo() {
+    void deploymentBecomesAvailable() {
         api.create(cluster.deployment("web", 3, "image:1"));
         eventually(() -> assertComplete("web", 3));
         assertThat(condition("web", "Progressing").getReason()).isEqualTo("NewReplicaSetAvailable");
@@ -88,7 +88,7 @@ class DeploymentTest {
     }
 
     @Test
-    void scalingFollowsTheWish() {
+    void scalingFollowsTheReplicaCount() {
         api.create(cluster.deployment("web", 1, "image:1"));
         eventually(() -> assertComplete("web", 1));
         scale("web", 5);
@@ -128,7 +128,7 @@ class DeploymentTest {
     }
 
     @Test
-    void oldSetsBeyondTheHistoryLimitGo() {
+    void oldReplicaSetsBeyondTheHistoryLimitAreDeleted() {
         api.create(cluster.deployment("web", 1, "image:0"));
         for (int version = 1; version <= 4; version++) {
             eventually(() -> assertComplete("web", 1));

@@ -18,7 +18,7 @@ class DisruptionBudgetTest {
     private final ObjectApi api = cluster.api;
 
     @Test
-    void aBudgetSaysHowManyMayGo() {
+    void budgetReportsAllowedDisruptions() {
         api.create(cluster.deployment("web", 3, "image:1"));
         api.create(new PodDisruptionBudgetBuilder()
                 .withNewMetadata()

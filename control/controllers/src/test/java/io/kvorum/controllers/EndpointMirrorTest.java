@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 class EndpointMirrorTest {
     @Test
-    void endpointsWrittenByHandReachTheProxies() {
+    void manualEndpointsAreMirrored() {
         try (TestCluster cluster = new TestCluster()) {
             ObjectApi api = cluster.api;
             api.create(new ServiceBuilder()

@@ -32,8 +32,8 @@ class EndpointsTest {
     private final ObjectApi api = cluster.api;
 
     @Test
-    void aServiceKnowsItsReadyPodsByTheirNamedPorts() {
-        cluster.readyNode(PretendNode.NAME); // slices leave out the pods of a node that does not exist
+    void endpointsListReadyPodsWithTheirNamedPorts() {
+        cluster.readyNode(PretendNode.NAME); // slices omit the pods of a node that does not exist
         var _ = heartbeats.scheduleWithFixedDelay(this::heartbeat, 0, 100, TimeUnit.MILLISECONDS);
         api.create(service("web"));
         api.create(cluster.deployment("web", 2, "image:1"));

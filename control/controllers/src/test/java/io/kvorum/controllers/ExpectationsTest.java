@@ -21,7 +21,7 @@ class ExpectationsTest {
     }
 
     @Test
-    void whatWasMadeAndNeverSeenIsLookedForAgain() {
+    void unobservedCreationCausesARequeue() {
         expectations.expectCreation(KEY);
         assertThat(expectations.areMet(KEY)).isFalse();
 
@@ -32,10 +32,10 @@ class ExpectationsTest {
     }
 
     @Test
-    void aLookThatComesTooEarlyIsFollowedByAnother() {
+    void earlyRequeueIsFollowedByAnother() {
         expectations.expectCreation(KEY);
         now = Duration.ofMinutes(3);
-        looks.clear(); // of several wishes a queue keeps the earliest
+        looks.clear(); // a queue keeps the earliest of several delays
         expectations.expectCreation(KEY);
         looks.clear();
         now = Duration.ofMinutes(5);
@@ -47,7 +47,7 @@ class ExpectationsTest {
     }
 
     @Test
-    void whatWasGivenUpDelaysNothingAnyMore() {
+    void abandonedExpectationCausesNoFurtherDelay() {
         expectations.expectCreation(KEY);
         goOnToNextLook();
         expectations.areMet(KEY);
@@ -59,7 +59,7 @@ class ExpectationsTest {
     }
 
     @Test
-    void whatWasSeenIsMet() {
+    void observedExpectationIsMet() {
         expectations.expectCreation(KEY);
         expectations.creationEnded(KEY);
 

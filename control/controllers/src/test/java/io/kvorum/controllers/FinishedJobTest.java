@@ -44,7 +44,7 @@ class FinishedJobTest {
     }
 
     @Test
-    void aFinishedJobGoesWhenItsTimeIsOverAndNotBefore() {
+    void finishedJobIsDeletedOnlyAfterItsTtl() {
         finish("new", Values.now(InstantSource.system()));
         finish("old", "2026-01-01T00:00:00Z");
 

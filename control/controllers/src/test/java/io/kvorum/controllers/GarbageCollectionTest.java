@@ -24,7 +24,7 @@ class GarbageCollectionTest {
     private final ObjectApi api = cluster.api;
 
     @Test
-    void deletingADeploymentTakesItsSetsAndPods() {
+    void deletingADeploymentDeletesItsReplicaSetsAndPods() {
         api.create(cluster.deployment("web", 2, "image:1"));
         eventually(() -> assertThat(cluster.pods()).hasSize(2).allMatch(PodState::isReady));
         api.delete(api.find(Deployment.class, key("web")).orElseThrow(), ObjectApi.Dependents.BACKGROUND);
@@ -77,7 +77,7 @@ class GarbageCollectionTest {
     }
 
     @Test
-    void anObjectWhoseOwnerNeverWasIsCollected() {
+    void objectWithANonexistentOwnerIsCollected() {
         ConfigMap map = new ConfigMapBuilder()
                 .withNewMetadata()
                 .withNamespace("default")
@@ -94,9 +94,9 @@ class GarbageCollectionTest {
         eventually(() -> assertThat(api.find(ConfigMap.class, key("orphan"))).isEmpty());
     }
 
-    /** Such as the HelmChart of a file that also defines the kind; a look at all kinds every half minute is too late. */
+    /** For example, a HelmChart whose file also defines the kind. Discovery every 30 seconds would be too late. */
     @Test
-    void whatAnOwnerOfANewKindLeavesIsCollectedSoon() {
+    void dependentsOfANewKindAreCollectedPromptly() {
         api.create(owned("before", "ConfigMap"));
         eventually(() -> assertThat(api.find(ConfigMap.class, key("before"))).isEmpty());
         cluster.server.serve(new ApiResource(

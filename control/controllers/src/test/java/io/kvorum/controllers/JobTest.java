@@ -42,7 +42,7 @@ class JobTest {
     }
 
     @Test
-    void aJobReplacesAPodThatIsTakenAway() {
+    void jobReplacesADeletedPod() {
         api.create(job("work", 1, 1, "image:1"));
         eventually(() -> assertThat(cluster.pods()).hasSize(1).allMatch(PodState::isReady));
         Pod taken = cluster.pods().getFirst();
@@ -55,7 +55,7 @@ class JobTest {
     }
 
     @Test
-    void aJobThatWaitsForItsPodsToGoLetsThemGo() {
+    void jobThatWaitsForTerminatingPodsRemovesTheirFinalizers() {
         Job job = job("work", 1, 1, "image:1");
         job.getSpec().setPodReplacementPolicy("Failed");
         api.create(job);
@@ -151,7 +151,7 @@ class JobTest {
     }
 
     @Test
-    void anEndedJobGoesAfterItsTime() {
+    void finishedJobIsDeletedAfterItsTtl() {
         Job job = job("brief", 1, 1, "ends:1");
         job.getSpec().setTtlSecondsAfterFinished(1);
         api.create(job);
@@ -161,7 +161,7 @@ class JobTest {
     }
 
     @Test
-    void aCronJobMakesUpForTheLatestMissedTimeOnce() {
+    void cronJobRunsOnceForTheLatestMissedSchedule() {
         String yesterday = Instant.now()
                 .minus(1, ChronoUnit.DAYS)
                 .truncatedTo(ChronoUnit.SECONDS)

@@ -19,7 +19,7 @@ class NamespaceTest {
     private final ObjectApi api = cluster.api;
 
     @Test
-    void aNamespaceGetsItsAccountAndItsAuthorityAndTheyComeBack() {
+    void namespaceGetsItsServiceAccountAndRootCaAndBothAreRecreated() {
         cluster.namespace("team");
         eventually(() -> {
             assertThat(api.find(ServiceAccount.class, new ObjectKey("team", "default")))
@@ -40,7 +40,7 @@ class NamespaceTest {
     }
 
     @Test
-    void aDeletedNamespaceIsEmptiedAndGoes() {
+    void terminatingNamespaceIsEmptiedAndRemoved() {
         cluster.namespace("team");
         eventually(() -> assertThat(api.find(ServiceAccount.class, new ObjectKey("team", "default")))
                 .isPresent());

@@ -45,7 +45,7 @@ class NodeTest {
     }
 
     @Test
-    void aPodLeavesANodeWhoseTaintItDoesNotStand() {
+    void podIsEvictedByATaintThatItDoesNotTolerate() {
         cluster.readyNode(PretendNode.NAME);
         api.create(cluster.pod("plain", Map.of()));
         Pod patient = new PodBuilder(cluster.pod("patient", Map.of()))

@@ -87,7 +87,7 @@ class ProtectionTest {
     }
 
     @Test
-    void aLoadBalancerServiceOfK3sGoesAndGivesItsPortsFree() {
+    void k3sLoadBalancerServiceIsDeletedAndFreesItsPorts() {
         cluster.namespace("kube-system");
         api.create(new DaemonSetBuilder()
                 .withNewMetadata()

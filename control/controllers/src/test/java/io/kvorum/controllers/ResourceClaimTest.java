@@ -26,7 +26,7 @@ class ResourceClaimTest {
     private final ObjectApi api = cluster.api;
 
     @Test
-    void aPodGetsItsClaimFromTheTemplateAndLearnsItsName() {
+    void claimIsCreatedFromTheTemplateAndNamedInThePodStatus() {
         api.create(template());
         Pod pod = api.create(claiming("train", "image:1"));
 
@@ -42,7 +42,7 @@ class ResourceClaimTest {
     }
 
     @Test
-    void aPodSaysWhichTemplateItWaitsForAndGoesOnWhenItComes() {
+    void podReportsAMissingTemplateAndProceedsWhenItExists() {
         api.create(claiming("train", "image:1"));
         eventually(() -> assertThat(cluster.client
                         .v1()
@@ -59,7 +59,7 @@ class ResourceClaimTest {
     }
 
     @Test
-    void theClaimOfAnEndedPodGivesItsDevicesBackAndGoes() {
+    void claimOfAFinishedPodIsDeallocatedAndDeleted() {
         api.create(template());
         api.create(claiming("train", "image:1"));
         eventually(() -> assertThat(names(pod())).hasSize(1));
@@ -80,7 +80,7 @@ class ResourceClaimTest {
     }
 
     @Test
-    void aClaimOfItsOwnIsFreeAfterItsLastPod() {
+    void standaloneClaimIsDeallocatedAfterItsLastPod() {
         ResourceClaim claim = api.create(new ResourceClaimBuilder()
                 .withNewMetadata()
                 .withNamespace("default")

@@ -143,7 +143,7 @@ class StatefulSetTest {
     }
 
     @Test
-    void onlyPodsFromThePartitionUpAreUpdatedAndTheSetCountsFromItsFirstNumber() {
+    void updateRespectsThePartitionAndTheStartOrdinal() {
         api.create(change(
                 set(3),
                 spec -> spec.editSpec()
@@ -163,7 +163,7 @@ class StatefulSetTest {
             assertThat(images()).containsExactly("db-5 image:1", "db-6 image:1", "db-7 image:2");
             assertThat(status().getUpdatedReplicas()).isEqualTo(1);
         });
-        api.delete(pod("db-5"), ObjectApi.Dependents.BACKGROUND); // it comes back as it was
+        api.delete(pod("db-5"), ObjectApi.Dependents.BACKGROUND); // it is recreated unchanged
         eventually(() -> {
             assertThat(images()).containsExactly("db-5 image:1", "db-6 image:1", "db-7 image:2");
             assertThat(status().getReadyReplicas()).isEqualTo(3);
@@ -171,7 +171,7 @@ class StatefulSetTest {
     }
 
     @Test
-    void aParallelUpdateProceedsFromTheLastPodBesideAnUnavailableOne() {
+    void parallelUpdateProceedsFromTheLastPodDespiteAnUnavailableOne() {
         api.create(change(
                 set(3),
                 spec -> spec.editSpec().withPodManagementPolicy("Parallel").endSpec()));
@@ -199,7 +199,7 @@ class StatefulSetTest {
     }
 
     @Test
-    void anUpdateGoesOnAfterAPodsDeletionWasRefused() {
+    void updateContinuesAfterAPodDeletionWasRejected() {
         api.create(set(1));
         awaitRollout(1);
         cluster.server.refuseOnce("DELETE /api/v1/namespaces/default/pods/db-0");
@@ -210,7 +210,7 @@ class StatefulSetTest {
     }
 
     @Test
-    void aPodCountsOnceItHasBeenReadyForAWhile() {
+    void podIsAvailableAfterMinReadySeconds() {
         api.create(change(set(2), spec -> spec.editSpec().withMinReadySeconds(2).endSpec()));
 
         eventually(() -> assertThat(status().getAvailableReplicas()).isEqualTo(2));
@@ -220,7 +220,7 @@ class StatefulSetTest {
     }
 
     @Test
-    void theHistoryKnowsTheCauseOfEachChange() {
+    void revisionsRecordTheChangeCause() {
         api.create(set(1));
         awaitRollout(1);
 

@@ -64,7 +64,7 @@ final class TestCluster implements AutoCloseable {
         server.shutDown();
     }
 
-    /** What the controllers know of a kind, a little behind the API. */
+    /** Returns the controllers' cache of a kind, which lags behind the API. */
     <T extends HasMetadata> Informer<T> known(Class<T> kind) {
         return informers.of(kind);
     }

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 
 class TokenSecretTest {
     @Test
-    void aTokenSecretIsFilledAndGoesWithItsServiceAccount() {
+    void tokenSecretIsPopulatedAndDeletedWithItsServiceAccount() {
         try (TestCluster cluster = new TestCluster()) {
             ObjectApi api = cluster.api;
             api.create(new SecretBuilder()

@@ -66,7 +66,7 @@ class VolumeBindingTest {
     }
 
     @Test
-    void aClaimGetsTheSmallestVolumeThatHasAllItAsksFor() {
+    void claimBindsToTheSmallestMatchingVolume() {
         api.create(volume("large", "10Gi", "fast", null));
         api.create(volume("small", "1Gi", "fast", null));
         api.create(volume("other", "2Gi", "slow", null));
@@ -106,7 +106,7 @@ class VolumeBindingTest {
     }
 
     @Test
-    void theProvisionerOfAClassIsAskedWhereNoVolumeFits() {
+    void provisioningIsRequestedIfNoVolumeMatches() {
         storageClass("made", "example.org/maker", false);
         api.create(claim("data", "1Gi", "made"));
         select("data", "a");
@@ -156,7 +156,7 @@ class VolumeBindingTest {
     }
 
     @Test
-    void aVolumeMadeForAClaimThatWasDeletedMeanwhileIsReleased() {
+    void volumeProvisionedForADeletedClaimIsReleased() {
         storageClass("made", "example.org/maker", false);
         PersistentVolumeClaim claim = api.create(claim("data", "1Gi", "made"));
         select("data", "a");
@@ -215,14 +215,14 @@ class VolumeBindingTest {
                         new ObjectReference("v1", null, "PersistentVolumeClaim", "data", "default", null, "before"))
                 .endSpec()
                 .build());
-        api.create(volume("later", "1Gi", "", null)); // looked at after the other
+        api.create(volume("later", "1Gi", "", null)); // reconciled after the other one
         eventually(() -> assertThat(volume("later").getStatus()).isNotNull());
 
         assertThat(volume("back").getStatus()).isNull();
     }
 
     @Test
-    void aVolumeThatAClaimNamesIsNotGivenToAnotherAndComesBackToIt() {
+    void volumeNamedByAClaimIsReservedAndReboundToIt() {
         api.create(volume("kept", "1Gi", "", null));
         PersistentVolumeClaim first = api.create(claim("data", "1Gi", ""));
         eventually(() -> assertThat(volume("kept").getStatus().getPhase()).isEqualTo("Bound"));
@@ -245,7 +245,7 @@ class VolumeBindingTest {
     }
 
     @Test
-    void aClaimThatAsksForMoreIsToldWhoHasToGiveIt() {
+    void expansionRequestReportsThatItWaitsForAnExternalController() {
         api.create(volume("small", "1Gi", "", null));
         api.create(claim("data", "1Gi", ""));
         eventually(() -> assertThat(claim("data").getStatus().getPhase()).isEqualTo("Bound"));
@@ -282,7 +282,7 @@ class VolumeBindingTest {
     }
 
     @Test
-    void anEphemeralVolumeGetsAClaimThatGoesWithItsPod() {
+    void ephemeralVolumeGetsAClaimOwnedByItsPod() {
         var pod = api.create(new PodBuilder(cluster.pod("web", Map.of()))
                 .editSpec()
                 .addNewVolume()

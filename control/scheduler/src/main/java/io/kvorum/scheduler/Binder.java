@@ -100,7 +100,7 @@ final class Binder implements AutoCloseable {
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt(); // another server leads
-        } catch (RuntimeException e) { // the top of this thread: the pod is scheduled again
+        } catch (RuntimeException e) { // top-level handler of the thread: the pod is scheduled again
             failed(request, e);
         } finally {
             if (hasSlot) {

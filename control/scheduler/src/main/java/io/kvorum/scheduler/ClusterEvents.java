@@ -98,7 +98,7 @@ final class ClusterEvents implements ClusterState.Observer {
         });
     }
 
-    /** Wakes the pods with resource claims. Any thread. */
+    /** Wakes the pods with resource claims. Thread-safe. */
     void devicesChanged() {
         inbox.post(
                 SchedulingQueue.Event.DEVICES_CHANGED, false, () -> queue.wake(SchedulingQueue.Event.DEVICES_CHANGED));

@@ -28,8 +28,8 @@ final class DeviceBinding {
     }
 
     /**
-     * @param allocations of those claims that had no devices; promised to them already
-     * @throws ClaimBinding.Unbound when a claim is gone, or somebody else was quicker
+     * @param allocations the assumed allocations of the claims that had no devices
+     * @throws ClaimBinding.Unbound if a claim was deleted or changed concurrently
      */
     void reserve(Pod pod, Map<ObjectKey, AllocationResult> allocations) {
         try {
@@ -86,7 +86,7 @@ final class DeviceBinding {
     }
 
     /**
-     * Frees devices that were given to nobody but a pod that cannot run where they are, as when binding it failed.
+     * Deallocates devices that only this pod holds and cannot use where they are, such as after a failed binding.
      *
      * @param withheld the claims that have them, see {@link DevicesState#withhold}
      */
@@ -109,7 +109,7 @@ final class DeviceBinding {
         }
     }
 
-    /** Whether the claim has devices that no other pod may use. */
+    /** Returns true if the claim has devices that no other pod may use. */
     static boolean isOfNobodyElse(Pod pod, ResourceClaim claim) {
         return PodResourceClaims.isAllocated(claim)
                 && PodResourceClaims.consumers(claim).stream()

@@ -40,7 +40,7 @@ final class DevicesState {
     private final Map<String, ResourceSlice> slices = new TreeMap<>();
     private final Map<String, DeviceClass> classes = new TreeMap<>();
     private @Nullable DeviceOffers offers;
-    /** Null after a change: most pods want no devices, and are not to pay for the claims of others. */
+    /** Null after a change, and rebuilt lazily because most pods request no devices. */
     private @Nullable DevicesView view;
 
     DevicesState(DeviceSelectors selectors) {
@@ -76,7 +76,7 @@ final class DevicesState {
         view = null;
     }
 
-    /** Promises devices to claims until the API shows them there, or {@link #settle} takes the promise back. */
+    /** Assumes these allocations until the API shows them or {@link #settle} reverts them. */
     synchronized void assume(Map<ObjectKey, AllocationResult> allocations) {
         allocations.forEach((key, allocation) -> {
             view = null;
@@ -93,8 +93,8 @@ final class DevicesState {
     }
 
     /**
-     * Keeps from all pods those of the pod's claims whose devices are nobody else's, so that it is not bound with them while they are
-     * taken back. {@link #written} or {@link #settle} ends it.
+     * Hides from scheduling the claims whose devices only this pod holds, so that it is not bound with them during deallocation. Lasts
+     * until {@link #written} or {@link #settle}.
      */
     synchronized List<ObjectKey> withhold(Pod pod) {
         view = null;
@@ -109,20 +109,20 @@ final class DevicesState {
         return withheld;
     }
 
-    /** The claim has its devices, or has none any more, as the server answered, which the informer may show later. */
+    /** Records the claim as the server returned it after an allocation or deallocation, until the informer catches up. */
     synchronized void written(ResourceClaim claim) {
         view = null;
         promises.computeIfPresent(ObjectKey.of(claim), (_, _) -> new Promise(claim, version(claim)));
         dropSeen(ObjectKey.of(claim));
     }
 
-    /** Ends the promise unless the claim was written with it. */
+    /** Reverts the assumption unless it was written to the claim. */
     synchronized void settle(ObjectKey key) {
         view = null;
         promises.computeIfPresent(key, (_, promise) -> promise.writtenAt() == Long.MAX_VALUE ? null : promise);
     }
 
-    /** From then on the claim itself says what it has, or that it has given it back. */
+    /** Drops the assumption once the informer's claim reflects it. */
     private void dropSeen(ObjectKey key) {
         Promise promise = promises.get(key);
         ResourceClaim seen = claims.get(key);

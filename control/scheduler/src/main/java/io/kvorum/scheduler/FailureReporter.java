@@ -111,7 +111,7 @@ final class FailureReporter implements AutoCloseable {
                         report.message);
                 preempt(report);
                 markUnschedulable(report);
-            } catch (RuntimeException e) { // the top of this thread: the pod is scheduled again
+            } catch (RuntimeException e) { // top-level handler of the thread: the pod is scheduled again
                 if (!threads.isShutdown()) {
                     LOG.atDebug()
                             .addKeyValue("pod", ObjectKey.of(report.pod))

@@ -83,7 +83,7 @@ public final class Scheduler implements AutoCloseable {
         changes.listen(informers, spread);
     }
 
-    /** Waits until the cluster is listed, then begins to schedule. */
+    /** Waits for the informers to sync, then starts scheduling. */
     public void start() throws InterruptedException {
         thread.start();
         while (!informers.start(FIRST_LISTS)) {
@@ -136,7 +136,7 @@ public final class Scheduler implements AutoCloseable {
         for (Runnable change : inbox.drain()) {
             try {
                 change.run();
-            } catch (RuntimeException e) { // the top of the work on one event: one object must not stop all scheduling
+            } catch (RuntimeException e) { // top-level handler for one event: one object must not stop all scheduling
                 if (!closed) {
                     LOG.atWarn().setCause(e).log("failed to apply an event to the scheduler's state");
                 }
@@ -162,7 +162,7 @@ public final class Scheduler implements AutoCloseable {
                 case Placement.Nowhere nowhere -> report(pod, nowhere);
             }
             return placement instanceof Placement.On;
-        } catch (RuntimeException e) { // the top of the work on one pod: it is tried again after its back-off
+        } catch (RuntimeException e) { // top-level handler for one pod, which is retried after its back-off
             if (!closed) {
                 LOG.atWarn()
                         .addKeyValue("pod", ObjectKey.of(pod.pod()))
@@ -225,7 +225,7 @@ public final class Scheduler implements AutoCloseable {
         deallocators.execute(() -> {
             try {
                 deviceBinding.release(pod, withheld);
-            } catch (RuntimeException e) { // the top of this thread: the pod is tried again, and then its claims
+            } catch (RuntimeException e) { // top-level handler of the thread: the pod is retried, and then its claims
                 LOG.atDebug().addKeyValue("pod", ObjectKey.of(pod)).setCause(e).log("failed to deallocate devices");
             }
             changes.devicesChanged(); // other pods may have waited for these claims

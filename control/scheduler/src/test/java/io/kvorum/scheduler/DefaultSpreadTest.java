@@ -27,7 +27,7 @@ class DefaultSpreadTest {
             new LabelSelectorBuilder().withMatchLabels(Map.of("app", "web")).build());
 
     @Test
-    void theSecondReplicaGoesToTheOtherNodeHoweverFullThatIs() {
+    void secondReplicaIsSpreadToTheOtherNodeRegardlessOfLoad() {
         Node large = new NodeBuilder(node("large", "64", "256Gi"))
                 .editStatus()
                 .addNewImage()
@@ -42,7 +42,7 @@ class DefaultSpreadTest {
     }
 
     @Test
-    void manyReplicasFollowTheRoomThatNodesHave() {
+    void manyReplicasAreDistributedByFreeCapacity() {
         ClusterState cluster = cluster(
                 view(node("large", "64", "256Gi"), pod("web", "1"), pod("web", "1"), pod("web", "1"), pod("web", "1")),
                 view(node("small", "4", "8Gi"), pod("web", "1"), pod("web", "1"), pod("web", "1")));

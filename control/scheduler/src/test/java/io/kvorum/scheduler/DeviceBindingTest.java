@@ -43,7 +43,7 @@ class DeviceBindingTest {
     }
 
     @Test
-    void noPodIsBoundWithDevicesThatAreBeingTakenBack() {
+    void noPodIsBoundWithDevicesThatAreBeingDeallocated() {
         List<ObjectKey> withheld = state.withhold(pod);
         assertThat(withheld).containsExactly(CARD);
         assertThat(state.view().promised()).containsExactly(CARD);

@@ -31,7 +31,7 @@ class PlacementTest {
     }
 
     @Test
-    void aPodThatFitsNowhereLearnsWhyInUpstreamsWords() {
+    void unschedulablePodGetsUpstreamsMessage() {
         Node tainted = new NodeBuilder(node("c", "4", "8Gi"))
                 .editSpec()
                 .addNewTaint("NoSchedule", "node.kubernetes.io/not-ready", null, null)
@@ -99,7 +99,7 @@ class PlacementTest {
     }
 
     @Test
-    void podsThatShunEachOtherGetDifferentNodes() {
+    void podsWithAntiAffinityGetDifferentNodes() {
         Pod first = antiAffine("web");
         ClusterState cluster = cluster(view(node("a", "4", "8Gi"), first), view(node("b", "4", "8Gi")));
         assertThat(choose(antiAffine("web"), cluster)).isEqualTo(new Placement.On("b"));
@@ -112,7 +112,7 @@ class PlacementTest {
     }
 
     @Test
-    void aPodKeepsFromOnesThatWouldRatherBeAlone() {
+    void podAvoidsTheAntiAffinityOfPlacedPods() {
         Pod alone = new PodBuilder(pod("alone", "100m"))
                 .editSpec()
                 .withNewAffinity()
@@ -155,14 +155,14 @@ class PlacementTest {
     }
 
     @Test
-    void hostPortsAreTakenOnce() {
+    void hostPortsAreExclusive() {
         Pod holder = withHostPort("one");
         ClusterState cluster = cluster(view(node("a", "4", "8Gi"), holder));
         assertThat(choose(withHostPort("two"), cluster)).isInstanceOf(Placement.Nowhere.class);
     }
 
     @Test
-    void onlyAsManyLesserPodsAsNeededMakeRoom() {
+    void preemptsOnlyAsManyPodsAsNeeded() {
         Pod small = prioritized("small", "500m", 0);
         Pod large = prioritized("large", "2", 1);
         ClusterState cluster = cluster(view(node("a", "3", "8Gi"), small, large));
@@ -177,7 +177,7 @@ class PlacementTest {
     }
 
     @Test
-    void aPodThatItsBudgetKeepsMakesRoomOnlyWhenNoOtherCan() {
+    void podProtectedByABudgetIsPreemptedOnlyAsALastResort() {
         ClusterState cluster =
                 cluster(view(node("a", "1", "8Gi"), pod("kept", "1")), view(node("b", "1", "8Gi"), pod("free", "1")));
         PodInfo important = PodInfo.of(prioritized("important", "800m", 100));
@@ -187,7 +187,7 @@ class PlacementTest {
     }
 
     @Test
-    void aBudgetIsUsedUpByTheFirstPodThatItLetsGo() {
+    void firstVictimUsesUpTheBudget() {
         Map<String, String> till = Map.of("app", "till");
         ClusterState cluster = cluster(
                 view(node("a", "2", "8Gi"), labelled("till-1", till), labelled("till-2", till)),
@@ -228,7 +228,7 @@ class PlacementTest {
     }
 
     @Test
-    void roomThatIsMadeForAPodIsNotGivenToALesserOne() {
+    void capacityFreedByPreemptionIsNotGivenToALowerPriorityPod() {
         Pod nominated = new PodBuilder(prioritized("important", "1", 100))
                 .withNewStatus()
                 .withNominatedNodeName("a")

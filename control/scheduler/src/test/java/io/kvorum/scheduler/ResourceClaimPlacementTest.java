@@ -50,20 +50,20 @@ class ResourceClaimPlacementTest {
     }
 
     @Test
-    void aPodGoesWhereItsClaimCanGetDevices() {
+    void podIsPlacedWhereItsClaimCanBeAllocated() {
         assertThat(outcome(claiming(NAMED), wanting("card", "gpu", 1))).isEqualTo("runs on b");
         assertThat(outcome(claiming(NAMED), wanting("card", "gpu", 2)))
                 .isEqualTo("0/2 nodes are available: 2 cannot allocate all claims.");
     }
 
     @Test
-    void aPodSaysWhichClassOfDevicesIsMissing() {
+    void podReportsTheMissingDeviceClass() {
         assertThat(outcome(claiming(NAMED), wanting("card", "tpu", 1)))
                 .isEqualTo("0/2 nodes are available: 2 request main: device class tpu does not exist.");
     }
 
     @Test
-    void whoWantsToAdministerDevicesNeedsAPermittedNamespace() {
+    void adminAccessRequiresALabelledNamespace() {
         ResourceClaim claim = new ResourceClaimBuilder(wanting("card", "gpu", 1))
                 .editSpec()
                 .editDevices()
@@ -80,14 +80,14 @@ class ResourceClaimPlacementTest {
     }
 
     @Test
-    void aPodGoesWhereTheDevicesOfItsClaimAre() {
+    void podIsPlacedWhereItsAllocatedDevicesAre() {
         assertThat(outcome(claiming(NAMED), allocated("card", "b"))).isEqualTo("runs on b");
         assertThat(outcome(claiming(NAMED), allocated("card", "elsewhere")))
                 .isEqualTo("0/2 nodes are available: 2 resourceclaim not available on the node.");
     }
 
     @Test
-    void aPodWaitsUntilItsClaimIsMadeFromTheTemplate() {
+    void podWaitsUntilItsClaimIsCreatedFromTheTemplate() {
         assertThat(outcome(claiming(FROM_TEMPLATE)))
                 .isEqualTo("0/2 nodes are available: pod \"default/p\": ResourceClaim not created yet.");
         assertThat(outcome(given(claiming(FROM_TEMPLATE), "p-gpu-x7k2p"), allocated("p-gpu-x7k2p", "a")))
@@ -95,7 +95,7 @@ class ResourceClaimPlacementTest {
     }
 
     @Test
-    void aPodWhoseTemplateAskedForNothingRuns() {
+    void podWhoseTemplateNeedsNoClaimIsScheduled() {
         assertThat(outcome(given(claiming(FROM_TEMPLATE), null))).startsWith("runs on ");
     }
 

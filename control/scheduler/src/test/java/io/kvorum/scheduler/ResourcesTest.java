@@ -65,7 +65,7 @@ class ResourcesTest {
     }
 
     @Test
-    void aSizeThatTheNodeCanNeverGiveDoesNotCount() {
+    void infeasibleResizeIsIgnored() {
         assertThat(Resources.requestedBy(resized("1", "100", "Infeasible")).of("cpu"))
                 .isEqualTo(1000);
     }

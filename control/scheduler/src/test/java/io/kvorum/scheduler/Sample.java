@@ -64,7 +64,7 @@ final class Sample {
         return cluster(DevicesView.NONE, hosts);
     }
 
-    /** Each placed pod gets a uid of its own, so that a test can place the same sample several times. */
+    /** Each placed pod gets a unique UID, so that a test can place the same sample several times. */
     static ClusterState cluster(DevicesView devices, Host... hosts) {
         ClusterState cluster = new ClusterState(
                 () -> devices,

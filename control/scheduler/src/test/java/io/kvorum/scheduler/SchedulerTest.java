@@ -82,7 +82,7 @@ class SchedulerTest {
     }
 
     @Test
-    void aWaitingPodGoesOnWhenRoomComes() {
+    void pendingPodIsScheduledWhenCapacityIsFreed() {
         api.create(Sample.pod("p", "1"));
         eventually(
                 () -> assertThat(PodState.condition(pod("p"), "PodScheduled")).isPresent());
@@ -91,7 +91,7 @@ class SchedulerTest {
     }
 
     @Test
-    void anEndedPodFreesItsPlace() {
+    void finishedPodFreesItsResources() {
         api.create(Sample.node("a", "1", "8Gi"));
         api.create(Sample.pod("first", "1"));
         eventually(() -> assertThat(bound()).hasSize(1));
@@ -103,7 +103,7 @@ class SchedulerTest {
     }
 
     @Test
-    void aPodGoesOnWhenItsClaimIsBound() {
+    void podIsScheduledWhenItsClaimIsBound() {
         api.create(Sample.node("a", "2", "8Gi"));
         api.create(VolumePlacementTest.volumeOn("pv", "a"));
         api.create(VolumePlacementTest.using("data"));
@@ -115,7 +115,7 @@ class SchedulerTest {
     }
 
     @Test
-    void aPodGoesOnWhenItsResourceClaimIsThere() {
+    void podIsScheduledWhenItsResourceClaimExists() {
         api.create(Sample.node("a", "2", "8Gi"));
         api.create(ResourceClaimPlacementTest.claiming(new PodResourceClaimBuilder()
                 .withName("gpu")
@@ -129,7 +129,7 @@ class SchedulerTest {
     }
 
     @Test
-    void eachDeviceIsGivenToOneClaimAndComesBackWithItsPod() {
+    void eachDeviceIsAllocatedOnceAndFreedWithItsPod() {
         api.create(Sample.node("a", "8", "8Gi"));
         api.create(ResourceClaimPlacementTest.deviceClass("gpu"));
         api.create(ResourceClaimPlacementTest.slice("a", "gpu-0", "gpu-1", "disk-0"));
@@ -163,7 +163,7 @@ class SchedulerTest {
     }
 
     @Test
-    void aPodSaysWhyItMayNotHaveDevicesAndAnotherGetsThem() {
+    void podReportsWhyAllocationFailedAndAnotherGetsTheDevices() {
         server.refuseOnce("PUT /apis/resource.k8s.io/v1/namespaces/default/resourceclaims/one/status");
         api.create(Sample.node("a", "8", "8Gi"));
         api.create(ResourceClaimPlacementTest.deviceClass("gpu"));
@@ -210,7 +210,7 @@ class SchedulerTest {
     }
 
     @Test
-    void aPodIsScheduledAnewWhenNobodyCouldMakeItsVolumeThere() {
+    void podIsRescheduledWhenProvisioningFails() {
         api.create(VolumePlacementTest.storageClass("made", "example.org/maker"));
         api.create(Sample.node("a", "2", "8Gi"));
         api.create(VolumePlacementTest.claim("data", "made"));

@@ -82,7 +82,7 @@ class VolumePlacementTest {
     }
 
     @Test
-    void aPodGoesWhereItsVolumeIsHoweverFullThatNode() {
+    void podIsPlacedWithItsVolumeRegardlessOfLoad() {
         ClusterState cluster = cluster(
                 claim("data", "pv", "ReadWriteOnce"),
                 ON_A,
@@ -92,7 +92,7 @@ class VolumePlacementTest {
     }
 
     @Test
-    void aPodWaitsForTheNodeThatHasItsVolumeAndSaysForWhich() {
+    void podWaitsForTheNodeOfItsVolumeAndReportsIt() {
         Node cordoned = new NodeBuilder(node("a", "4", "8Gi"))
                 .editSpec()
                 .withUnschedulable(true)
@@ -139,7 +139,7 @@ class VolumePlacementTest {
     }
 
     @Test
-    void aClaimForOnePodAloneIsFreeAgainWhenThatPodIsGone() {
+    void readWriteOncePodClaimIsFreeAfterItsPodIsDeleted() {
         PersistentVolumeClaim alone = claim("data", "pv", "ReadWriteOncePod");
         ClusterState taken = cluster(alone, ON_A, view(node("a", "4", "8Gi"), using("data")));
         assertThat(reason(using("data"), taken))
@@ -239,7 +239,7 @@ class VolumePlacementTest {
     }
 
     @Test
-    void anIscsiDiskOfAnEndedPodIsFreeOnceItsNodeHasLetGoOfIt() {
+    void iscsiDiskOfAFinishedPodIsFreeOnceItsNodeReleasesIt() {
         PersistentVolumeClaim claim = claim("data", "pv", "ReadWriteOnce");
         Node full = node("a", "500m", "8Gi");
         Node having = new NodeBuilder(full)
@@ -290,7 +290,7 @@ class VolumePlacementTest {
     }
 
     @Test
-    void noPodMakesRoomOnANodeThatLacksTheVolume() {
+    void noPreemptionOnANodeThatLacksTheVolume() {
         ClusterState cluster = cluster(
                 claim("data", "pv", "ReadWriteOnce"),
                 ON_A,
@@ -306,7 +306,7 @@ class VolumePlacementTest {
     }
 
     @Test
-    void aClaimThatWaitsForItsPodLetsItGoWhereAFreeVolumeIs() {
+    void delayedBindingPlacesThePodWhereAVolumeIsAvailable() {
         ClusterState cluster = cluster(
                 claim("data", "found"), volumeOf("found"), view(node("a", "4", "8Gi")), view(node("b", "4", "8Gi")));
         assertThat(choose(using("data"), cluster)).isEqualTo(new Placement.On("a"));
@@ -316,7 +316,7 @@ class VolumePlacementTest {
     }
 
     @Test
-    void aClaimWhoseVolumeIsBeingMadeKeepsThePodToThatNode() {
+    void claimBeingProvisionedPinsThePodToItsNode() {
         PersistentVolumeClaim selected = new PersistentVolumeClaimBuilder(claim("data", "made"))
                 .editMetadata()
                 .addToAnnotations(VolumeAnnotations.SELECTED_NODE, "b")
@@ -330,7 +330,7 @@ class VolumePlacementTest {
     }
 
     @Test
-    void aVolumeIsMadeWhereItsDriverReportsThatItIsLargeEnough() {
+    void volumeIsProvisionedWhereTheDriverReportsEnoughCapacity() {
         PersistentVolumeClaim claim = new PersistentVolumeClaimBuilder(claim("data", "made"))
                 .editSpec()
                 .withNewResources()
@@ -400,7 +400,7 @@ class VolumePlacementTest {
     }
 
     @Test
-    void aNodeTakesAsManyVolumesOfADriverAsItSays() {
+    void nodeVolumeLimitOfADriverIsRespected() {
         PersistentVolume there = ofDriver("there");
         PersistentVolume more = ofDriver("more");
         PersistentVolumeClaim old = claim("old", "there", "ReadWriteMany");

@@ -53,7 +53,7 @@ public final class ReplicationController implements PodSpecKind {
         return new ReplicaSet().columns();
     }
 
-    /** Kept for what its old clients expect. */
+    /** Kept for compatibility with old clients. */
     @Override
     public boolean orphansByDefault() {
         return true;

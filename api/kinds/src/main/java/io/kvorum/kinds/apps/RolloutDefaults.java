@@ -14,8 +14,8 @@ final class RolloutDefaults {
     private RolloutDefaults() {}
 
     /**
-     * @param strategyField what the kind calls the strategy
-     * @param pace fills in, for a rolling update, how many pods go at a time
+     * @param strategyField the name of the kind's strategy field
+     * @param pace defaults maxSurge and maxUnavailable of a rolling update
      */
     static void fill(ObjectNode spec, String strategyField, Consumer<ObjectNode> pace) {
         ObjectNode strategy = ensureObject(spec, strategyField);

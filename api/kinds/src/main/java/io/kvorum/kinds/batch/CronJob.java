@@ -44,7 +44,7 @@ public final class CronJob implements PodSpecKind {
         return Set.of(Trait.VALIDATED_BY_RULES);
     }
 
-    /** Its jobs carry eleven more characters, and a job's name must fit into a label. */
+    /** Job names are eleven characters longer and must fit into a label value. */
     @Override
     public List<String> checkName(String name) {
         List<String> complaints = new ArrayList<>(Names.dns1123Subdomain(name));

@@ -16,7 +16,7 @@ import tools.jackson.databind.node.ObjectNode;
 final class CronJobRules implements KindRules {
     private static final Place SPEC = Place.of("spec");
 
-    /** Names of the IANA list that Java leaves out of its own. */
+    /** IANA zone names that Java does not list. */
     private static final Set<String> SHORT_ZONES = Set.of("EST", "HST", "MST", "ROC");
 
     @Override

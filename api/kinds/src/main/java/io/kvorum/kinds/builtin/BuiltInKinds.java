@@ -65,12 +65,12 @@ import io.kvorum.kinds.storage.VolumeAttributesClass;
 public final class BuiltInKinds {
     private BuiltInKinds() {}
 
-    /** Reads names and verbs; schemas and kinds are loaded one by one when first asked for. */
+    /** Reads names and verbs; each schema and kind is loaded on first use. */
     public static Kinds load() {
         return new Kinds(BuiltInCatalogue.load(), BuiltInKinds::of);
     }
 
-    /** The kind of a resource, whatever its version; {@link Kind#PLAIN} for one that has nothing of its own. */
+    /** Returns the kind of a resource in any version; {@link Kind#PLAIN} if it has no specific behaviour. */
     static Kind of(GroupVersionResource id) {
         return switch (id.qualified()) {
             case "pods" -> new Pod();

@@ -44,7 +44,7 @@ public final class ConfigMapRules implements KindRules {
         }
     }
 
-    /** The bytes that a base64 text stands for. */
+    /** Returns the number of bytes that a base64 string encodes. */
     public static long decodedLength(String base64) {
         long padding = base64.endsWith("==") ? 2 : base64.endsWith("=") ? 1 : 0;
         return base64.length() / 4 * 3L - padding;

@@ -26,7 +26,7 @@ public final class Namespace implements Kind {
     private static final String FINALIZER = "kubernetes";
     private static final String NAME_LABEL = "kubernetes.io/metadata.name";
 
-    /** Its name as a label, so that selectors of namespaces can name one. */
+    /** Adds the name as a label, so that namespace selectors can match it. */
     @Override
     public void setDefaults(ObjectNode namespace) {
         String name = Tree.text(namespace, "metadata", "name");
@@ -65,7 +65,7 @@ public final class Namespace implements Kind {
         setDefaults(object); // a generated name is known only now
     }
 
-    /** Finalizers have a URL of their own. */
+    /** Finalizers are changed only through the {@code finalize} subresource. */
     @Override
     public void prepareUpdate(ObjectNode next, ObjectNode old) {
         JsonNode finalizers = old.path("spec").path("finalizers");

@@ -124,7 +124,7 @@ public final class Pod implements PodSpecKind {
         long seconds = asked == null
                 ? pod.path("spec").path("terminationGracePeriodSeconds").asLong(STANDARD_GRACE_SECONDS)
                 : asked;
-        // Upstream takes a negative time as the shortest one, so that the kubelet still ends the containers.
+        // Upstream treats a negative grace period as the shortest one, so that the kubelet still stops the containers.
         return seconds < 0 ? 1 : seconds;
     }
 

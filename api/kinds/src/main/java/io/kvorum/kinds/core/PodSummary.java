@@ -67,7 +67,7 @@ record PodSummary(int ready, int total, String status, long restarts, String las
             return phase.equals("Succeeded") || phase.equals("Failed") ? status : "Terminating";
         }
 
-        /** Whether one of them still keeps the pod from starting; the status then tells which. */
+        /** Returns true if an init container still blocks the pod; the status then names it. */
         private boolean readInitContainers() {
             List<ObjectNode> containers = Tree.objects(pod, "status", "initContainerStatuses");
             for (int i = 0; i < containers.size(); i++) {

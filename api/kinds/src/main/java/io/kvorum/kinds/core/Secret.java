@@ -20,7 +20,7 @@ import tools.jackson.databind.node.ObjectNode;
 public final class Secret implements Kind {
     private static final FieldLabels FIELDS = FieldLabels.own().plain("type");
 
-    /** Plain text that was given for convenience moves into the data; it is never shown again. */
+    /** Moves {@code stringData} into {@code data}; it is never returned. */
     @Override
     public void setDefaults(ObjectNode secret) {
         fill(secret, "type", "Opaque");

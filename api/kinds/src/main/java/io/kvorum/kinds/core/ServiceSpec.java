@@ -11,7 +11,7 @@ import tools.jackson.databind.node.ObjectNode;
 public final class ServiceSpec {
     private ServiceSpec() {}
 
-    /** What the server chose and the client left out stays, unless the Service's type no longer has it. */
+    /** Preserves allocated values that the client omitted, unless the Service's type no longer uses them. */
     static void keepWhatTheServerChose(ObjectNode spec, JsonNode before) {
         ServiceTypeChange.apply(spec, before);
         if (needsAddress(spec) && needsAddress(before)) {
@@ -50,7 +50,7 @@ public final class ServiceSpec {
         return port.path("protocol").asString("TCP") + "/" + port.path(field).asString("");
     }
 
-    /** All that a Service occupies on each node. */
+    /** Returns all node ports that a Service uses. */
     public static Set<Integer> nodePorts(JsonNode spec) {
         Set<Integer> ports = new HashSet<>();
         spec.path("ports").forEach(port -> ports.add(port.path("nodePort").asInt(0)));
@@ -93,7 +93,7 @@ public final class ServiceSpec {
                         && spec.path("allocateLoadBalancerNodePorts").asBoolean(true));
     }
 
-    /** By node ports, a load balancer or addresses of the nodes. */
+    /** Returns true if the Service has node ports, a load balancer or external IPs. */
     static boolean isReachableFromOutside(JsonNode spec) {
         return switch (spec.path("type").asString("ClusterIP")) {
             case "NodePort", "LoadBalancer" -> true;

@@ -60,7 +60,7 @@ final class CustomKind implements Kind {
                 path(Tree.text(paths, "labelSelectorPath")));
     }
 
-    /** Of {@code .spec.replicas}, the only form that is allowed. */
+    /** Parses a path such as {@code .spec.replicas}, the only form allowed. */
     private static List<String> path(String jsonPath) {
         return jsonPath.isEmpty()
                 ? List.of()

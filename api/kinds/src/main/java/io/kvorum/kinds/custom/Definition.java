@@ -32,7 +32,7 @@ public final class Definition {
             List.of("delete", "deletecollection", "get", "list", "patch", "create", "update", "watch");
     private static final List<String> OF_PART = List.of("get", "patch", "update");
 
-    /** What definitions mean that were made before schemas were required. */
+    /** The implicit schema of definitions that were created before schemas were required. */
     private static final JsonNode ALL_FIELDS =
             Tree.object().put("type", "object").put("x-kubernetes-preserve-unknown-fields", true);
 
@@ -42,13 +42,13 @@ public final class Definition {
     private final ObjectNode tree;
     private final JsonNode spec;
 
-    /** @param tree not to be changed any more; its {@linkplain #outline outline} will do */
+    /** @param tree must not be modified afterwards; its {@linkplain #outline outline} is sufficient */
     public Definition(ObjectNode tree) {
         this.tree = tree;
         this.spec = Tree.at(tree, "spec");
     }
 
-    /** Takes away, in place, what is long and seldom needed: schemas, and what clients noted. */
+    /** Removes, in place, the large and rarely needed parts: schemas and client-written metadata. */
     public static ObjectNode outline(ObjectNode tree) {
         Tree.objectAt(tree, "metadata").ifPresent(metadata -> metadata.remove(List.of("annotations", "managedFields")));
         Tree.objects(tree, "spec", "versions").forEach(version -> version.remove("schema"));
@@ -62,7 +62,7 @@ public final class Definition {
                 .toList();
     }
 
-    /** Not to be changed. */
+    /** Must not be modified. */
     public ObjectNode tree() {
         return tree;
     }
@@ -84,7 +84,7 @@ public final class Definition {
         return Tree.text(spec, "group");
     }
 
-    /** Plural, singular, kind and all else that it wants to be called. */
+    /** Returns the requested names: plural, singular, kind and the others. */
     public JsonNode names() {
         return Tree.at(spec, "names");
     }
@@ -95,7 +95,7 @@ public final class Definition {
                         && Tree.text(each, "status").equals("True"));
     }
 
-    /** How its objects come from one version to another. */
+    /** Returns the conversion settings. */
     public JsonNode conversion() {
         return Tree.at(spec, "conversion");
     }
@@ -105,18 +105,18 @@ public final class Definition {
     }
 
     /**
-     * One for each version that is served.
+     * Returns one resource per served version.
      *
-     * @param converter asked only when the definition {@linkplain #hasConverter has one}
+     * @param converter called only if the definition {@linkplain #hasConverter has one}
      */
     public List<CustomResource> resources(Patterns patterns, ObjectConverter converter) {
         return resources(patterns, converter, () -> tree);
     }
 
     /**
-     * As {@link #resources(Patterns, ObjectConverter)}, of an outline.
+     * Like {@link #resources(Patterns, ObjectConverter)}, for an outline.
      *
-     * @param whole gives the definition with its schemas whenever one is compiled; any thread
+     * @param whole supplies the full definition whenever a schema is compiled; must be thread-safe
      */
     public List<CustomResource> resources(Patterns patterns, ObjectConverter converter, Supplier<JsonNode> whole) {
         Map<String, VersionSchema> schemas = new HashMap<>();
@@ -193,7 +193,7 @@ public final class Definition {
                 new StructuralRules(schema, Tree.at(version, "subresources", "scale"), patterns));
     }
 
-    /** How its objects are stored, served or not. */
+    /** Returns the type of the storage version, even if it is not served. */
     public ResourceType stored() {
         return storage()
                 .map(this::type)

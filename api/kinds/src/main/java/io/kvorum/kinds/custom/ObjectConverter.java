@@ -7,10 +7,10 @@ import tools.jackson.databind.node.ObjectNode;
 @FunctionalInterface
 public interface ObjectConverter {
     /**
-     * @param objects of one kind and of other versions, at least one; left alone
-     * @param apiVersion wanted, such as {@code example.com/v1}
-     * @return what the program has made of them, unchecked
-     * @throws io.kvorum.apimachinery.status.ApiException 500 when it does not answer
+     * @param objects at least one, of one kind and in other versions; not modified
+     * @param apiVersion the target version, such as {@code example.com/v1}
+     * @return the webhook's result, not validated
+     * @throws io.kvorum.apimachinery.status.ApiException 500 if the webhook does not respond
      */
     List<ObjectNode> convert(List<ObjectNode> objects, String apiVersion);
 }

@@ -11,16 +11,16 @@ import java.util.Map;
  * depends only on the lengths of the pattern and the input. Thread-safe.
  */
 public final class Patterns {
-    /** Of instructions, some 50 bytes each; what people write has a few hundred. */
+    /** The limit for one pattern, in instructions of about 50 bytes each. Typical patterns have a few hundred. */
     private static final int LARGEST = 100_000;
 
-    /** Of instructions and characters; several hundred usual patterns. */
+    /** The capacity in instructions and characters: several hundred typical patterns. */
     private static final int ROOM = 200_000;
 
     private final Map<String, Pattern> compiled = new LinkedHashMap<>(16, 0.75f, true);
     private long used;
 
-    /** @throws PatternSyntaxException for what is no expression of RE2, or too large a one */
+    /** @throws PatternSyntaxException if the expression is not valid RE2 or is too large */
     static Pattern compile(String expression) {
         if (ProgramSize.of(expression) > LARGEST) {
             throw new PatternSyntaxException("expression too large");

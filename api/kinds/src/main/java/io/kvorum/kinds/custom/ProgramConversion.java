@@ -15,7 +15,7 @@ import tools.jackson.databind.node.ObjectNode;
  * the server manages.
  */
 record ProgramConversion(ResourceType type, ObjectConverter program) implements VersionConversion {
-    /** Metadata that is the program's to change. */
+    /** The metadata that the webhook may change. */
     private static final List<String> FREE = List.of("labels", "annotations");
 
     private static final List<String> IDENTITY = List.of("name", "namespace", "uid");
@@ -41,7 +41,7 @@ record ProgramConversion(ResourceType type, ObjectConverter program) implements 
         return converted(List.of(served), apiVersion).getFirst();
     }
 
-    /** Only those of other versions are sent. */
+    /** Sends only the objects that are in another version. */
     private List<ObjectNode> converted(List<ObjectNode> objects, String apiVersion) {
         List<ObjectNode> others = objects.stream()
                 .filter(each -> !Tree.text(each, "apiVersion").equals(apiVersion))

@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
  * ((a{1000}){1000}){1000}} would exhaust memory. Stateless.
  */
 final class ProgramSize {
-    /** More than any memory has, and few enough to be added and multiplied. */
+    /** Exceeds any limit, but does not overflow when added or multiplied. */
     static final long ENDLESS = 1_000_000_000;
 
     private static final int DEEPEST = 1_000;
@@ -50,7 +50,7 @@ final class ProgramSize {
         return Math.min(ENDLESS, before + last);
     }
 
-    /** Behind a character, an escaped one, quoted text, a class or a repetition. */
+    /** Returns the index after a character, an escape, quoted text, a class or a repetition. */
     private static int endOfPart(String expression, int at) {
         return switch (expression.charAt(at)) {
             case '\\' -> endOfEscape(expression, at);
@@ -88,7 +88,7 @@ final class ProgramSize {
         return Math.min(at + 1, expression.length());
     }
 
-    /** The larger number of {@code {2,5}}; 1 for a brace that stands for itself. */
+    /** Returns the larger number of {@code {2,5}}; 1 for a literal brace. */
     private static long repetitions(String braces) {
         Matcher numbers = REPETITION.matcher(braces);
         if (!numbers.matches()) {

@@ -31,7 +31,7 @@ final class SchemaCompiler {
 
     private SchemaCompiler() {}
 
-    /** @return also the schema of its list, under the name with {@code List} behind it */
+    /** @return the schemas, including that of the list, whose name has the suffix {@code List} */
     static Map<String, ObjectSchema> compile(String name, JsonNode schema) {
         SchemaCompiler compiler = new SchemaCompiler();
         compiler.add(name, schema, compiler.fields(name, schema, true));
@@ -60,7 +60,7 @@ final class SchemaCompiler {
                         Tree.flag(schema, PRESERVE) ? Keeps.ALL_FIELDS : Keeps.KNOWN_FIELDS));
     }
 
-    /** @param isResource whether it is an object with a kind and metadata, which the schema need not say */
+    /** @param isResource whether the object has a kind and metadata, which the schema need not declare */
     private List<Field> fields(String owner, JsonNode schema, boolean isResource) {
         List<String> required = Tree.texts(schema, "required");
         List<Field> fields = new ArrayList<>();

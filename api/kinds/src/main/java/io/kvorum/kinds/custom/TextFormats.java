@@ -24,7 +24,7 @@ final class TextFormats {
     private static final Pattern TIME =
             Pattern.compile("([01]\\d|2[0-3]):[0-5]\\d:[0-5]\\d(.\\d+)?(z|[+-]\\d\\d:\\d\\d)");
     private static final java.util.regex.Pattern AMOUNT = java.util.regex.Pattern.compile("(\\d+)\\s*([A-Za-zµ]+)");
-    /** Of each unit what it may be called, and at last with what a longer word for it begins. */
+    /** The names of each unit; the last one is the prefix of its longer names. */
     private static final List<List<String>> UNITS = List.of(
             List.of("ns", "nano"),
             List.of("us", "µs", "micro"),
@@ -117,7 +117,7 @@ final class TextFormats {
         return parts.length >= 2 && isDate(parts[0]) && TIME.matches(parts[1]);
     }
 
-    /** What Go reads, or amounts of units in words, such as {@code 3 days}. */
+    /** Accepts Go durations, and amounts with spelled-out units such as {@code 3 days}. */
     private static boolean isDuration(String text) {
         if (GoDuration.read(text).isPresent()) {
             return true;
@@ -142,7 +142,7 @@ final class TextFormats {
         return each < 128 && Character.isLetterOrDigit(each);
     }
 
-    /** Absolute, or an absolute path; Go also takes the characters that ought to be escaped, as in a template of one. */
+    /** Accepts an absolute URI or path. Like Go, it accepts characters that should be escaped, as in URI templates. */
     private static boolean isUri(String text) {
         try {
             if (text.matches("[^/]*//[^/?#]*[ \\\\^`{|}].*")) {
@@ -197,7 +197,7 @@ final class TextFormats {
         return sum;
     }
 
-    /** Its last digit checks the others; the first ones say who gave it. */
+    /** The last digit is a checksum; the first digits identify the issuer. */
     private static boolean isCreditCard(String text) {
         String digits = text.replaceAll("[^0-9]+", "");
         List<String> issuers = Arrays.asList(

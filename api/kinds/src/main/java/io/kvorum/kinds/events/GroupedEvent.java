@@ -15,7 +15,7 @@ import java.util.Set;
 public final class GroupedEvent implements Kind {
     private static final FieldLabels FIELDS = renamed();
 
-    /** They are stored, and so selected, with the core group's names of fields. */
+    /** These events are stored, and therefore selected, with the core group's field names. */
     private static FieldLabels renamed() {
         FieldLabels labels = Event.FIELDS
                 .from("reportingController", "", "reportingComponent")

@@ -38,7 +38,7 @@ public final class ApiService implements Kind {
         return Names.pathSegment(name);
     }
 
-    /** Where most kinds let metadata pass. */
+    /** Unlike for most kinds, a status update does not change the metadata. */
     @Override
     public void prepareStatus(ObjectNode next, ObjectNode old) {
         ObjectNode metadata = Tree.ensureObject(next, "metadata");

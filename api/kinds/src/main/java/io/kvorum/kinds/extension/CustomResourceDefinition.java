@@ -20,7 +20,7 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** The CustomResourceDefinition kind. */
 public final class CustomResourceDefinition implements Kind {
-    /** Holds a definition until its custom resources are gone. */
+    /** The finalizer that keeps a definition until its custom resources are deleted. */
     public static final String CLEANUP = "customresourcecleanup.apiextensions.k8s.io";
 
     @Override

@@ -98,7 +98,7 @@ public record PolicyExpressions(
                         .replace('\'', '"'));
     }
 
-    /** @param request as the question of a webhook has it */
+    /** @param request in the form of an AdmissionReview request */
     public static Object request(JsonNode request) {
         return REQUEST.read(request);
     }
@@ -121,7 +121,7 @@ public record PolicyExpressions(
         return scope.with("authorizer", ValueType.PERMISSIONS).with("authorizer.requestResource", ValueType.QUESTION);
     }
 
-    /** All of a policy. What cannot be compiled is told, and never has an answer. */
+    /** Compiles all expressions of a policy. One that does not compile is reported, and never yields a result. */
     public static PolicyExpressions of(ObjectNode policy, Problems problems) {
         return of(policy, Types.ANY, problems);
     }

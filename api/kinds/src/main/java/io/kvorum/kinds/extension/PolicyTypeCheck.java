@@ -25,7 +25,7 @@ import tools.jackson.databind.node.ObjectNode;
  * warnings never disable the policy. Stateless.
  */
 public final class PolicyTypeCheck {
-    /** The field of the status; {@code observedGeneration} says which spec it describes. */
+    /** The status field; {@code observedGeneration} identifies the spec that it describes. */
     public static final String FIELD = "typeChecking";
 
     private static final int MOST_KINDS = 10;
@@ -33,7 +33,7 @@ public final class PolicyTypeCheck {
 
     private PolicyTypeCheck() {}
 
-    /** What the {@link #FIELD} of the policy should say. */
+    /** Returns the desired value of the policy's {@link #FIELD}. */
     public static ObjectNode of(ObjectNode policy, Catalogue catalogue) {
         Map<String, List<String>> warnings = new TreeMap<>();
         KindTypes types = new KindTypes(catalogue);
@@ -76,7 +76,7 @@ public final class PolicyTypeCheck {
                 .orElse(ValueType.ANY);
     }
 
-    /** The first few that it names; of a rule with an asterisk none. */
+    /** Returns the first few types that the policy matches, ignoring rules with wildcards. */
     private static List<ResourceType> matched(ObjectNode policy, Catalogue catalogue) {
         return Tree.objects(policy, "spec", "matchConstraints", "resourceRules").stream()
                 .flatMap(rule -> matchedByRule(rule, catalogue))

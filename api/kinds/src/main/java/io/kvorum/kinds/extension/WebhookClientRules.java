@@ -68,7 +68,7 @@ final class WebhookClientRules {
         if (!scheme.equals("https")) {
             problems.invalid(at, scheme, "'https' is the only allowed URL scheme" + FORM);
         }
-        if (url.getHost() == null) { // also where the authority holds no host name, as in https://my_host
+        if (url.getHost() == null) { // also if the URL has no valid host name, as in https://my_host
 
             problems.invalid(at, "", "host must be specified" + FORM);
         }

@@ -12,7 +12,7 @@ import tools.jackson.databind.node.ObjectNode;
  * administrators may change the suggested ones. Thread-safe; the caller owns the returned trees.
  */
 public final class StandardFlowControl {
-    /** Says whether the API servers keep an object's spec as they want it. */
+    /** The annotation that controls whether the API servers reset an object's spec to the default. */
     public static final String AUTO_UPDATE = "apf.kubernetes.io/autoupdate-spec";
 
     private static final String API_VERSION = "flowcontrol.apiserver.k8s.io/v1";
@@ -24,7 +24,7 @@ public final class StandardFlowControl {
 
     private StandardFlowControl() {}
 
-    /** Whether requests could not be told apart without the object, so that its spec is fixed. */
+    /** Returns true if classifying requests requires the object, so that its spec is immutable. */
     public static boolean isMandatory(String name) {
         return MANDATORY.contains(name);
     }
@@ -56,7 +56,7 @@ public final class StandardFlowControl {
                 Tree.object().put("queues", queues).put("handSize", handSize).put("queueLengthLimit", QUEUE_LENGTH));
     }
 
-    /** @param queuing empty where nobody waits */
+    /** @param queuing empty if requests are not queued */
     private static ObjectNode limited(String name, int shares, int lendablePercent, Optional<ObjectNode> queuing) {
         ObjectNode level = object("PriorityLevelConfiguration", name);
         ObjectNode limited =

@@ -63,7 +63,7 @@ public final class ContainerDefaults {
         objectAt(probe, "grpc").filter(grpc -> !Tree.has(grpc, "service")).ifPresent(grpc -> grpc.put("service", ""));
     }
 
-    /** Zero counts as absent here, as upstream's plain numbers cannot tell the two apart. */
+    /** Zero is treated as absent, because upstream's non-pointer integers cannot distinguish the two. */
     private static void fillPositive(ObjectNode node, String field, int value) {
         if (Tree.number(node, field) == 0) {
             node.put(field, value);

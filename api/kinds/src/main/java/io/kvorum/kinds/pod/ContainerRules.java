@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Validates the containers of one pod spec. Used once, by one thread. */
+/** Validates the containers of one pod spec. Single-use and not thread-safe. */
 final class ContainerRules {
     private static final List<String> HOOKS_AND_PROBES =
             List.of("lifecycle", "livenessProbe", "readinessProbe", "startupProbe");

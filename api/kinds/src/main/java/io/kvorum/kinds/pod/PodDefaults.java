@@ -81,7 +81,7 @@ public final class PodDefaults {
         podSpec(ensureObject(ensureObject(holder, "template"), "spec"));
     }
 
-    /** A workload without labels of its own has those of its pods. */
+    /** A workload without labels gets those of its pod template. */
     public static void labelsFromTemplate(ObjectNode workload) {
         JsonNode labels = Tree.at(workload, "spec", "template", "metadata", "labels");
         if (!labels.isEmpty() && Tree.at(workload, "metadata", "labels").isEmpty()) {
@@ -102,7 +102,7 @@ public final class PodDefaults {
         serviceAccount(spec);
     }
 
-    /** The old name of the field still goes along with the new one, as clients may read either. */
+    /** Keeps the deprecated field in sync with the new one, because clients may read either. */
     private static void serviceAccount(ObjectNode spec) {
         String name = Tree.text(spec, "serviceAccountName");
         String old = Tree.text(spec, "serviceAccount");

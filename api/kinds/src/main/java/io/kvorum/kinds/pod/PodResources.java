@@ -19,7 +19,7 @@ public final class PodResources {
         return total;
     }
 
-    /** The overhead belongs to what is limited at all. */
+    /** The overhead is added only to resources that have a limit. */
     public static SortedMap<String, Quantity> limits(JsonNode spec) {
         SortedMap<String, Quantity> total = total(spec, "limits");
         SortedMap<String, Quantity> overhead = amounts(Tree.at(spec, "overhead"));
@@ -28,7 +28,7 @@ public final class PodResources {
         return total;
     }
 
-    /** The resources of the pod as a whole take precedence over those of its containers. */
+    /** Pod-level resources take precedence over those of the containers. */
     private static SortedMap<String, Quantity> total(JsonNode spec, String kind) {
         SortedMap<String, Quantity> total = ofContainers(spec, kind);
         total.putAll(of(spec, kind));

@@ -35,7 +35,7 @@ public final class VolumeDefaults {
         sharedSources(volume);
     }
 
-    /** What a pod's volume and a PersistentVolume have in common. */
+    /** Defaults the sources that pod volumes and PersistentVolumes share. */
     public static void sharedSources(ObjectNode holder) {
         objectAt(holder, "hostPath")
                 .filter(hostPath -> !Tree.has(hostPath, "type"))

@@ -26,7 +26,7 @@ import tools.jackson.databind.JsonNode;
  */
 public record Quota(
         String name, SortedMap<String, Quantity> hard, SortedMap<String, Quantity> used, List<QuotaScope> scopes) {
-    /** Where a quota limits one of these, every container must say how much it needs. */
+    /** If a quota limits one of these, every container must specify it. */
     private static final Set<String> TO_BE_SPECIFIED =
             Set.of("cpu", "memory", "requests.cpu", "requests.memory", "limits.cpu", "limits.memory");
 
@@ -46,7 +46,7 @@ public record Quota(
         return amounts;
     }
 
-    /** Whether every amount it limits has been counted once. */
+    /** Returns true if the status has a usage for every limited resource. */
     public boolean isCounted() {
         return used.keySet().containsAll(hard.keySet());
     }
@@ -55,7 +55,7 @@ public record Quota(
         return new Quota(name, hard, counted, scopes);
     }
 
-    /** What the object uses of what is limited here; nothing when it is out of the quota's scopes. */
+    /** Returns the object's usage of the limited resources; empty if it is outside the quota's scopes. */
     public SortedMap<String, Quantity> usage(GroupVersionResource resource, JsonNode object, Instant now) {
         if (!covers(resource, object)) {
             return new TreeMap<>();
@@ -69,7 +69,7 @@ public record Quota(
         return scopes.stream().allMatch(scope -> scope.covers(resource, object));
     }
 
-    /** What all these use together. */
+    /** Adds up the usage of these objects. */
     public void count(
             GroupVersionResource resource,
             Collection<? extends JsonNode> objects,
@@ -79,7 +79,7 @@ public record Quota(
                 usage(resource, object, now).forEach((name, amount) -> total.merge(name, amount, Quantity::plus)));
     }
 
-    /** Why the pod is refused whatever is left, in upstream's words; empty when it says all that it must say. */
+    /** Returns upstream's error if the pod does not specify a resource that the quota requires. */
     public Optional<String> complaint(GroupVersionResource resource, JsonNode pod) {
         Set<String> wanted = new TreeSet<>(hard.keySet());
         wanted.retainAll(TO_BE_SPECIFIED);
@@ -110,14 +110,14 @@ public record Quota(
         return said.keySet();
     }
 
-    /** What would be used with so much more. */
+    /** Returns the usage after adding these amounts. */
     public SortedMap<String, Quantity> with(SortedMap<String, Quantity> more) {
         SortedMap<String, Quantity> sum = new TreeMap<>(used);
         more.forEach((name, amount) -> sum.merge(name, amount, Quantity::plus));
         return sum;
     }
 
-    /** Why there cannot be so much more, in upstream's words; empty when there can. */
+    /** Returns upstream's error if adding these amounts would exceed the quota. */
     public Optional<String> excess(SortedMap<String, Quantity> more) {
         SortedMap<String, Quantity> sum = with(more);
         Set<String> exceeded = more.keySet().stream()

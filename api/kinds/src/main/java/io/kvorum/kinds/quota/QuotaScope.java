@@ -24,7 +24,7 @@ record QuotaScope(String name, String operator, List<String> values) {
         return List.copyOf(scopes);
     }
 
-    /** Scopes are of pods, but for one that is of claims. */
+    /** All scopes apply to pods, except one that applies to claims. */
     boolean covers(GroupVersionResource resource, JsonNode object) {
         JsonNode spec = Tree.at(object, "spec");
         return switch (resource.qualified()) {

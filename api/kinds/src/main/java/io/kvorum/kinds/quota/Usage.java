@@ -17,7 +17,7 @@ import tools.jackson.databind.JsonNode;
 /** The resources that an object uses, by their names in ResourceQuotas. */
 public final class Usage {
     private static final Quantity ONE = Quantity.of(1);
-    /** Counted under their own names too, from before there was {@code count/}. */
+    /** Resources that are also counted under their legacy names, without the prefix {@code count/}. */
     private static final List<String> PLAIN_NAMES = List.of(
             "configmaps", "persistentvolumeclaims", "replicationcontrollers", "resourcequotas", "secrets", "services");
 
@@ -26,7 +26,7 @@ public final class Usage {
 
     private Usage() {}
 
-    /** Of an object as it stands in the store. */
+    /** Returns the usage of a stored object. */
     public static SortedMap<String, Quantity> of(GroupVersionResource resource, JsonNode object, Instant now) {
         SortedMap<String, Quantity> usage = new TreeMap<>();
         String name = resource.qualified();
@@ -43,12 +43,12 @@ public final class Usage {
         return usage;
     }
 
-    /** Whether a change of such an object can change what it uses. */
+    /** Returns true if an update of such an object can change its usage. */
     public static boolean isVariable(GroupVersionResource resource) {
         return List.of("pods", "services", "persistentvolumeclaims").contains(resource.qualified());
     }
 
-    /** Whether objects of this kind can use any of what a quota limits. */
+    /** Returns true if objects of this kind can use any of what a quota limits. */
     public static boolean isCountedBy(GroupVersionResource resource, Set<String> limited) {
         String kind = resource.qualified();
         return limited.stream()
@@ -63,7 +63,7 @@ public final class Usage {
                         });
     }
 
-    /** A pod that has ended uses nothing any more, nor does one that had to be gone by now, as those of lost nodes. */
+    /** A terminated pod uses no resources, nor does one past its deletion deadline, such as a pod on a lost node. */
     private static void addPod(SortedMap<String, Quantity> usage, JsonNode pod, Instant now) {
         boolean hasEnded = List.of("Succeeded", "Failed").contains(Tree.text(pod, "status", "phase"));
         if (hasEnded || isOverdue(pod, now)) {

@@ -19,7 +19,7 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** Validates DeviceClasses, and the names, selectors and configuration that the other kinds share with them. Stateless. */
 final class DeviceRules {
-    /** The limit of most lists: the scheduler goes through them for every device. */
+    /** The limit of most lists, which the scheduler scans for every device. */
     static final int MAX_ITEMS = 32;
 
     static final int MAX_JSON_BYTES = 10 * 1024;

@@ -19,7 +19,7 @@ final class CronSyntaxTest {
                 "5/10 * * * *",
                 "@every 1.5h"
             })
-    void aScheduleHasFiveFieldsOrAWord(String schedule) {
+    void acceptsFiveFieldsOrADescriptor(String schedule) {
         assertThat(CronSyntax.problem(schedule)).isEmpty();
     }
 
@@ -35,7 +35,7 @@ final class CronSyntaxTest {
                 "x * * * *|failed to parse int from x",
                 "@never|unrecognized descriptor: @never"
             })
-    void aBadScheduleSaysWhy(String schedule, String problem) {
+    void invalidScheduleReportsTheReason(String schedule, String problem) {
         assertThat(CronSyntax.problem(schedule)).isEqualTo(Optional.of(problem));
     }
 }

@@ -34,9 +34,9 @@ final class CustomKindTest {
                 .getFirst();
     }
 
-    /** Clusters have hundreds of definitions with versions that nobody uses. */
+    /** Clusters have hundreds of definitions with unused versions. */
     @Test
-    void aSchemaIsReadOnlyWhenSomebodyNeedsIt() {
+    void schemaIsCompiledOnFirstUse() {
         ObjectNode whole = Samples.json("""
                 {'metadata':{'name':'tills.shop.example'},'spec':{'group':'shop.example','names':{'plural':'tills','kind':'Till'},
                  'versions':[{'name':'v1','served':true,'storage':true,'schema':{'openAPIV3Schema':{'type':'object',
@@ -101,7 +101,7 @@ final class CustomKindTest {
                 "{'type':'string','maxLength':2}|'\uD83D\uDE00\uD83D\uDE00\uD83D\uDE00'|spec.a: Too long: may not be more than 2 bytes",
                 "{'type':'string','pattern':'(?=x)'}|'x'|spec.a: Invalid value: \"x\": spec.a in body should match '(?=x)', but pattern is invalid: error parsing regexp: invalid or unsupported Perl syntax: `(?=`",
             })
-    void aValueThatTheSchemaDoesNotAllowIsRefusedByItsPlace(String schema, String value, String problem) {
+    void invalidValueIsRejectedWithItsPath(String schema, String value, String problem) {
         CustomResource resource = resource(schema, "");
 
         assertThat(problems(resource, read(resource, value))).containsExactly(problem);
@@ -126,7 +126,7 @@ final class CustomKindTest {
                 "{'type':'object','x-kubernetes-embedded-resource':true}|{'apiVersion':'v1','kind':'Pod','metadata':{'name':'p'},'spec':{}}|{'apiVersion':'v1','kind':'Pod','metadata':{'name':'p'}}",
                 "{'type':'string','maxLength':3}|'\uD83D\uDE00\uD83D\uDE00\uD83D\uDE00'|'\uD83D\uDE00\uD83D\uDE00\uD83D\uDE00'",
             })
-    void aValueIsPrunedAndDefaultedAsItsSchemaSays(String schema, String value, String stored) {
+    void valueIsPrunedAndDefaultedByItsSchema(String schema, String value, String stored) {
         CustomResource resource = resource(schema, "");
         ObjectNode object = read(resource, value);
 
@@ -135,7 +135,7 @@ final class CustomKindTest {
     }
 
     @Test
-    void ofALongListOfNonsenseNotEachElementIsNamed() {
+    void errorsOfALongInvalidListAreTruncated() {
         CustomResource resource = resource("{'type':'array','items':{'type':'string'}}", "");
         String numbers = String.join(",", Collections.nCopies(10_000, "1"));
 
@@ -143,7 +143,7 @@ final class CustomKindTest {
     }
 
     @Test
-    void aDefinitionFromBeforeSchemasKeepsAllFields() {
+    void definitionWithoutASchemaKeepsAllFields() {
         CustomResource resource = resource("{'type':'string'}", "'preserveUnknownFields':true,");
         ObjectNode object = read(resource, "'x','b':{'c':1}");
 

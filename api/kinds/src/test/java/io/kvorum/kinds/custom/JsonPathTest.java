@@ -34,7 +34,7 @@ final class JsonPathTest {
                 ".spec.list[?(@.n)].v|[1, 2]",
                 ".spec.list[99999999999].n|[]"
             })
-    void aPathLeadsToItsValues(String path, String values) {
+    void pathSelectsItsValues(String path, String values) {
         assertThat(JsonPath.parse(path).in(OBJECT)).hasToString(values);
     }
 

@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 final class PatternsTest {
     @Test
-    void noPatternIsKeptBusyByALongText() {
+    void matchingALongStringIsFast() {
         boolean isFound = assertTimeoutPreemptively(
                 Duration.ofSeconds(20),
                 () -> new Patterns()
@@ -33,7 +33,7 @@ final class PatternsTest {
                 "(?=a)b",
                 "(a",
             })
-    void aPatternThatWouldFillTheMemoryOrIsNoneIsRefused(String expression) {
+    void oversizedOrInvalidPatternIsRejected(String expression) {
         assertThatThrownBy(() -> Patterns.compile(expression)).isInstanceOf(PatternSyntaxException.class);
     }
 
@@ -44,12 +44,12 @@ final class PatternsTest {
                 "^[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$",
                 "^([^]{}]{1,1000}|[[:alpha:]]+|\\p{Greek}{3}|{x})$",
             })
-    void whatPeopleWriteIsTaken(String expression) {
+    void typicalPatternsAreAccepted(String expression) {
         assertThat(Patterns.compile(expression).pattern()).isEqualTo(expression);
     }
 
     @Test
-    void patternsThatWereNotUsedForLongestMakeRoom() {
+    void leastRecentlyUsedPatternsAreEvicted() {
         Patterns patterns = new Patterns();
         for (int i = 0; i < 1_000; i++) {
             patterns.of("a{900}" + i);

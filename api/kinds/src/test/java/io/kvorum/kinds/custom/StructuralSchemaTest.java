@@ -38,7 +38,7 @@ final class StructuralSchemaTest {
                 "{'type':'object','anyOf':[{'description':'d'}]}|s.anyOf[0].description: Forbidden: must be empty to be structural",
                 "{'type':'object','properties':{'a':{'type':'string','pattern':'(a'}}}|s.properties[a].pattern: Invalid value: \"(a\": must be a valid regular expression, but isn't: error parsing regexp: missing closing ): `(a`",
             })
-    void aSchemaThatIsNotStructuralIsRefused(String schema, String problem) {
+    void aSchemaThatIsNotStructuralIsRejected(String schema, String problem) {
         assertThat(problems(schema)).isEqualTo(problem);
     }
 
@@ -54,7 +54,7 @@ final class StructuralSchemaTest {
                 "{'type':'object','properties':{'a':{'type':'string'},'b':{'type':'string'}},'oneOf':[{'required':['a']},{'required':['b']}]}",
                 "{'type':'object','properties':{'a':{'type':'object','additionalProperties':{'type':'string'}}}}",
             })
-    void aStructuralSchemaIsTaken(String schema) {
+    void structuralSchemaIsAccepted(String schema) {
         assertThat(problems(schema)).isEmpty();
     }
 }

@@ -23,7 +23,7 @@ final class PolicyTypeCheckTest {
                 "deployments|object.spc > 5|apps/v1, Kind=Deployment: ERROR: <input>:1:7: undefined field 'spc'",
                 "deployments|object.spec.spc.size() > 5|apps/v1, Kind=Deployment: ERROR: <input>:1:12: undefined field 'spc'",
             })
-    void onlyWhatNoMatchedKindAllowsIsAWarning(String resource, String expression, String warning) {
+    void warnsOnlyIfNoMatchedKindAllowsTheExpression(String resource, String expression, String warning) {
         ObjectNode policy = (ObjectNode) JsonMapper.shared().readTree("""
                 {"spec":{"matchConstraints":{"resourceRules":[{"apiGroups":["apps"],"apiVersions":["v1"],"resources":["%s"]}]},
                  "validations":[{"expression":"%s"}]}}""".formatted(resource, expression));

@@ -62,7 +62,7 @@ final class ResizeRulesTest {
     }
 
     @Test
-    void whatTheNodeWouldIgnoreIsRefused() {
+    void resizeThatTheNodeWouldIgnoreIsRejected() {
         String init = "{'spec':{'initContainers':[{'name':'i','resources':{'requests':{'cpu':'%s'}}}]}}";
         assertThat(resize(read(init.formatted("1")), read(init.formatted("2"))))
                 .singleElement()

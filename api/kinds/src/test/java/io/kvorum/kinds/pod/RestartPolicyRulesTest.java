@@ -21,7 +21,7 @@ final class RestartPolicyRulesTest {
     }
 
     @Test
-    void aContainerMaySayWhichOfItsExitCodesAreRestarted() {
+    void containerCanRestartOnSelectedExitCodes() {
         assertThat(problems("""
             {'restartPolicy':'Never','restartPolicyRules':
              [{'action':'Restart','exitCodes':{'operator':'In','values':[42]}}]}""")).isEmpty();
@@ -36,7 +36,7 @@ final class RestartPolicyRulesTest {
     }
 
     @Test
-    void restartsOfOtherKindsAreRefused() {
+    void restartsOfOtherKindsAreRejected() {
         assertThat(problems("{'restartPolicy':'Sometimes'}"))
                 .containsExactly(
                         "Unsupported value: \"Sometimes\": supported values: \"Always\", \"Never\", \"OnFailure\"");

@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Set;
 import tools.jackson.databind.JsonNode;
 
-/** Finds where an apply configuration does not fit its schema: unknown fields, wrong types, duplicate keys. Used once, by one thread. */
+/** Finds where an apply configuration does not fit its schema: unknown fields, wrong types, duplicate keys. Single-use and not thread-safe. */
 final class ConfigurationCheck {
     private static final int MAX_PROBLEMS = 20;
     private static final int MAX_CHARS = 500;

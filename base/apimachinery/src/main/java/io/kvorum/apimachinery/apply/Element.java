@@ -42,7 +42,7 @@ final class Element {
         return JsonMapper.shared().writeValueAsString(json);
     }
 
-    /** For people: {@code .name}, {@code [name="web"]}, {@code [="value"]}. */
+    /** Formats an element for messages: {@code .name}, {@code [name="web"]}, {@code [="value"]}. */
     static String text(String element) {
         if (element.startsWith(KEYS)) {
             StringJoiner text = new StringJoiner(",", "[", "]");

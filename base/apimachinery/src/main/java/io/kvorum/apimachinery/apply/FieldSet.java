@@ -79,7 +79,7 @@ final class FieldSet {
         holdsSelf = false;
     }
 
-    /** What lies below one element; made when missing. */
+    /** Returns the subtree of one element, creating it if necessary. */
     FieldSet below(String element) {
         return children.computeIfAbsent(element, _ -> new FieldSet());
     }
@@ -88,7 +88,7 @@ final class FieldSet {
         return List.copyOf(children.keySet());
     }
 
-    /** Whether anything at or below the element is in the set. */
+    /** Returns true if anything at or below the element is in the set. */
     boolean reaches(String element) {
         FieldSet child = children.get(element);
         return child != null && !child.isEmpty();
@@ -155,7 +155,7 @@ final class FieldSet {
         return shared;
     }
 
-    /** Every place in the form of messages, such as {@code .spec.containers[name="web"].image}. */
+    /** Returns every path as messages show it, such as {@code .spec.containers[name="web"].image}. */
     List<String> paths() {
         List<String> paths = new ArrayList<>();
         collect("", paths);

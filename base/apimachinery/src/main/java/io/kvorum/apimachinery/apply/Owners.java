@@ -14,7 +14,7 @@ final class Owners {
     private static final String APPLY = "Apply";
     private static final String UPDATE = "Update";
 
-    /** Beyond these, upstream too folds the oldest updates into one. */
+    /** As in upstream, the oldest updates beyond this number are merged into one entry. */
     private static final int MAX_UPDATES = 10;
 
     private static final String OLDEST = "ancient-changes";
@@ -93,7 +93,7 @@ final class Owners {
                 .forEach(entry -> entry.fields().collapseAtomic(shape));
     }
 
-    /** Takes fields from all managers. */
+    /** Removes these fields from all managers. */
     void release(FieldSet fields) {
         entries.forEach(entry -> entry.fields().removeAll(fields));
     }

@@ -48,7 +48,7 @@ record Shape(Catalogue catalogue, FieldType type, @Nullable String mapType, bool
         return type instanceof Reference reference ? catalogue.schema(reference.schema()) : Optional.empty();
     }
 
-    /** Whether the object here is owned field by field. */
+    /** Returns true if the object here is owned field by field. */
     boolean isGranular() {
         if (mapType != null) {
             return !mapType.equals(ATOMIC);
@@ -61,12 +61,12 @@ record Shape(Catalogue catalogue, FieldType type, @Nullable String mapType, bool
         };
     }
 
-    /** Whether the name is a field of a struct, rather than the key of a map entry. */
+    /** Returns true if the name is a field of a struct, rather than the key of a map entry. */
     boolean declares(String name) {
         return declared(name).isPresent();
     }
 
-    /** Whether the object here may have fields that the schema does not declare. */
+    /** Returns true if the object here may have fields that the schema does not declare. */
     boolean isOpen() {
         return schema().map(schema ->
                         schema.keeps() == Keeps.ALL_FIELDS || schema.fields().isEmpty())
@@ -80,7 +80,7 @@ record Shape(Catalogue catalogue, FieldType type, @Nullable String mapType, bool
                 : child(field.type(), field.traits().mapType());
     }
 
-    /** Whether the list here is owned element by element. */
+    /** Returns true if the list here is owned element by element. */
     boolean isAssociative() {
         return type instanceof ListOf list
                 && ("map".equals(list.merge().listType())

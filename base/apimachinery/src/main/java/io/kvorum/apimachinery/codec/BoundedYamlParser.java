@@ -7,7 +7,7 @@ import org.snakeyaml.engine.v2.events.Event;
 import org.snakeyaml.engine.v2.events.NodeEvent;
 import org.snakeyaml.engine.v2.parser.Parser;
 
-/** Counts the values and the depth of each YAML document while it is parsed, before nodes are built for it. Used by one thread. */
+/** Counts the values and the depth of each YAML document while it is parsed, before nodes are built for it. Not thread-safe. */
 final class BoundedYamlParser implements Parser {
     private final Parser parser;
     private final Limits limits;

@@ -15,7 +15,7 @@ import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Makes a tree conform to its schema: removes unknown fields and nulls, canonicalizes values, and fails on a value of the wrong type.
- * Used once, by one thread.
+ * Single-use and not thread-safe.
  */
 final class Conformer {
     private static final String OBJECT_META = "io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta";
@@ -30,7 +30,7 @@ final class Conformer {
         this.catalogue = catalogue;
     }
 
-    /** The paths of the fields that were dropped because no one knows them. */
+    /** Returns the paths of the unknown fields that were dropped. */
     List<String> unknownFields() {
         return unknown;
     }
@@ -96,7 +96,7 @@ final class Conformer {
         }
     }
 
-    /** A custom resource's value of the wrong type stays, for the rules of its kind to refuse with all else that is wrong. */
+    /** In a custom resource a value of the wrong type is kept, so that validation reports it with all other errors. */
     private JsonNode valueIfFit(JsonNode value, FieldType type, String struct, Step at) {
         try {
             return value(value, type, struct, at);
@@ -158,7 +158,7 @@ final class Conformer {
         }
     }
 
-    /** In lists and maps of custom resources, whose kind knows what they mean. */
+    /** Nulls are kept in the lists and maps of custom resources, whose kind handles them. */
     private boolean keepsNulls(String struct) {
         return catalogue
                 .schema(struct)

@@ -38,7 +38,7 @@ final class JsonReader {
                 .build();
     }
 
-    /** @throws Document.Unreadable when it is no JSON, too deep, or followed by more */
+    /** @throws Document.Unreadable if the input is not JSON, is nested too deeply or has trailing data */
     Document read(byte[] json) {
         try {
             return parse(json);
@@ -101,7 +101,7 @@ final class JsonReader {
         return text;
     }
 
-    /** Beyond the range there is only infinity, which JSON cannot write. */
+    /** A number out of range would become infinity, which JSON cannot represent. */
     private static JsonNode fraction(JsonParser parser) {
         double value = parser.getDoubleValue();
         if (Double.isInfinite(value)) {

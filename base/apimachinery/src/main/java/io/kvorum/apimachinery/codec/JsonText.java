@@ -26,7 +26,7 @@ public final class JsonText {
         return Bytes.wrap(bytes(object));
     }
 
-    /** Indented, for people. */
+    /** Returns indented JSON. */
     public static byte[] pretty(ObjectNode object) {
         return PRETTY.writeValueAsBytes(ordered(object));
     }

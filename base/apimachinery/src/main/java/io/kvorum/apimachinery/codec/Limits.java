@@ -9,7 +9,7 @@ public record Limits(int maxBytes, int maxDepth, int maxValues) {
     /** Upstream's 3 MiB. The largest CRDs of real operators have about 50,000 values. */
     public static final Limits UPSTREAM = new Limits(3 << 20, 512, 250_000);
 
-    /** Of unknown and duplicate fields each, as upstream. */
+    /** The limit for unknown fields and for duplicate fields, as in upstream. */
     static final int MAX_REPORTED_FIELDS = 100;
 
     public Limits {

@@ -29,7 +29,7 @@ public record MediaType(String type, String subtype, SortedMap<String, String> p
         return parameters.getOrDefault(name, "");
     }
 
-    /** Whether this type or range (with stars) takes in the given type. */
+    /** Returns true if this type or wildcard range includes the given type. */
     public boolean covers(String mediaType) {
         int slash = mediaType.indexOf('/');
         return (type.equals("*") || type.equals(mediaType.substring(0, slash)))

@@ -7,28 +7,28 @@ import java.util.stream.Collectors;
 
 /** Chooses encodings from the Accept and Content-Type headers. Thread-safe. */
 public final class Negotiation {
-    /** What the server speaks everywhere, best first. */
+    /** The encodings that all kinds support, in order of preference. */
     private static final List<Encoding> TEXTS = List.of(Encoding.JSON, Encoding.YAML);
 
-    /** What it speaks of kinds that travel as protobuf. */
+    /** The encodings of kinds that support protobuf. */
     private static final List<Encoding> ALL = List.of(Encoding.JSON, Encoding.YAML, Encoding.PROTOBUF);
 
     private static final String META_GROUP = "meta.k8s.io";
 
     private Negotiation() {}
 
-    /** As {@link #answer(String, boolean, boolean)} where nothing travels as protobuf. */
+    /** Like {@link #answer(String, boolean, boolean)}, without protobuf. */
     public static Accepted answer(String accept, boolean mayTransform) {
         return answer(accept, mayTransform, false);
     }
 
     /**
-     * The answer's encoding and representation.
+     * Selects the encoding and representation of the response.
      *
      * @param accept the header, empty for none (JSON)
-     * @param mayTransform whether tables and bare metadata can be had here
-     * @param mayBeProtobuf whether the kind travels so; tables never do
-     * @throws ApiException 406 when nothing acceptable is spoken
+     * @param mayTransform whether tables and metadata-only responses are available
+     * @param mayBeProtobuf whether the kind supports protobuf; tables never do
+     * @throws ApiException 406 if no acceptable type is supported
      */
     public static Accepted answer(String accept, boolean mayTransform, boolean mayBeProtobuf) {
         if (accept.isBlank()) {
@@ -91,10 +91,10 @@ public final class Negotiation {
     }
 
     /**
-     * The encoding of a request's body.
+     * Returns the encoding of a request body.
      *
      * @param contentType the header, empty for none (JSON)
-     * @throws ApiException 415 for one that is not spoken
+     * @throws ApiException 415 for an unsupported type
      */
     public static Encoding body(String contentType) {
         if (contentType.isBlank()) {
@@ -111,7 +111,7 @@ public final class Negotiation {
         return unsupportedBody(ALL);
     }
 
-    /** For a body in protobuf of a kind that does not travel so. */
+    /** Returns the error for a protobuf body of a kind that has no protobuf encoding. */
     static ApiException onlyText() {
         return unsupportedBody(TEXTS);
     }

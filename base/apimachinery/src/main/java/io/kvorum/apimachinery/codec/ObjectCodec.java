@@ -31,10 +31,9 @@ public final class ObjectCodec {
     }
 
     /**
-     * Reads a body. Unknown fields are dropped, plain values take their canonical form, {@code apiVersion} and
-     * {@code kind} are filled in.
+     * Decodes a body: drops unknown fields, canonicalizes scalars, and fills in {@code apiVersion} and {@code kind}.
      *
-     * @throws ApiException 400 when it is no object of the target, or strictly not; 413 when it is too large
+     * @throws ApiException 400 if it is not an object of the target type or fails strict validation; 413 if it is too large
      */
     public Decoded decode(byte[] body, Encoding encoding, Target target, FieldValidation validation) {
         if (encoding == Encoding.PROTOBUF) {
@@ -58,7 +57,7 @@ public final class ObjectCodec {
     }
 
     /**
-     * Brings an object that is already a tree (a patched one) into the form of its type; changes it in place.
+     * Makes a tree, such as a patched object, conform to its type in place.
      *
      * @throws ApiException 400 as {@link #decode}
      */
@@ -84,7 +83,7 @@ public final class ObjectCodec {
         }
     }
 
-    /** Any document, such as a patch; one in protobuf must be of a kind that says what it is. */
+    /** Parses any document, such as a patch. A protobuf document must declare its kind. */
     public JsonNode parse(byte[] body, Encoding encoding) {
         refuseTooLarge(body);
         try {

@@ -52,7 +52,7 @@ public final class ObjectScanner {
         this.fieldCount = paths.size();
     }
 
-    /** @throws tools.jackson.core.JacksonException when the bytes are no JSON */
+    /** @throws tools.jackson.core.JacksonException if the bytes are not JSON */
     public Scanned scan(byte[] json) {
         Scan scan = new Scan();
         try (JsonParser parser = JSON.createParser(ObjectReadContext.empty(), json)) {

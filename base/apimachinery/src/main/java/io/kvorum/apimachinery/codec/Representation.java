@@ -4,7 +4,7 @@ package io.kvorum.apimachinery.codec;
 public enum Representation {
     /** The object or list itself. */
     OBJECT,
-    /** Rows and columns for people: {@code as=Table}. */
+    /** Rows and columns: {@code as=Table}. */
     TABLE,
     /** {@code as=PartialObjectMetadata} */
     METADATA,

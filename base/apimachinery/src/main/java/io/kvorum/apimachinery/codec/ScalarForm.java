@@ -69,7 +69,7 @@ final class ScalarForm {
         };
     }
 
-    /** Whether the value is the zero value of its Go type. A quantity and an int-or-string are structs, which are never empty. */
+    /** Returns true if the value is the zero value of its Go type. A quantity and an int-or-string are structs, which are never empty. */
     static boolean isZero(JsonNode value, Form form) {
         return switch (form) {
             case STRING, BASE64 -> value.isString() && value.stringValue().isEmpty();

@@ -18,7 +18,7 @@ public record Target(GroupVersionKind kind, String schema, boolean takesAnyVersi
         return new Target(kind, schema, false);
     }
 
-    /** The options of a delete, which clients send with many an apiVersion. */
+    /** DeleteOptions, which clients send with any apiVersion. */
     public static Target deleteOptions() {
         return new Target(
                 new GroupVersionKind("", "v1", "DeleteOptions"),

@@ -4,7 +4,7 @@ import io.kvorum.apimachinery.status.ApiException;
 import java.util.Map;
 import tools.jackson.databind.JsonNode;
 
-/** Measures JSON trees against {@link Limits}, adding up over all trees that it is given. Used by one thread. */
+/** Measures JSON trees against {@link Limits}, adding up over all trees that it is given. Not thread-safe. */
 public final class TreeSize {
     private final Limits limits;
     private long values;
@@ -44,7 +44,7 @@ public final class TreeSize {
         return values;
     }
 
-    /** Of keys and strings. */
+    /** Returns the total length of keys and strings. */
     public long chars() {
         return chars;
     }

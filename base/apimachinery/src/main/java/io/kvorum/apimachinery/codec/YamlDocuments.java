@@ -9,9 +9,9 @@ public final class YamlDocuments {
     private YamlDocuments() {}
 
     /**
-     * In their order, without empty ones; JSON is YAML too.
+     * Returns the non-empty documents in order. JSON is accepted too.
      *
-     * @throws IllegalArgumentException when the text is no YAML; its message says where
+     * @throws IllegalArgumentException if the text is not valid YAML; the message gives the position
      */
     public static List<JsonNode> read(String yaml) {
         try {

@@ -32,7 +32,7 @@ final class YamlReader {
     /**
      * Reads the first document and ignores the rest.
      *
-     * @throws Document.Unreadable when it is no YAML, or beyond the limits
+     * @throws Document.Unreadable if the input is not YAML or exceeds the limits
      */
     Document read(byte[] yaml) {
         try {
@@ -43,7 +43,11 @@ final class YamlReader {
         }
     }
 
-    /** Documents that hold nothing are left out. @throws Document.Unreadable as for one */
+    /**
+     * Skips empty documents.
+     *
+     * @throws Document.Unreadable on a syntax error
+     */
     List<Document> readAll(byte[] yaml) {
         List<Document> documents = new ArrayList<>();
         try {

@@ -24,7 +24,7 @@ public final class DiscoveryDocuments {
     private final Catalogue catalogue;
     private final Supplier<List<RemoteVersion>> remote;
 
-    /** @param remote what other servers serve, in the order to show them; of what we serve too, ours is shown */
+    /** @param remote the group versions of aggregated API servers, in display order; local ones take precedence */
     public DiscoveryDocuments(Catalogue catalogue, Supplier<List<RemoteVersion>> remote) {
         this.catalogue = catalogue;
         this.remote = remote;
@@ -58,7 +58,7 @@ public final class DiscoveryDocuments {
         return document;
     }
 
-    /** {@code /apis/GROUP}; empty for a group that is not there, and for the core group, which has no such document. */
+    /** {@code /apis/GROUP}; empty for an unknown group, and for the core group, which has no such document. */
     public Optional<ObjectNode> group(String group) {
         List<GroupVersion> versions = versionsByGroup(remote.get()).get(group);
         if (versions == null || group.isEmpty()) {
@@ -69,7 +69,7 @@ public final class DiscoveryDocuments {
         return Optional.of(document);
     }
 
-    /** {@code /api/v1} and {@code /apis/GROUP/VERSION}; empty for a version that is not there. */
+    /** {@code /api/v1} and {@code /apis/GROUP/VERSION}; empty for an unknown version. */
     public Optional<ObjectNode> resources(GroupVersion groupVersion) {
         if (!catalogue.groupVersions().contains(groupVersion)) {
             return Optional.empty();

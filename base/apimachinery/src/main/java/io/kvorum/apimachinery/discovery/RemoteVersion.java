@@ -15,8 +15,8 @@ import tools.jackson.databind.node.ObjectNode;
  */
 public record RemoteVersion(GroupVersion groupVersion, ObjectNode entry) {
     /**
-     * @param list the APIResourceList by which the server describes it; an empty object for one that was never heard of
-     * @param isCurrent whether the server has said so just now
+     * @param list the server's APIResourceList; an empty object if it has never responded
+     * @param isCurrent whether the latest discovery request succeeded
      */
     public static RemoteVersion of(GroupVersion groupVersion, JsonNode list, boolean isCurrent) {
         ObjectNode entry = Tree.object().put("version", groupVersion.version());
@@ -38,7 +38,7 @@ public record RemoteVersion(GroupVersion groupVersion, ObjectNode entry) {
         return new RemoteVersion(groupVersion, entry);
     }
 
-    /** A subresource may stand in front of its resource, or without one. */
+    /** A subresource may be listed before its resource, or without one. */
     private static ObjectNode begin(ObjectNode resource, String name, JsonNode described) {
         resource.put("resource", name);
         resource.putObject("responseKind").put("group", "").put("version", "").put("kind", "");

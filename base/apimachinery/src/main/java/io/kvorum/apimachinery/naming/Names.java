@@ -142,7 +142,7 @@ public final class Names {
                         + " '='");
     }
 
-    /** A name that stands in a URL, such as a Role's: almost anything. */
+    /** Validates a name that only has to be a URL path segment, such as a Role's. */
     public static List<String> pathSegment(String name) {
         if (name.equals(".") || name.equals("..")) {
             return List.of("may not be '" + name + "'");

@@ -23,10 +23,10 @@ import tools.jackson.databind.node.ObjectNode;
  * streamed and cached in compressed form while memory allows. Thread-safe.
  */
 public final class OpenApiV2 {
-    /** How clients ask for the protobuf form. */
+    /** The media type with which clients request protobuf. */
     public static final String PROTOBUF_ASKED = "application/com.github.proto-openapi.spec.v2@v1.0+protobuf";
 
-    /** What the answer calls itself: clients cannot parse the name they ask by, for its at sign. */
+    /** The media type of the response. Clients cannot parse the one that they request, because it contains {@code @}. */
     public static final String PROTOBUF_ANSWERED = "application/com.github.proto-openapi.spec.v2.v1.0+protobuf";
 
     private final Catalogue catalogue;
@@ -36,7 +36,7 @@ public final class OpenApiV2 {
     private final PackedDocuments packed = new PackedDocuments();
 
     /**
-     * @param remote what other servers serve; of what has the same name as ours, ours is told
+     * @param remote the schemas of aggregated API servers; local definitions win if names collide
      * @param serverVersion such as v1.36.3+k3s1
      */
     public OpenApiV2(Catalogue catalogue, Supplier<List<RemoteSchemas>> remote, String serverVersion) {
@@ -45,7 +45,7 @@ public final class OpenApiV2 {
         this.serverVersion = serverVersion;
     }
 
-    /** Names the document's content, for the ETag. */
+    /** Returns a hash of the document, for the ETag. */
     public String hash() {
         StringBuilder all = new StringBuilder(serverVersion);
         for (GroupVersion each : catalogue.groupVersions()) {
@@ -55,12 +55,12 @@ public final class OpenApiV2 {
         return Integer.toHexString(all.toString().hashCode()).toUpperCase(Locale.ROOT) + "-" + all.length();
     }
 
-    /** The JSON document, packed by gzip. */
+    /** Returns the gzip-compressed JSON document. */
     public byte[] gzip() {
         return packed.document("json", hash(), this::write);
     }
 
-    /** The protobuf document, packed by gzip. */
+    /** Returns the gzip-compressed protobuf document. */
     public byte[] gzipProtobuf() {
         return packed.document("protobuf", hash(), this::writeProtobuf);
     }

@@ -32,7 +32,7 @@ public final class OpenApiV3 {
         this.serverVersion = serverVersion;
     }
 
-    /** The index. The hash in a document's URL lets clients keep what they have. */
+    /** Returns the index. The hash in each document's URL lets clients cache it. */
     public ObjectNode index() {
         ObjectNode document = JsonNodeFactory.instance.objectNode();
         ObjectNode paths = document.putObject("paths");
@@ -47,17 +47,17 @@ public final class OpenApiV3 {
         return catalogue.groupVersions().contains(groupVersion);
     }
 
-    /** Names a document's content, which clients keep for ever, and which another version of the server may change. */
+    /** Returns the hash under which clients cache a document indefinitely. It includes the server version, which may change the content. */
     public String hash(GroupVersion groupVersion) {
         return ContentHash.of(catalogue.contentHash(groupVersion) + serverVersion);
     }
 
-    /** The document of a group version that is there, packed by gzip. */
+    /** Returns the gzip-compressed document of an existing group version. */
     public byte[] gzip(GroupVersion groupVersion) {
         return packed.document(groupVersion.path(), hash(groupVersion), out -> write(groupVersion, out));
     }
 
-    /** Writes the document of a group version that is there; leaves the stream open. */
+    /** Writes the document of an existing group version and leaves the stream open. */
     public void write(GroupVersion groupVersion, OutputStream target) {
         List<PathItem> paths = ResourcePaths.of(catalogue, groupVersion);
         try (JsonGenerator out = mapper.createGenerator(new UnclosedStream(target))) {

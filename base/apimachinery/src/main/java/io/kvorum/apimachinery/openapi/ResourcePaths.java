@@ -190,7 +190,7 @@ final class ResourcePaths {
                         .toList());
     }
 
-    /** A conversation rather than an object: exec, attach, portforward, proxy. */
+    /** Returns true for the streaming subresources: exec, attach, portforward and proxy. */
     private static boolean isConnection(Subresource part) {
         return part.kind().kind().endsWith("Options");
     }

@@ -20,7 +20,7 @@ final class SchemaClosure {
         this.catalogue = catalogue;
     }
 
-    /** Their names. */
+    /** Returns the names of the schemas. */
     static SortedSet<String> of(Catalogue catalogue, List<PathItem> paths) {
         SchemaClosure closure = new SchemaClosure(catalogue);
         for (PathItem path : paths) {

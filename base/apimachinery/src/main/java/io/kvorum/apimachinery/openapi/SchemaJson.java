@@ -45,7 +45,7 @@ final class SchemaJson {
         this.out = out;
     }
 
-    /** Writes the definitions of what is no schema of the catalogue: quantities, times, numbers or words, patches. */
+    /** Writes the definitions that are not in the catalogue: quantities, times, int-or-string and patches. */
     void writeForms() {
         writeForm(QUANTITY, "A number with an optional suffix such as m, k, Mi: 500m, 2, 128Mi.", "", "number");
         writeForm(META + "MicroTime", "An RFC 3339 timestamp with microsecond precision.", "date-time", "");
@@ -125,7 +125,7 @@ final class SchemaJson {
         out.writeEndObject();
     }
 
-    /** Whether it is an object within a custom resource, which has no name upstream and stands where it is used. */
+    /** Returns true for an object nested in a custom resource, which upstream inlines instead of naming. */
     private boolean isPart(ObjectSchema schema) {
         return schema.keeps() != Keeps.VALUES
                 && catalogue.kindsOf(schema.name()).isEmpty();
@@ -218,7 +218,7 @@ final class SchemaJson {
         }
     }
 
-    /** @param hasNeighbours whether more than the type is said, beside which OpenAPI 3.0 has no bare reference */
+    /** @param hasNeighbours whether there are other keywords, which OpenAPI 3.0 does not allow next to a bare reference */
     private void writeType(FieldType type, boolean hasNeighbours) {
         switch (type) {
             case FieldType.Reference reference ->
@@ -242,12 +242,12 @@ final class SchemaJson {
                 writeType(map.value(), false);
                 out.writeEndObject();
             }
-            // no type, since anything is valid; but a schema that says nothing is an error to kubectl explain
+            // no type, since anything is valid; but kubectl explain fails on an empty schema
             case FieldType.Free _ -> out.writeBooleanProperty(PRESERVE, true);
         }
     }
 
-    /** @param isField whether the field that holds it has told already what it is and how it merges */
+    /** @param isField whether the enclosing field has already written the description and merge strategy */
     private void writePart(ObjectSchema part, boolean isField) {
         if (!isField) {
             writeDescription(part.description());

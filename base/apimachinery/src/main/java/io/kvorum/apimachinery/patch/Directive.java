@@ -16,7 +16,7 @@ enum Directive {
     static final String SET_ELEMENT_ORDER = "$setElementOrder/";
     static final String DELETE_FROM_PRIMITIVE_LIST = "$deleteFromPrimitiveList/";
 
-    /** Merge where there is none. */
+    /** The default is merge. */
     static Directive of(JsonNode patch) {
         if (!(patch instanceof ObjectNode object) || !object.has(FIELD)) {
             return MERGE;
@@ -30,7 +30,7 @@ enum Directive {
         };
     }
 
-    /** Whether the element is an order to delete or replace, not an element. */
+    /** Returns true if the element is a delete or replace directive. */
     static boolean isPresent(JsonNode patch) {
         return of(patch) != MERGE;
     }

@@ -38,7 +38,7 @@ public final class JsonPatch implements Patch {
         this.operations = List.copyOf(operations);
     }
 
-    /** @throws ApiException 400 when it is no list of operations, 413 when it has too many, 422 for a malformed one */
+    /** @throws ApiException 400 if it is not a list of operations, 413 if it has too many, 422 for a malformed one */
     public static JsonPatch of(JsonNode document) {
         if (document.isNull()) {
             return new JsonPatch(document, List.of());
@@ -133,7 +133,7 @@ public final class JsonPatch implements Patch {
         };
     }
 
-    /** A test for null also holds where there is nothing, as upstream's library sees it. */
+    /** As in upstream's library, a test for null also passes for an absent value. */
     private static void test(Pointer path, JsonNode expected, JsonNode root) {
         JsonNode found = path.read(root);
         boolean isNothing = found.isNull() && (expected.isNull() || expected.isMissingNode());

@@ -22,7 +22,7 @@ final class KeyedElements {
     private final List<JsonNode> order;
     private final Set<Integer> changed = new HashSet<>();
 
-    /** @param order the merge keys of all elements that there shall be, as far as the patch says; else empty */
+    /** @param order the merge keys of all resulting elements, if the patch lists them; otherwise empty */
     KeyedElements(List<JsonNode> elements, MergeShape shape, List<JsonNode> order) {
         this.elements = new ArrayList<>(elements);
         this.shape = shape;
@@ -33,14 +33,14 @@ final class KeyedElements {
         return elements;
     }
 
-    /** Deletes those with the key; of several as many as are too many, the last ones. */
+    /** Deletes the element with this key. Of several with the key, it deletes the surplus ones from the end. */
     void delete(JsonNode key) {
         List<Integer> places = places(key);
         int kept = places.size() > 1 ? Math.min(wanted(key), places.size()) : 0;
         places.subList(kept, places.size()).reversed().forEach(place -> elements.remove(place.intValue()));
     }
 
-    /** Merges a change into the element that it means, or adds a new one. */
+    /** Merges a change into the matching element, or adds a new one. */
     void merge(JsonNode key, ObjectNode change) {
         int place = place(key, change);
         if (place < 0) {
@@ -53,7 +53,7 @@ final class KeyedElements {
         }
     }
 
-    /** Where the element is that the change means; negative when it means a new one. */
+    /** Returns the index of the element that the change applies to; negative for a new element. */
     private int place(JsonNode key, ObjectNode change) {
         List<Integer> places = places(key);
         if (places.size() <= 1 && wanted(key) <= 1) {

@@ -77,7 +77,7 @@ final class ListMerging {
         return merged.elements();
     }
 
-    /** What tells an element apart from its neighbours. */
+    /** Returns the value that identifies an element. */
     private static JsonNode key(JsonNode element, MergeShape shape) {
         if (shape.mergeKey().isEmpty()) {
             return element;
@@ -94,8 +94,8 @@ final class ListMerging {
     }
 
     /**
-     * Puts the elements that {@code order} names into that order; any other comes before the first it stood before.
-     * Example: a b c before and the order c a give b c a, since b stood before c.
+     * Sorts the elements that {@code order} names. Any other element precedes the first one that it preceded before: a b c with the
+     * order c a becomes b c a, because b preceded c.
      */
     private static ArrayNode arranged(
             List<JsonNode> elements, List<JsonNode> order, List<JsonNode> before, MergeShape shape) {

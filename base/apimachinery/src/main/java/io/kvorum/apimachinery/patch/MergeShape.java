@@ -32,12 +32,12 @@ record MergeShape(Catalogue catalogue, FieldType type) {
         return new MergeShape(catalogue, type instanceof ListOf list ? list.item() : new FieldType.Free());
     }
 
-    /** Whether a list here is merged, not replaced. */
+    /** Returns true if a list here is merged, not replaced. */
     boolean isMergedList() {
         return type instanceof ListOf list && list.merge().patchStrategies().contains("merge");
     }
 
-    /** All fields that tell a list's elements apart for server-side apply. */
+    /** Returns the fields that identify a list's elements in server-side apply. */
     List<String> listKeys() {
         return type instanceof ListOf list ? list.merge().mapKeys() : List.of();
     }
@@ -55,7 +55,7 @@ record MergeShape(Catalogue catalogue, FieldType type) {
                 .orElse("");
     }
 
-    /** The field that tells a list's elements apart; empty for a list of plain values. */
+    /** Returns the field that identifies a list's elements; empty for a list of scalars. */
     String mergeKey() {
         if (type instanceof ListOf list && list.merge().patchMergeKey() != null) {
             return list.merge().patchMergeKey();

@@ -6,12 +6,12 @@ import tools.jackson.databind.node.ObjectNode;
 /** A change to an object, as a client sends it. Immutable. */
 public sealed interface Patch permits JsonPatch, MergePatch, StrategicMergePatch {
     /**
-     * The changed object; the given one stays as it is.
+     * Returns the patched object without modifying the argument.
      *
-     * @throws io.kvorum.apimachinery.status.ApiException 400 or 422 when it does not fit
+     * @throws io.kvorum.apimachinery.status.ApiException 400 or 422 if the patch cannot be applied
      */
     ObjectNode applyTo(ObjectNode current);
 
-    /** What the patch says, for admission and for checks of its own; never changed. */
+    /** Returns the patch document, for admission and validation. Must not be modified. */
     JsonNode document();
 }

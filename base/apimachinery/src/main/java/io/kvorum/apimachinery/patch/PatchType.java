@@ -26,7 +26,7 @@ public enum PatchType {
     /**
      * Finds the type that a request's Content-Type names.
      *
-     * @param supported what the resource takes; custom resources know no strategic merge
+     * @param supported the types that the resource accepts; custom resources do not support strategic merge
      * @throws ApiException 415 for any other
      */
     public static PatchType of(String contentType, List<PatchType> supported) {

@@ -42,14 +42,14 @@ record Pointer(List<String> steps) {
         return found;
     }
 
-    /** As {@link #find}, but a member that its object lacks reads as null, as upstream's library has it. */
+    /** Like {@link #find}, but a missing member reads as null, as in upstream's library. */
     JsonNode read(JsonNode root) {
         boolean isLacking =
                 !steps.isEmpty() && parent(root) instanceof ObjectNode object && !object.has(steps.getLast());
         return isLacking ? NullNode.getInstance() : find(root);
     }
 
-    /** Adds or, in an object, replaces; gives the root, which is new when the pointer names the whole document. */
+    /** Adds a value or replaces an object member. Returns the root, which is new if the pointer names the whole document. */
     JsonNode add(JsonNode root, JsonNode value) {
         if (steps.isEmpty()) {
             return value;
@@ -71,7 +71,7 @@ record Pointer(List<String> steps) {
         }
     }
 
-    /** Only what surrounds the value must be there: clients replace members that an object may lack. */
+    /** Only the parent must exist, because clients replace members that an object may lack. */
     JsonNode replace(JsonNode root, JsonNode value) {
         if (steps.isEmpty()) {
             return value;
@@ -84,7 +84,7 @@ record Pointer(List<String> steps) {
         return root;
     }
 
-    /** Takes the value out and gives it. */
+    /** Removes the value and returns it. */
     JsonNode remove(JsonNode root) {
         if (steps.isEmpty()) {
             throw missing();
@@ -116,7 +116,7 @@ record Pointer(List<String> steps) {
         throw missing();
     }
 
-    /** Indices count from 0; upstream also takes negative ones, from the end. */
+    /** Indices start at 0; upstream also accepts negative ones, which count from the end. */
     private int index(String step, int bound) {
         int index;
         try {

@@ -41,7 +41,7 @@ final class StrategicMerge {
         return original;
     }
 
-    /** The value of one field after the patch; where the original has none or another form, it merges into nothing. */
+    /** Returns the patched value of one field. If the original is absent or of another type, the patch merges into an empty value. */
     private static JsonNode value(JsonNode original, JsonNode change, MergeShape shape) {
         return switch (change) {
             case ObjectNode object ->
@@ -54,7 +54,7 @@ final class StrategicMerge {
         };
     }
 
-    /** Of the original's fields only those stay that {@code $retainKeys} lists; the patch may set no others. */
+    /** Keeps only the fields that {@code $retainKeys} lists; the patch may set no others. */
     private static void retainKeys(ObjectNode original, ObjectNode patch) {
         JsonNode directive = patch.remove(Directive.RETAIN_KEYS);
         if (directive == null) {
@@ -103,7 +103,7 @@ final class StrategicMerge {
         }
     }
 
-    /** What replaces something must not bring directives or nulls into the object. */
+    /** A replacement value must not introduce directives or nulls into the object. */
     static <T extends JsonNode> T withoutDirectives(T node) {
         switch (node) {
             case ObjectNode object -> {

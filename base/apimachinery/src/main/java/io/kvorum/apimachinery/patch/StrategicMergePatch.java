@@ -18,8 +18,8 @@ public final class StrategicMergePatch implements Patch {
     }
 
     /**
-     * @param document taken over
-     * @param schema the schema's name of the objects that it is for
+     * @param document owned by the patch from now on
+     * @param schema the name of the target's schema
      * @throws ApiException 400 when the patch is not an object
      */
     public static StrategicMergePatch of(JsonNode document, Catalogue catalogue, String schema) {

@@ -72,13 +72,13 @@ record Envelope(String apiVersion, String kind, int rawStart, int rawEnd) {
         return new Envelope(apiVersion, kind, envelope.rawStart, envelope.rawEnd);
     }
 
-    /** Begins what stands after the object's message; the writer writes backwards. */
+    /** Writes the fields after the object's message. Called first, because the writer writes backwards. */
     static void writeTail(WireWriter out) {
         out.string(CONTENT_TYPE, "");
         out.string(CONTENT_ENCODING, "");
     }
 
-    /** Writes what stands before an object's message of the given length. */
+    /** Writes the bytes that precede an object's message of the given length. */
     static void writeHead(WireWriter out, String apiVersion, String kind, int length) {
         out.varint(length);
         out.tag(RAW, WireType.LENGTH);

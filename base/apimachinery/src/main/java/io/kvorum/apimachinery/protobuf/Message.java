@@ -35,7 +35,7 @@ final class Message {
         return byName.get(jsonName);
     }
 
-    /** The fields whose own fields stand in the JSON object of this message. */
+    /** Returns the fields that are inlined into this message's JSON object. */
     List<MessageField> inlined() {
         return inlined;
     }

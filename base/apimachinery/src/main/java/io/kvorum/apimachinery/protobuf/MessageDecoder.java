@@ -70,7 +70,7 @@ final class MessageDecoder {
         expect(field.kind().wireType(), wireType, field);
         JsonNode present = object.get(field.jsonName());
         if (field.kind() == FieldKind.MESSAGE && present instanceof ObjectNode sameMessage) {
-            message(field, sameMessage, depth); // one that comes in parts is one
+            message(field, sameMessage, depth); // repeated occurrences of a message are merged
             return;
         }
         JsonNode value = value(field, depth);
@@ -143,7 +143,7 @@ final class MessageDecoder {
         }
     }
 
-    /** The value whose tag has just been read; null for one that says that there is none. */
+    /** Reads the value after a tag; null if it encodes an absent value. */
     private @Nullable JsonNode value(MessageField field, int depth) {
         count(1);
         return switch (field.kind()) {
@@ -172,7 +172,7 @@ final class MessageDecoder {
         in.leave(outer);
     }
 
-    /** Of an empty message Go makes the zero time, which is null in JSON. */
+    /** Go decodes an empty message as the zero time, which is null in JSON. */
     private @Nullable JsonNode time(FieldKind kind) {
         int outer = in.enter();
         boolean isSet = !in.isAtEnd();
@@ -270,7 +270,7 @@ final class MessageDecoder {
         return texts;
     }
 
-    /** A schema or, in its place, a list of schemas, a flag, or a list of texts. */
+    /** Reads a schema or its alternative: a list of schemas, a boolean, or a list of strings. */
     private @Nullable JsonNode schemaOr(MessageField field, int depth) {
         int schemaTag = MessageField.tag(field.kind() == FieldKind.SCHEMA_OR_FLAG ? 2 : 1, WireType.LENGTH);
         int outer = in.enter();

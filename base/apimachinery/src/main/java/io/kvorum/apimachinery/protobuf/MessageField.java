@@ -11,9 +11,9 @@ record MessageField(int number, Shape shape, FieldKind kind, boolean dropsZero, 
     enum Shape {
         SINGLE,
         LIST,
-        /** From strings. */
+        /** A map with string keys. */
         MAP,
-        /** A message whose fields stand flat in JSON. */
+        /** A message whose fields are inlined in JSON. */
         INLINE
     }
 

@@ -93,13 +93,13 @@ final class MessageTables {
         if (known != null) {
             return known;
         }
-        // Two threads may read it at once and get the same.
+        // A race is harmless: both threads read the same message.
         Message read = read(offsets[place]);
         messages.set(place, read);
         return read;
     }
 
-    /** The schema of a kind; null for one that does not travel as protobuf. */
+    /** Returns the schema of a kind; null if the kind has no protobuf encoding. */
     @Nullable
     String schema(String apiVersion, String kind) {
         String schema = schemaByKind.get(apiVersion + "/" + kind);

@@ -10,7 +10,7 @@ import tools.jackson.databind.node.ObjectNode;
  * Thread-safe.
  */
 public final class ProtobufCodec {
-    /** Far beyond any object, and as deep as JSON may be. */
+    /** The same limit as for JSON, far above the depth of real objects. */
     private static final int MAX_DEPTH = 512;
     /** As for JSON. */
     private static final int MAX_VALUES = 250_000;
@@ -33,26 +33,26 @@ public final class ProtobufCodec {
     /** The type that an encoded object declares; either field may be empty. */
     public record Identity(String apiVersion, String kind) {}
 
-    /** Whether the bytes begin as an object in protobuf does. */
+    /** Returns true if the bytes start with the Kubernetes protobuf prefix. */
     public static boolean isProtobuf(byte[] bytes) {
         return Envelope.begins(bytes);
     }
 
-    /** Whether objects of the schema travel as protobuf. */
+    /** Returns true if the schema has a protobuf encoding. */
     public boolean knows(String schema) {
         return tables.has(schema);
     }
 
-    /** @throws MalformedProtobuf when the bytes are no object in protobuf */
+    /** @throws MalformedProtobuf if the bytes are not a protobuf object */
     public static Identity identity(byte[] bytes) {
         Envelope envelope = Envelope.read(bytes);
         return new Identity(envelope.apiVersion(), envelope.kind());
     }
 
     /**
-     * Reads an object by what it says it is.
+     * Decodes an object as the kind that it declares.
      *
-     * @throws MalformedProtobuf also when it is of a kind that does not travel as protobuf
+     * @throws MalformedProtobuf also if that kind has no protobuf encoding
      */
     public ObjectNode decode(byte[] bytes) {
         Envelope envelope = Envelope.read(bytes);
@@ -60,8 +60,8 @@ public final class ProtobufCodec {
     }
 
     /**
-     * As {@link #decode(byte[])}, also an object that an earlier release of Kubernetes stored in a version that is served no
-     * longer; it comes in the version that is.
+     * Like {@link #decode(byte[])}, but also accepts an object that an earlier Kubernetes release stored in a version that is no longer
+     * served, and returns it in the served version.
      */
     public ObjectNode decodeStored(byte[] bytes) {
         Envelope envelope = Envelope.read(bytes);
@@ -82,7 +82,7 @@ public final class ProtobufCodec {
         return schema;
     }
 
-    /** Reads an object whose schema is known, whatever it says it is. */
+    /** Decodes an object with the given schema, ignoring the kind that it declares. */
     public ObjectNode decode(byte[] bytes, String schema) {
         return decode(bytes, Envelope.read(bytes), schema, MAX_VALUES);
     }
@@ -102,7 +102,7 @@ public final class ProtobufCodec {
         }
     }
 
-    /** The object in its envelope; its kind and apiVersion are its own. */
+    /** Encodes the object in an envelope with its kind and apiVersion. */
     public byte[] encode(ObjectNode object, String schema) {
         WireWriter out = new WireWriter();
         Envelope.writeTail(out);
@@ -131,7 +131,7 @@ public final class ProtobufCodec {
     }
 
     /**
-     * A change in a stream of changes: the length of what follows, then a WatchEvent around the object in its envelope.
+     * Encodes a watch frame: a length prefix, then a WatchEvent that contains the object in its envelope.
      *
      * @param type such as {@code ADDED}
      */

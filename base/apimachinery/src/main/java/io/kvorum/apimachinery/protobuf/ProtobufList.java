@@ -10,7 +10,7 @@ import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Streams a list as protobuf. The total length comes first, so every item is encoded once to measure it; the later items of a long list
- * are then encoded again instead of being kept in memory. Used once, by one thread.
+ * are then encoded again instead of being kept in memory. Single-use and not thread-safe.
  */
 public final class ProtobufList {
     private static final long KEPT_BYTES = 4 << 20;
@@ -28,7 +28,7 @@ public final class ProtobufList {
 
     /**
      * @param schema of the items
-     * @param items gives the item at a place, possibly twice
+     * @param items returns the item at an index; may be called twice for it
      */
     public ProtobufList(ProtobufCodec codec, String schema, int count, IntFunction<ObjectNode> items) {
         this.codec = codec;
@@ -37,7 +37,7 @@ public final class ProtobufList {
         this.lengths = new int[count];
     }
 
-    /** Comes first, and encodes every item: what cannot be encoded is found before anything is sent. */
+    /** Must be called first. Encodes every item, so that encoding errors occur before anything is sent. */
     public void measure(ObjectNode metadata) {
         listMeta = codec.message(metadata, LIST_META);
         long total = fieldLength(listMeta.length);

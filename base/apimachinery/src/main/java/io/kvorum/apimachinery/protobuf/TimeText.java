@@ -12,7 +12,7 @@ import java.time.format.DateTimeFormatter;
 final class TimeText {
     private static final DateTimeFormatter MICROS = DateTimeFormatter.ofPattern("yyyy-MM-dd'T'HH:mm:ss.SSSSSS'Z'");
 
-    /** The length of such as 2026-01-02T03:04:05Z. */
+    /** The length of a timestamp such as 2026-01-02T03:04:05Z. */
     private static final int WHOLE_SECONDS = 20;
 
     private TimeText() {}
@@ -30,7 +30,7 @@ final class TimeText {
         }
     }
 
-    /** Half of a pod's encoding would else be spent in the general parser. */
+    /** A fast path: the general parser would take half of the time to encode a pod. */
     private static Instant wholeSeconds(String text) {
         LocalDate day = LocalDate.of(number(text, 0, 4), number(text, 5, 7), number(text, 8, 10));
         LocalTime time = LocalTime.of(number(text, 11, 13), number(text, 14, 16), number(text, 17, 19));

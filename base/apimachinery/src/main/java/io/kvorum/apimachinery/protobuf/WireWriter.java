@@ -10,7 +10,7 @@ final class WireWriter {
     private byte[] bytes = new byte[FIRST_BYTES];
     private int start = bytes.length;
 
-    /** How many bytes there are so far. */
+    /** Returns the number of bytes written. */
     int size() {
         return bytes.length - start;
     }
@@ -73,7 +73,7 @@ final class WireWriter {
         }
     }
 
-    /** A text with its length. */
+    /** Writes a length-prefixed string. */
     void string(String text) {
         bytes(text.getBytes(StandardCharsets.UTF_8));
     }
@@ -98,7 +98,7 @@ final class WireWriter {
         varint(size() - size);
     }
 
-    /** Makes a field of everything that was written since the given size. */
+    /** Wraps everything written since the given size in a length-delimited field. */
     void closeField(int field, int size) {
         lengthSince(size);
         tag(field, WireType.LENGTH);

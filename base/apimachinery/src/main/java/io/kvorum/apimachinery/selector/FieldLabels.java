@@ -32,12 +32,12 @@ public final class FieldLabels {
         this.sources = sources;
     }
 
-    /** Name and namespace, to which a kind adds fields of its own. */
+    /** Name and namespace, to which a kind adds its own fields. */
     public static FieldLabels own() {
         return new FieldLabels(true, METADATA.sources, Set.of());
     }
 
-    /** Also fields that are labels by their own path. */
+    /** Adds selectable fields whose label is their path. */
     public FieldLabels plain(String... labels) {
         return withAbsent("", labels);
     }
@@ -52,9 +52,9 @@ public final class FieldLabels {
     }
 
     /**
-     * Also a label whose value stands elsewhere.
+     * Adds a selectable field whose value is at other paths.
      *
-     * @param paths the first that is present and not empty counts
+     * @param paths the first one that is present and not empty is used
      */
     public FieldLabels from(String label, String absent, String... paths) {
         SortedMap<String, Source> more = new TreeMap<>(sources);

@@ -84,12 +84,12 @@ public final class Selection {
         return paths;
     }
 
-    /** The one name that it can match, when it asks for one. */
+    /** Returns the name that the selector requires, if any. */
     public Optional<String> name() {
         return fields.exact("metadata.name");
     }
 
-    /** Looks into the stored JSON of an object without building a tree. */
+    /** Matches the stored JSON of an object without building a tree. */
     public boolean matches(Bytes json) {
         return isEverything() || matches(scan(conversion == null ? json : conversion.apply(json)));
     }

@@ -41,7 +41,7 @@ public final class ApiException extends RuntimeException {
         return about(403, "Forbidden", "%s is forbidden: %s".formatted(what, why), resource, name);
     }
 
-    /** The object breaks rules; each cause names a field. */
+    /** The object is invalid; each cause names a field. */
     public static ApiException invalid(String kind, String group, String name, List<Cause> causes) {
         List<String> texts = causes.stream()
                 .map(cause -> cause.field() + ": " + cause.message())
@@ -59,7 +59,7 @@ public final class ApiException extends RuntimeException {
         return plain(400, "BadRequest", message);
     }
 
-    /** What upstream answers to a patch that does not fit its object: 422 without saying more. */
+    /** Upstream's response to a patch that does not apply: 422 without details. */
     public static ApiException unprocessable() {
         return plain(422, "Invalid", "the server rejected our request due to an error in our request");
     }
@@ -93,7 +93,7 @@ public final class ApiException extends RuntimeException {
         return plain(413, "RequestEntityTooLarge", message);
     }
 
-    /** A body beyond the limit of the door. */
+    /** A body that exceeds the listener's limit. */
     public static ApiException bodyTooLarge(long limitBytes) {
         return tooLarge("Request entity too large: limit is " + limitBytes);
     }

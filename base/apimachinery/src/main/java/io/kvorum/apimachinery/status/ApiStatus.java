@@ -20,7 +20,7 @@ public record ApiStatus(
         this(code, reason, message, details, "");
     }
 
-    /** The answer to a delete that left nothing behind. */
+    /** The response to a completed deletion. */
     public static ApiStatus success(Details details) {
         return new ApiStatus(200, "", "", details);
     }
@@ -29,7 +29,7 @@ public record ApiStatus(
         return code < 400;
     }
 
-    /** The body of the answer, in upstream's order of fields. */
+    /** Returns the response body, with the fields in upstream's order. */
     public ObjectNode toJson() {
         ObjectNode status = Tree.object();
         status.put("kind", "Status");

@@ -10,7 +10,7 @@ import java.util.function.Consumer;
  * @param cells writes one object's cells, in the order of the columns
  */
 public record Layout(List<Column> columns, Consumer<Row> cells) {
-    /** Of a kind that has no columns of its own. */
+    /** The layout of a kind without specific columns. */
     public static final Layout PLAIN = of(
             row -> row.name().text(Tree.text(row.object(), "metadata", "creationTimestamp")),
             Column.named(),

@@ -79,7 +79,7 @@ public final class Row {
         return Tree.has(object, "metadata", "deletionTimestamp");
     }
 
-    /** A condition of the finished row, by which kubectl can leave it out. */
+    /** Adds the Completed row condition, which lets kubectl hide the row. */
     public void completed(String reason, String message) {
         conditions
                 .addObject()
@@ -132,7 +132,7 @@ public final class Row {
         }
     }
 
-    /** Whether the object's status has the condition, and it is true. */
+    /** Returns true if the object's status has the condition, and it is true. */
     public static boolean holds(JsonNode object, String condition) {
         return Tree.objects(object, "status", "conditions").stream()
                 .anyMatch(each -> Tree.text(each, "type").equals(condition)

@@ -37,7 +37,7 @@ public final class Tables {
         return ofList(layout, List.of(object), resourceVersion(object), include, version);
     }
 
-    /** The table inside of a watch event; only the first of a stream tells the columns. */
+    /** Returns the table of a watch event. Only the first event of a stream includes the column definitions. */
     public ObjectNode ofEvent(
             Layout layout, ObjectNode object, IncludeObject include, String version, boolean isFirst) {
         ObjectNode table = of(layout, object, include, version);

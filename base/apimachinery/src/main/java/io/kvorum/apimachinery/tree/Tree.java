@@ -104,7 +104,10 @@ public final class Tree {
         return at(node, path) instanceof ObjectNode object ? Optional.of(object) : Optional.empty();
     }
 
-    /** The object in this field, put there when the field is absent or null; a field of another type is left and a loose object given. */
+    /**
+     * Returns the object in this field, creating it if the field is absent or null. A value of another type is kept, and a detached
+     * object is returned.
+     */
     public static ObjectNode ensureObject(ObjectNode node, String field) {
         JsonNode present = node.path(field);
         if (present instanceof ObjectNode object) {
@@ -127,7 +130,7 @@ public final class Tree {
         }
     }
 
-    /** A whole number as a parser makes it: trees with the same numbers in nodes of other widths are not equal. */
+    /** Returns the integer node that a parser would create, because nodes of different widths are not equal. */
     public static JsonNode whole(long value) {
         return value == (int) value
                 ? JsonNodeFactory.instance.numberNode((int) value)

@@ -20,14 +20,14 @@ public interface Catalogue {
     Optional<ObjectSchema> schema(String name);
 
     /**
-     * The schema of an object by its apiVersion and kind: where the catalogue knows them also of lists and of what is no
-     * resource, such as Scale and DeleteOptions.
+     * Returns the schema for an apiVersion and kind. May also know lists and kinds that are not resources, such as Scale and
+     * DeleteOptions.
      */
     default Optional<ObjectSchema> schemaOf(GroupVersionKind kind) {
         return kind(kind).flatMap(type -> schema(type.schema()));
     }
 
-    /** The kinds that a schema describes; none for a mere part of an object, or where that is not known. */
+    /** Returns the kinds that a schema describes; empty for a nested type, or if unknown. */
     default List<GroupVersionKind> kindsOf(String schemaName) {
         return resources().stream()
                 .filter(type -> type.schema().equals(schemaName))
@@ -35,10 +35,7 @@ public interface Catalogue {
                 .toList();
     }
 
-    /**
-     * The version of a resource that its objects are stored in, which may be of another group: events of events.k8s.io
-     * share the place of the core group's, and are stored as those.
-     */
+    /** Returns the storage version of a resource. It may be in another group: events.k8s.io Events are stored as core Events. */
     default ResourceType storedAs(ResourceType type) {
         return resources().stream()
                 .filter(each -> each.storagePrefix().equals(type.storagePrefix())
@@ -49,8 +46,8 @@ public interface Catalogue {
     }
 
     /**
-     * A short text, fit for a URL, that changes whenever something of a group's version does. Whoever's schemas change
-     * while its resources stay the same overrides it.
+     * Returns a short, URL-safe hash that changes whenever the group version does. Override it if schemas can change while the resources
+     * stay the same.
      */
     default String contentHash(GroupVersion groupVersion) {
         String text = resources().stream()

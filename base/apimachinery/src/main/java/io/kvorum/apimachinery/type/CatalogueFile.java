@@ -107,7 +107,7 @@ final class CatalogueFile {
         return List.of(kind(text));
     }
 
-    /** Unpacks a schema that is there. */
+    /** Decompresses an existing schema. */
     ObjectSchema schema(String name) {
         Entry entry = entry(name);
         try {

@@ -82,7 +82,7 @@ public record ResourceType(
         return subresource("status").isPresent();
     }
 
-    /** Where an object stands in the store. */
+    /** Returns the key of an object in the store. */
     public String storageKey(String namespace, String name) {
         return isNamespaced ? storagePrefix + namespace + "/" + name : storagePrefix + name;
     }

@@ -8,25 +8,25 @@ import tools.jackson.databind.node.ObjectNode;
 public interface KindRules {
     KindRules NONE = (object, problems) -> {};
 
-    /** What holds for every object of the kind, new or changed; a stored one that breaks it may keep what is wrong with it. */
+    /** Validates every new or updated object. An update may keep errors that the stored object already has. */
     void check(ObjectNode object, Problems problems);
 
-    /** What holds for new objects alone. */
+    /** Validates only new objects. */
     default void checkNew(ObjectNode object, Problems problems) {}
 
-    /** What may not change. */
+    /** Validates the changes of an update, such as to immutable fields. */
     default void checkChange(ObjectNode object, ObjectNode before, Problems problems) {}
 
     /** Restricts changes of the metadata, which every update and every subresource can make. */
     default void checkMetadataChange(ObjectNode object, ObjectNode before, Problems problems) {}
 
-    /** What holds for a status that is written through its own URL. */
+    /** Validates a write to the status subresource. */
     default void checkStatus(ObjectNode object, Problems problems) {}
 
-    /** What may not change in such a status. */
+    /** Validates the changes of a write to the status subresource. */
     default void checkStatusChange(ObjectNode object, ObjectNode before, Problems problems) {}
 
-    /** What may not change through a subresource that writes a part of the spec. */
+    /** Validates the changes of a subresource that writes part of the spec. */
     default void checkPart(String subresource, ObjectNode object, ObjectNode before, Problems problems) {}
 
     /**
@@ -40,8 +40,8 @@ public interface KindRules {
     default void warnOfStatus(ObjectNode object, ObjectNode before, List<String> warnings) {}
 
     /**
-     * What users' expressions ask of an object, new or changed, or of its status. Comes last, and may presume that fields have their
-     * types unless there are problems already.
+     * Evaluates user-defined CEL rules on a create, update or status update. Runs last, and may assume that fields have their types
+     * unless there are errors already.
      *
      * @param before null for a new object
      */

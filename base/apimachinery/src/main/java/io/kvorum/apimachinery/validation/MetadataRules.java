@@ -24,7 +24,7 @@ public final class MetadataRules {
 
     private MetadataRules() {}
 
-    /** @param names what is wrong with a name of this kind; nothing for a good one */
+    /** @param names returns the errors of a name of this kind */
     public static void check(
             ResourceType type, ObjectNode object, Function<String, List<String>> names, Problems problems) {
         JsonNode metadata = Tree.at(object, "metadata");
@@ -54,7 +54,7 @@ public final class MetadataRules {
         }
     }
 
-    /** A review is a question, not an object: it needs no name. */
+    /** Reviews are not stored, so they need no name. */
     private static boolean isStored(ResourceType type) {
         return !type.storagePrefix().isEmpty();
     }

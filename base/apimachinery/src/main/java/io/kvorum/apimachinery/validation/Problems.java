@@ -27,7 +27,7 @@ public final class Problems {
             "FieldValueTypeInvalid");
 
     private static final int MAX_CHARS = 1 << 20;
-    /** So many problems are listed however long their values are. */
+    /** This many errors are listed regardless of the length of their values. */
     private static final int MIN_CAUSES = 3;
 
     private final List<Cause> causes = new ArrayList<>();
@@ -45,7 +45,7 @@ public final class Problems {
         causes.addAll(others.causes);
     }
 
-    /** Leaves out what the others hold as well, each as often as they do and wherever in a list it stands. */
+    /** Removes the errors that the other list also has, once per occurrence and ignoring list indexes. */
     public void removeAll(Problems others) {
         List<Cause> known = new ArrayList<>();
         others.causes.forEach(cause -> known.add(withoutPositions(cause)));
@@ -77,7 +77,7 @@ public final class Problems {
         add("FieldValueInvalid", "Invalid value: " + (value.isMissingNode() ? "null" : value), detail, at);
     }
 
-    /** Leaves out a value that would drown the message. */
+    /** Omits the value, which would be too long for the message. */
     public void invalid(Place at, String detail) {
         add("FieldValueInvalid", "Invalid value", detail, at);
     }
@@ -87,12 +87,12 @@ public final class Problems {
         add("FieldValueTypeInvalid", "Invalid value: " + quoted(found), detail, at);
     }
 
-    /** Whether anything is so wrong with the object that its fields cannot be compared with each other. */
+    /** Returns true if an error makes cross-field validation impossible. */
     public boolean hasWrongFields() {
         return causes.stream().anyMatch(cause -> OF_FIELDS.contains(cause.reason()));
     }
 
-    /** One problem for each complaint, as {@link Names} gives them. */
+    /** Adds one error for each message from {@link Names}. */
     public void invalid(Place at, String value, List<String> complaints) {
         complaints.forEach(complaint -> invalid(at, value, complaint));
     }
@@ -142,7 +142,7 @@ public final class Problems {
         chars +=
                 reason.length() + message.length() + detail.length() + at.path().length();
         if (chars > MAX_CHARS && causes.size() > MIN_CAUSES) {
-            // Validation ends here: dropping the rest could hide a new problem behind those that an update may keep.
+            // Validation stops here: dropping the rest could hide a new error among those that an update may keep.
             throw new ApiException(new ApiStatus(
                     422,
                     "Invalid",

@@ -1,5 +1,5 @@
 # The parts of the published OpenAPI definitions that the catalogue of types does not hold. Read by SchemaAdditions.
-# An entry is merged into the catalogue's definition of that name (null removes a key), or is a definition of its own.
+# An entry is merged into the catalogue's definition of that name (null removes a key), or is a new definition.
 # $ref holds the name of a definition.
 
 # Types without a fixed structure

@@ -76,7 +76,7 @@ final class FieldOwnershipTest {
     }
 
     @Test
-    void whatTheApplierNoLongerNamesGoesAway() {
+    void applyRemovesFieldsThatItNoLongerSpecifies() {
         ObjectNode map = applied(MAPS, Tree.object(), "{'data':{'one':'1','two':'2'}}", ANNE);
 
         assertThat(applied(MAPS, map, "{'data':{'one':'1'}}", ANNE).at("/data")).isEqualTo(Samples.json("{'one':'1'}"));
@@ -97,7 +97,7 @@ final class FieldOwnershipTest {
     }
 
     @Test
-    void whatAnotherOwnsTooStays() {
+    void sharedFieldIsKept() {
         ObjectNode map = applied(MAPS, Tree.object(), "{'data':{'one':'1','two':'2'}}", ANNE);
         ObjectNode shared = applied(MAPS, map, "{'data':{'two':'2'}}", BOB);
 
@@ -109,7 +109,7 @@ final class FieldOwnershipTest {
     }
 
     @Test
-    void whatAnotherOwnsIsNotChangedUnlessForced() {
+    void fieldOfAnotherManagerChangesOnlyWithForce() {
         ObjectNode map = applied(MAPS, Tree.object(), "{'data':{'one':'1'}}", ANNE);
 
         assertThatThrownBy(() -> applied(MAPS, map, "{'data':{'one':'9'}}", BOB))
@@ -126,7 +126,7 @@ final class FieldOwnershipTest {
     }
 
     @Test
-    void anUpdateTakesTheFieldsThatItChanges() {
+    void updateOwnsTheFieldsThatItChanges() {
         ObjectNode map = applied(MAPS, Tree.object(), "{'data':{'one':'1','two':'2'}}", ANNE);
 
         ObjectNode next = map.deepCopy();
@@ -181,7 +181,7 @@ final class FieldOwnershipTest {
     }
 
     @Test
-    void anObjectThatNobodyWasKnownToOwnConflictsWithItsPast() {
+    void firstApplyConflictsWithUnmanagedFields() {
         assertThatThrownBy(() -> applied(MAPS, Samples.json("{'data':{'one':'1'}}"), "{'data':{'one':'2'}}", ANNE))
                 .hasMessage("Apply failed with 1 conflict: conflict with \"before-first-apply\" using v1: .data.one");
     }

@@ -10,14 +10,14 @@ final class NegotiationTest {
     private static final Accepted JSON = new Accepted(Encoding.JSON, Representation.OBJECT, "", false);
 
     @Test
-    void withoutAWishTheAnswerIsJson() {
+    void defaultResponseIsJson() {
         assertThat(Negotiation.answer("", true)).isEqualTo(JSON);
         assertThat(Negotiation.answer("*/*", true)).isEqualTo(JSON);
         assertThat(Negotiation.answer("application/*;q=0.8", true)).isEqualTo(JSON);
     }
 
     @Test
-    void kubectlsWishForATableIsGranted() {
+    void kubectlsTableRequestIsAccepted() {
         String accept =
                 "application/json;as=Table;v=v1;g=meta.k8s.io,application/json;as=Table;v=v1beta1;g=meta.k8s.io,"
                         + "application/json";
@@ -28,7 +28,7 @@ final class NegotiationTest {
     }
 
     @Test
-    void aClientThatPrefersProtobufGetsItWhereTheKindTravelsSo() {
+    void protobufIsChosenIfTheKindSupportsIt() {
         Accepted protobuf = new Accepted(Encoding.PROTOBUF, Representation.OBJECT, "", false);
         assertThat(Negotiation.answer("application/vnd.kubernetes.protobuf,application/json", true, true))
                 .isEqualTo(protobuf);
@@ -42,7 +42,7 @@ final class NegotiationTest {
     }
 
     @Test
-    void aClientThatPrefersProtobufGetsItsSecondChoiceElsewhere() {
+    void secondChoiceIsUsedIfTheKindHasNoProtobuf() {
         assertThat(Negotiation.answer("application/vnd.kubernetes.protobuf,application/json", true))
                 .isEqualTo(JSON);
         assertThat(Negotiation.answer(
@@ -62,7 +62,7 @@ final class NegotiationTest {
     }
 
     @Test
-    void whatIsNotSpokenIsRefused() {
+    void unsupportedMediaTypeIsRejected() {
         assertThatThrownBy(() -> Negotiation.answer("text/html", true))
                 .isInstanceOf(ApiException.class)
                 .hasMessageStartingWith("only the following media types are accepted: application/json");

@@ -74,7 +74,7 @@ final class NormalizerTest {
         assertThat(schema).isEqualTo(json("{'items':{'type':'string','minLength':0}}"));
     }
 
-    /** Holds the protobuf tables' zeros.txt against go-fields.txt. */
+    /** Compares the protobuf tables' zeros.txt with go-fields.txt. */
     @Test
     void zerosMeanTheSameInProtobufAndJson() {
         ProtobufCodec protobuf = ProtobufCodec.builtIn();

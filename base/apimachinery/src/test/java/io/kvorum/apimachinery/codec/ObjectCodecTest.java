@@ -41,7 +41,7 @@ final class ObjectCodecTest {
     }
 
     @Test
-    void strictlyTheyAreRefused() {
+    void strictValidationRejectsSuchFields() {
         assertThatThrownBy(() -> pod("{'spec':{'foo':1},'spec':{'bar':1}}", FieldValidation.STRICT))
                 .isInstanceOf(ApiException.class)
                 .hasMessage("Pod in version \"v1\" cannot be handled as a Pod: strict decoding error: "
@@ -49,12 +49,12 @@ final class ObjectCodecTest {
     }
 
     @Test
-    void theyMayBeIgnored() {
+    void unknownAndDuplicateFieldsCanBeIgnored() {
         assertThat(pod("{'spec':{'foo':1}}", FieldValidation.IGNORE).warnings()).isEmpty();
     }
 
     @Test
-    void aWrongTypeIsToldInUpstreamsWords() {
+    void wrongTypeIsReportedWithUpstreamsMessage() {
         assertThatThrownBy(() -> pod("{'spec':{'containers':[{'ports':'x'}]}}", FieldValidation.IGNORE))
                 .hasMessage("Pod in version \"v1\" cannot be handled as a Pod: json: cannot unmarshal string into Go "
                         + "struct field Container.spec.containers.ports of type []v1.ContainerPort");
@@ -65,13 +65,13 @@ final class ObjectCodecTest {
     }
 
     @Test
-    void aNumberThatNoDoubleHoldsIsRefused() {
+    void numberOutsideTheDoubleRangeIsRejected() {
         assertThatThrownBy(() -> pod("{'spec':{'foo':1e999}}", FieldValidation.IGNORE))
                 .hasMessageContaining("json: cannot unmarshal number 1e999 into Go value of type float64");
     }
 
     @Test
-    void plainValuesTakeTheirCanonicalForm() {
+    void scalarsAreCanonicalized() {
         Decoded decoded = pod(
                 "{'metadata':{'creationTimestamp':'2026-01-02T03:04:05.678+01:00','labels':{'a':null}},"
                         + "'spec':{'restartPolicy':null,'containers':[{'resources':{'limits':{'cpu':0.5,'memory':'1024Mi'}}}]}}",
@@ -84,7 +84,7 @@ final class ObjectCodecTest {
     }
 
     @Test
-    void emptyOptionalListsAndMapsAreLeftOut() {
+    void emptyOptionalListsAndMapsAreOmitted() {
         Decoded decoded = pod(
                 "{'metadata':{'name':'a','namespace':'','labels':{},'finalizers':[]},'spec':{'nodeSelector':{},"
                         + "'volumes':[{'name':'v','emptyDir':{}}]}}",
@@ -95,7 +95,7 @@ final class ObjectCodecTest {
     }
 
     @Test
-    void anotherKindOrVersionIsRefused() {
+    void anotherKindOrVersionIsRejected() {
         assertThatThrownBy(() -> pod("{'apiVersion':'v1','kind':'Service'}", FieldValidation.WARN))
                 .hasMessageStartingWith("Service in version \"v1\" cannot be handled as a Pod");
         assertThatThrownBy(() -> pod("{'apiVersion':'v2','kind':'Pod'}", FieldValidation.WARN))
@@ -103,7 +103,7 @@ final class ObjectCodecTest {
     }
 
     @Test
-    void whatIsNoJsonIsUnrecognized() {
+    void invalidJsonIsUnrecognized() {
         assertThatThrownBy(() -> pod("{'apiVersion':", FieldValidation.WARN))
                 .hasMessageStartingWith("the object provided is unrecognized (must be of type Pod): couldn't get "
                         + "version/kind; json parse error: ")
@@ -113,7 +113,7 @@ final class ObjectCodecTest {
     }
 
     @Test
-    void tooLargeAndTooDeepDocumentsAreRefused() {
+    void tooLargeAndTooDeepDocumentsAreRejected() {
         assertThatThrownBy(() -> pod("{'a':'" + "x".repeat(10_000) + "'}", FieldValidation.WARN))
                 .hasMessage("Request entity too large: limit is 10000");
         assertThatThrownBy(() -> pod("{'a':".repeat(100) + "1" + "}".repeat(100), FieldValidation.WARN))
@@ -142,7 +142,7 @@ final class ObjectCodecTest {
     }
 
     @Test
-    void aBombOfAliasesIsRefused() {
+    void aliasBombIsRejected() {
         StringBuilder yaml = new StringBuilder("a0: &a0 [x, x, x, x, x, x, x, x, x, x]\n");
         for (int i = 1; i < 9; i++) {
             yaml.append("a%d: &a%d [%s]\n".formatted(i, i, ("*a" + (i - 1) + ", ").repeat(9) + "*a" + (i - 1)));

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 
 final class YamlDocumentsTest {
     @Test
-    void aFileHoldsSeveralDocumentsAndEmptyOnesDoNotCount() {
+    void readsSeveralDocumentsAndSkipsEmptyOnes() {
         assertThat(YamlDocuments.read("# nothing\n---\na: 1\n---\n---\n{\"b\": [true, null]}\n"))
                 .hasToString("[{\"a\":1}, {\"b\":[true,null]}]");
     }
@@ -21,7 +21,7 @@ final class YamlDocumentsTest {
     }
 
     @Test
-    void whatIsNoYamlIsRefusedWithItsPlace() {
+    void invalidYamlIsRejectedWithItsPosition() {
         assertThatThrownBy(() -> YamlDocuments.read("a: [1\nb: 2"))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("line 2");

@@ -16,14 +16,14 @@ final class DiscoveryDocumentsTest {
     private final DiscoveryDocuments documents = new DiscoveryDocuments(BuiltInCatalogue.load(), List::of);
 
     @Test
-    void theCoreGroupTellsItsVersionAndTheServersAddress() {
+    void coreGroupListsItsVersionAndTheServerAddress() {
         same(documents.coreVersions("10.0.0.1:6443"), """
                 {"kind":"APIVersions","versions":["v1"],
                  "serverAddressByClientCIDRs":[{"clientCIDR":"0.0.0.0/0","serverAddress":"10.0.0.1:6443"}]}""");
     }
 
     @Test
-    void aGroupTellsItsVersionsThePreferredFirst() {
+    void groupListsItsPreferredVersionFirst() {
         same(documents.group("autoscaling").orElseThrow(), """
                 {"kind":"APIGroup","apiVersion":"v1","name":"autoscaling",
                  "versions":[{"groupVersion":"autoscaling/v2","version":"v2"},
@@ -34,7 +34,7 @@ final class DiscoveryDocumentsTest {
     }
 
     @Test
-    void theListOfGroupsStartsWithTheOneOfApiServicesAndLeavesOutTheCore() {
+    void groupListStartsWithApiRegistrationAndOmitsTheCoreGroup() {
         List<String> names = documents
                 .groups()
                 .get("groups")
@@ -48,7 +48,7 @@ final class DiscoveryDocumentsTest {
     }
 
     @Test
-    void aResourceStandsBeforeItsParts() {
+    void resourcePrecedesItsSubresources() {
         JsonNode resources =
                 documents.resources(new GroupVersion("", "v1")).orElseThrow().get("resources");
         List<String> names =
@@ -64,7 +64,7 @@ final class DiscoveryDocumentsTest {
     }
 
     @Test
-    void whatIsStoredAsAnotherVersionHasItsHash() {
+    void storageVersionHashIsThatOfTheStorageVersion() {
         assertThat(hash("events.k8s.io", "v1", "events")).isEqualTo(hash("", "v1", "events"));
         assertThat(hash("autoscaling", "v1", "horizontalpodautoscalers"))
                 .isEqualTo(hash("autoscaling", "v2", "horizontalpodautoscalers"))
@@ -90,7 +90,7 @@ final class DiscoveryDocumentsTest {
     }
 
     @Test
-    void theAggregatedListTellsAllInOne() {
+    void aggregatedDiscoveryListsEverything() {
         ObjectNode core = documents.aggregatedCore();
         assertThat(core.get("kind").asString()).isEqualTo("APIGroupDiscoveryList");
         assertThat(core.get("apiVersion").asString()).isEqualTo("apidiscovery.k8s.io/v2");
@@ -128,7 +128,7 @@ final class DiscoveryDocumentsTest {
     }
 
     @Test
-    void anotherServersVersionStandsBehindOurs() {
+    void aggregatedVersionFollowsLocalOnes() {
         RemoteVersion metrics =
                 RemoteVersion.of(new GroupVersion("metrics.k8s.io", "v1beta1"), mapper.readTree("""
                 {"resources":[{"name":"pods/log","namespaced":true,"kind":"Log","verbs":["get"]},

@@ -65,7 +65,7 @@ final class CustomSchemaTest {
     }
 
     @Test
-    void anObjectThatKeepsUnknownFieldsSaysSoBesideThoseItKnows() {
+    void preserveUnknownFieldsIsPublishedWithTheKnownFields() {
         JsonNode drawer = written(Dialect.V2).get(TILL).at("/properties/spec/properties/drawers/items");
 
         assertThat(drawer.at("/properties/name/type").asString()).isEqualTo("string");

@@ -35,7 +35,7 @@ final class OpenApiTest {
     }
 
     @Test
-    void anotherVersionOfTheServerNamesItsDocumentsAnew() {
+    void documentHashesChangeWithTheServerVersion() {
         GroupVersion apps = new GroupVersion("apps", "v1");
         assertThat(new OpenApiV3(catalogue, "v1.36.1").hash(apps)).isNotEqualTo(v3.hash(apps));
     }
@@ -50,7 +50,7 @@ final class OpenApiTest {
     }
 
     @Test
-    void everyReferenceOfTheOlderDocumentResolves() throws IOException {
+    void everyReferenceOfTheV2DocumentResolves() throws IOException {
         JsonNode document = unpack(v2.gzip());
         assertThat(unresolved(document)).isEmpty();
         assertThat(document.get("swagger").asString()).isEqualTo("2.0");
@@ -61,7 +61,7 @@ final class OpenApiTest {
 
     /** Walks the outermost fields as any protobuf reader would. */
     @Test
-    void theOlderDocumentAsProtobufHoldsEveryPathAndSchemaInAMessageOfItsOwn() throws IOException {
+    void v2ProtobufHasOneMessagePerPathAndSchema() throws IOException {
         JsonNode json = unpack(v2.gzip());
         Map<Integer, Integer> fields = new TreeMap<>();
         try (var in = new GZIPInputStream(new ByteArrayInputStream(v2.gzipProtobuf()))) {
@@ -116,7 +116,7 @@ final class OpenApiTest {
     }
 
     @Test
-    void aPatchTellsItsKindItsMediaTypesAndThatFieldsAreValidated() {
+    void patchOperationListsItsKindMediaTypesAndFieldValidation() {
         JsonNode patch = document(new GroupVersion("apps", "v1"))
                 .at("/paths/~1apis~1apps~1v1~1namespaces~1{namespace}~1deployments~1{name}/patch");
         assertThat(patch.get("x-kubernetes-action").asString()).isEqualTo("patch");
@@ -132,7 +132,7 @@ final class OpenApiTest {
     }
 
     @Test
-    void aSchemaTellsAllThatTheCatalogueKnows() {
+    void schemaIncludesAllCatalogueInformation() {
         JsonNode schemas = document(new GroupVersion("", "v1")).at("/components/schemas");
         JsonNode container = schemas.get("io.k8s.api.core.v1.Container");
         JsonNode ports = container.at("/properties/ports");
@@ -154,7 +154,7 @@ final class OpenApiTest {
     }
 
     @Test
-    void operationsHaveNamesOfTheirOwn() {
+    void operationIdsAreUnique() {
         Set<String> ids = new HashSet<>();
         for (GroupVersion each : catalogue.groupVersions()) {
             document(each)
@@ -170,7 +170,7 @@ final class OpenApiTest {
     }
 
     @Test
-    void aPackedDocumentIsTheSameAndIsKept() throws IOException {
+    void compressedDocumentIsEqualAndCached() throws IOException {
         GroupVersion apps = new GroupVersion("apps", "v1");
         byte[] packed = v3.gzip(apps);
         assertThat(unpack(packed)).isEqualTo(document(apps));

@@ -61,7 +61,7 @@ final class JsonPatchTest {
                 "{'a':1}|[{'op':'move','from':'/x','path':'/b'}]",
                 "{'a':1}|[{'op':'replace','path':'','value':3}]"
             })
-    void whatDoesNotFitIsUnprocessable(String before, String patch) {
+    void inapplicablePatchIsUnprocessable(String before, String patch) {
         assertThatThrownBy(() -> JsonPatch.of(operations(patch)).applyTo(Samples.json(before)))
                 .isInstanceOfSatisfying(ApiException.class, e -> {
                     assertThat(e.status().code()).isEqualTo(422);
@@ -90,7 +90,7 @@ final class JsonPatchTest {
     }
 
     @Test
-    void tooManyOperationsAreRefused() {
+    void tooManyOperationsAreRejected() {
         ArrayNode many = Tree.array();
         for (int i = 0; i <= 10_000; i++) {
             many.add(Samples.json("{'op':'test','path':'/a','value':1}"));
@@ -101,7 +101,7 @@ final class JsonPatchTest {
     }
 
     @Test
-    void copiesThatGrowExponentiallyAreRefused() {
+    void copiesThatGrowExponentiallyAreRejected() {
         ArrayNode doubling = Tree.array();
         for (int i = 0; i < 64; i++) {
             doubling.add(Samples.json("{'op':'copy','from':'/a','path':'/a/-'}"));

@@ -64,7 +64,7 @@ final class StrategicMergePatchTest {
     }
 
     @Test
-    void deletingWhatIsNotThereLeavesNoTrace() {
+    void deletingAnAbsentElementChangesNothing() {
         assertThat(patchedSpec("{}", "{'volumes':[{'$patch':'delete','name':'a'}]}"))
                 .isEqualTo(Samples.json("{'volumes':[]}"));
     }
@@ -105,7 +105,7 @@ final class StrategicMergePatchTest {
     }
 
     @Test
-    void anApplyThatDropsAndAddsAContainerEndsInTheManifestsOrder() {
+    void applyThatReplacesAContainerKeepsTheManifestOrder() {
         assertThat(
                         patchedSpec(
                                 "{'containers':[{'name':'old'},{'name':'web','image':'1'},{'name':'injected'}]}",
@@ -116,7 +116,7 @@ final class StrategicMergePatchTest {
     }
 
     @Test
-    void aPatchInAnotherOrderThanItsDirectiveIsRefused() {
+    void aPatchInAnotherOrderThanItsDirectiveIsRejected() {
         assertThatThrownBy(
                         () -> patchedSpec(
                                 "{}",
@@ -149,25 +149,25 @@ final class StrategicMergePatchTest {
     }
 
     @Test
-    void settingAKeyThatIsNotRetainedIsRefused() {
+    void settingAKeyThatIsNotRetainedIsRejected() {
         assertThatThrownBy(() -> patchedSpec("{}", "{'volumes':[{'name':'a','$retainKeys':['name'],'hostPath':{}}]}"))
                 .hasMessage("invalid patch format of retainKeys");
     }
 
     @Test
-    void anElementWithoutItsMergeKeyIsRefused() {
+    void anElementWithoutItsMergeKeyIsRejected() {
         assertThatThrownBy(() -> patchedSpec("{'containers':[{'name':'a'}]}", "{'containers':[{'image':'x'}]}"))
                 .hasMessageContaining("does not contain declared merge key: name");
     }
 
     @Test
-    void anUnknownDirectiveIsRefused() {
+    void anUnknownDirectiveIsRejected() {
         assertThatThrownBy(() -> patchedSpec("{}", "{'$patch':'explode'}"))
                 .hasMessageStartingWith("unknown patch type: explode");
     }
 
     @Test
-    void aNewListBringsNoDirectivesIntoTheObject() {
+    void directivesAreRemovedFromANewList() {
         assertThat(
                         patchedSpec(
                                 "{}",

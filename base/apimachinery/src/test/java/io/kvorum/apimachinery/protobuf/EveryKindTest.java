@@ -61,7 +61,7 @@ class EveryKindTest {
     static Stream<String> kinds() {
         return CATALOGUE.schemaNames().stream()
                 .filter(name -> CODEC.knows(name) && !CATALOGUE.kindsOf(name).isEmpty())
-                .filter(name -> !name.endsWith(".WatchEvent")); // has no envelope, and no kind of its own
+                .filter(name -> !name.endsWith(".WatchEvent")); // has no envelope and no kind
     }
 
     static Stream<String> kindsOfTheJavaClient() {
@@ -69,7 +69,7 @@ class EveryKindTest {
     }
 
     @Test
-    void onlyTheKindOfK3sDoesNotTravel() {
+    void onlyTheK3sKindHasNoProtobufEncoding() {
         List<String> others = CATALOGUE.resources().stream()
                 .map(ResourceType::schema)
                 .filter(schema -> !CODEC.knows(schema))
@@ -80,7 +80,7 @@ class EveryKindTest {
 
     @ParameterizedTest
     @MethodSource("kinds")
-    void whatIsWrittenIsReadAgain(String schema) {
+    void encodedObjectsRoundTrip(String schema) {
         for (int seed = 0; seed < OBJECTS_PER_KIND; seed++) {
             ObjectNode object = random(schema, seed);
 
@@ -113,7 +113,7 @@ class EveryKindTest {
 
     @ParameterizedTest
     @MethodSource("kinds")
-    void aBodyInProtobufBecomesWhatTheSameBodyInJsonDoes(String schema) {
+    void protobufAndJsonBodiesDecodeEqually(String schema) {
         GroupVersionKind kind = CATALOGUE.kindsOf(schema).getFirst();
         ObjectCodec codec = new ObjectCodec(CATALOGUE, Limits.UPSTREAM);
         for (int seed = 0; seed < OBJECTS_PER_KIND; seed++) {
@@ -134,7 +134,7 @@ class EveryKindTest {
 
     @ParameterizedTest
     @MethodSource("kinds")
-    void damagedBytesAreRefusedOrReadButNeverBreakTheReader(String schema) {
+    void corruptInputIsRejectedOrDecodedWithoutOtherExceptions(String schema) {
         Random random = new Random(7);
         byte[] whole = CODEC.encode(random(schema, 1), schema);
         for (int i = 0; i < 200; i++) {

@@ -98,7 +98,7 @@ class ProtobufCodecTest {
     }
 
     @Test
-    void aZeroThatGoAlwaysWritesIsLeftOutAndOneBehindAPointerStays() {
+    void zeroIsOmittedUnlessTheFieldIsAPointer() {
         V1Apps.Deployment deployment = V1Apps.Deployment.newBuilder()
                 .setMetadata(ObjectMeta.newBuilder()
                         .setName("web")
@@ -143,7 +143,7 @@ class ProtobufCodecTest {
     }
 
     @Test
-    void whatGoWritesOfAStructIsWhatItsJsonHas() {
+    void emptyGoStructsDecodeLikeTheirJson() {
         V1.Service service = V1.Service.newBuilder()
                 .setSpec(V1.ServiceSpec.newBuilder()
                         .addPorts(V1.ServicePort.newBuilder().setPort(80).setTargetPort(IntOrString.newBuilder())))
@@ -182,7 +182,7 @@ class ProtobufCodecTest {
     }
 
     @Test
-    void schemasThatMayBeFlagsOrListsFindTheirWay() {
+    void schemaOrBooleanAndSchemaOrListRoundTrip() {
         ObjectNode definition = json("""
                 {'kind':'CustomResourceDefinition','apiVersion':'apiextensions.k8s.io/v1',
                  'spec':{'versions':[{'name':'v1','served':true,'storage':true,'schema':{'openAPIV3Schema':{
@@ -247,7 +247,7 @@ class ProtobufCodecTest {
     }
 
     @Test
-    void aBodyOfAKindThatDoesNotTravelSoIsOfAnUnsupportedType() {
+    void bodyOfAKindWithoutProtobufIsAnUnsupportedMediaType() {
         ObjectCodec codec = new ObjectCodec(BuiltInCatalogue.load(), Limits.UPSTREAM);
         Target custom = Target.of(new GroupVersion("example.com", "v1").kind("Thing"), "com.example.v1.Thing");
 

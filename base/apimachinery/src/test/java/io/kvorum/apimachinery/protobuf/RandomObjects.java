@@ -22,7 +22,7 @@ final class RandomObjects {
     private static final String FIELDLESS =
             "io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceSubresources";
 
-    /** Objects inside others, such as a list's items, say it in JSON only. */
+    /** Nested objects, such as list items, have these fields only in JSON. */
     private static final List<String> IDENTITY = List.of("kind", "apiVersion");
 
     private static final int MAX_DEPTH = 12;
@@ -71,7 +71,7 @@ final class RandomObjects {
                 }
                 yield entries;
             }
-            // an object is right for any JSON, and for a schema that may stand in for something else
+            // an object is valid as free-form JSON and for fields that hold a schema or an alternative
             case FieldType.Free() -> NODES.objectNode().put("description", text());
         };
     }

@@ -25,7 +25,7 @@ class TimeTextTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"2026-13-02T03:04:05Z", "2026-02-30T03:04:05Z", "20x6-01-02T03:04:05Z", "yesterday"})
-    void whatIsNoTimeIsRefused(String text) {
+    void invalidTimeIsRejected(String text) {
         assertThatThrownBy(() -> TimeText.parse(text)).isInstanceOf(UnfitTree.class);
     }
 }

@@ -63,7 +63,7 @@ final class SelectorTest {
                 "=b|unable to parse requirement: found '=', expected: !, identifier, or 'end of string'",
                 "a=b c|found 'c', expected: ',' or 'end of string'"
             })
-    void aMalformedLabelSelectorIsRefused(String selector, String message) {
+    void aMalformedLabelSelectorIsRejected(String selector, String message) {
         assertThatThrownBy(() -> LabelSelector.parse(selector)).hasMessage(message);
     }
 
@@ -130,7 +130,7 @@ final class SelectorTest {
     }
 
     @Test
-    void unsupportedFieldsAreRefused() {
+    void unsupportedFieldsAreRejected() {
         assertThatThrownBy(() -> Selection.parse(PODS, "", "spec.foo=1"))
                 .isInstanceOf(ApiException.class)
                 .hasMessage("field label not supported: spec.foo");

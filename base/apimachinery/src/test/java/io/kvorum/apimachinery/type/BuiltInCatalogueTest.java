@@ -34,7 +34,7 @@ final class BuiltInCatalogueTest {
     }
 
     @Test
-    void everyReferenceLeadsToASchema() {
+    void everyReferenceResolvesToASchema() {
         for (String name : catalogue.schemaNames()) {
             for (Field field : catalogue.schema(name).orElseThrow().fields()) {
                 check(name + "." + field.name(), field.type());
@@ -53,7 +53,7 @@ final class BuiltInCatalogueTest {
     }
 
     @Test
-    void aGroupsPreferredVersionStandsFirst() {
+    void preferredVersionComesFirst() {
         assertThat(catalogue.groupVersions()).startsWith(new GroupVersion("", "v1"));
         assertThat(catalogue.groupVersions())
                 .containsSubsequence(new GroupVersion("autoscaling", "v2"), new GroupVersion("autoscaling", "v1"));
@@ -73,7 +73,7 @@ final class BuiltInCatalogueTest {
     }
 
     @Test
-    void theStoresPlacesAreThoseOfEtcdUnderKubernetes() {
+    void storageKeysMatchUpstream() {
         assertThat(prefix("", "nodes")).isEqualTo("/registry/minions/");
         assertThat(prefix("", "services")).isEqualTo("/registry/services/specs/");
         assertThat(prefix("", "endpoints")).isEqualTo("/registry/services/endpoints/");
@@ -93,7 +93,7 @@ final class BuiltInCatalogueTest {
     }
 
     @Test
-    void aScalerOfTheOldVersionIsStoredAsTheNewOne() {
+    void autoscalerV1IsStoredAsV2() {
         assertThat(catalogue
                         .resource(new GroupVersionResource("autoscaling", "v1", "horizontalpodautoscalers"))
                         .orElseThrow()
@@ -102,7 +102,7 @@ final class BuiltInCatalogueTest {
     }
 
     @Test
-    void listsKnowHowTheyMerge() {
+    void listsHaveTheirMergeStrategy() {
         Field ports = field("io.k8s.api.core.v1.Container", "ports");
         assertThat(ports.type()).isInstanceOfSatisfying(FieldType.ListOf.class, list -> {
             assertThat(list.item()).isEqualTo(new FieldType.Reference("io.k8s.api.core.v1.ContainerPort"));
@@ -120,7 +120,7 @@ final class BuiltInCatalogueTest {
     }
 
     @Test
-    void plainFieldsKnowTheirFormEnumerationAndDefault() {
+    void scalarFieldsHaveTheirTypeEnumerationAndDefault() {
         Field protocol = field("io.k8s.api.core.v1.ContainerPort", "protocol");
         assertThat(protocol.type()).isEqualTo(new FieldType.Scalar(Form.STRING, List.of("SCTP", "TCP", "UDP")));
         assertThat(protocol.traits().defaultJson()).isEqualTo("\"TCP\"");
@@ -137,7 +137,7 @@ final class BuiltInCatalogueTest {
     }
 
     @Test
-    void whatTheServerFillsInIsValidJson() {
+    void defaultsAreValidJson() {
         assertThat(field("io.k8s.api.core.v1.PodSpec", "restartPolicy").traits().defaultJson())
                 .isEqualTo("\"Always\"");
         assertThat(field("io.k8s.api.core.v1.Probe", "periodSeconds").traits().defaultJson())
@@ -165,13 +165,13 @@ final class BuiltInCatalogueTest {
     }
 
     @Test
-    void aDeleteAnswersWithThePodButWithAStatusForAConfigMap() {
+    void deleteReturnsThePodButAStatusForAConfigMap() {
         assertThat(resource("", "pods").returnsDeleted()).isTrue();
         assertThat(resource("", "configmaps").returnsDeleted()).isFalse();
     }
 
     @Test
-    void theCatalogueHoldsWhatUpstreamsDocumentHolds() throws IOException {
+    void catalogueMatchesUpstreamsOpenApiDocument() throws IOException {
         Map<String, String> digest = new TreeMap<>();
         List<String> names = catalogue.schemaNames().stream()
                 .filter(name -> !name.startsWith("io.cattle."))
@@ -226,7 +226,7 @@ final class BuiltInCatalogueTest {
     }
 
     @Test
-    void whatIsReplacedAsAWholeSaysSo() {
+    void atomicTypesAreMarked() {
         assertThat(schema("io.k8s.apimachinery.pkg.apis.meta.v1.LabelSelector").isAtomic())
                 .isTrue();
         assertThat(schema("io.k8s.api.core.v1.PodSpec").isAtomic()).isFalse();

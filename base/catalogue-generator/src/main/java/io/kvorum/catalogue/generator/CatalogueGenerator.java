@@ -30,7 +30,7 @@ public final class CatalogueGenerator {
 
     private static void store(Path target, byte[] bytes) throws IOException {
         if (Files.exists(target) && Arrays.equals(Files.readAllBytes(target), bytes)) {
-            return; // an unchanged file keeps its time, so that nothing is packed anew
+            return; // an unchanged file keeps its timestamp, so that nothing is repackaged
         }
         Files.createDirectories(target.toAbsolutePath().getParent());
         Files.write(target, bytes);

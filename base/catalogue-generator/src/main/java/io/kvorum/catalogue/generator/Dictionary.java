@@ -17,7 +17,7 @@ final class Dictionary {
         uses.merge(text, 1, Integer::sum);
     }
 
-    /** What saves most stands last, where a reference to it is shortest. */
+    /** The most valuable strings come last, where references to them are shortest. */
     byte[] bytes() {
         List<Map.Entry<String, Integer>> bySaving = uses.entrySet().stream()
                 .filter(entry -> entry.getValue() > 1)

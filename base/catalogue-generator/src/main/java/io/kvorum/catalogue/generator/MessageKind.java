@@ -26,7 +26,7 @@ enum MessageKind {
     private static final String META = "k8s.io.apimachinery.pkg.apis.meta.v1.";
     private static final String EXTENSIONS = "k8s.io.apiextensions_apiserver.pkg.apis.apiextensions.v1.";
 
-    /** Messages whose JSON is no object of their fields. */
+    /** Messages whose JSON form is not an object of their fields. */
     private static final Map<String, MessageKind> SPECIAL = Map.ofEntries(
             Map.entry(META + "Time", TIME),
             Map.entry(META + "MicroTime", MICRO_TIME),
@@ -66,7 +66,7 @@ enum MessageKind {
         return SPECIAL.getOrDefault(message.getFullName(), MESSAGE);
     }
 
-    /** How the file names it: by its place among the others. */
+    /** Returns the ordinal that the file stores. */
     int place() {
         return List.of(values()).indexOf(this);
     }

@@ -95,7 +95,7 @@ final class MessageWriter {
         }
     }
 
-    /** The message that a field (a map: its values) consists of or is made from. */
+    /** Returns the message type of a field or of a map's values. */
     private Optional<Descriptor> referred(FieldDescriptor field) {
         FieldDescriptor value = value(field);
         MessageKind kind = MessageKind.of(value);
@@ -145,9 +145,9 @@ final class MessageWriter {
     }
 
     /**
-     * What Go has as an embedded struct is a message of its own on the wire, and stands flat in JSON.
+     * An embedded Go struct is a nested message in protobuf but is inlined in JSON.
      *
-     * @return whether it is one: some field of the JSON form is in it
+     * @return true if the field is one, because it contains a field of the JSON form
      */
     private static boolean claimInlined(FieldDescriptor field, Map<String, ModelField> unclaimed) {
         if (field.isRepeated() || MessageKind.of(field) != MessageKind.MESSAGE) {

@@ -39,7 +39,7 @@ public final class Frame {
         return kind;
     }
 
-    /** Whether the message ends with it. */
+    /** Returns true if the message ends with it. */
     public boolean isLast() {
         return isLast;
     }
@@ -48,7 +48,7 @@ public final class Frame {
         return payload;
     }
 
-    /** @throws IOException also for what no frame can be */
+    /** @throws IOException also for an invalid frame */
     public static Frame read(DataInputStream in) throws IOException {
         int first = in.readUnsignedByte();
         int second = in.readUnsignedByte();
@@ -86,7 +86,7 @@ public final class Frame {
         }
     }
 
-    /** @param mask of four bytes, which whoever opened the connection must use; null for the other side */
+    /** @param mask four bytes, which the client side must use; null for the server side */
     public byte[] encode(byte @Nullable [] mask) {
         ByteBuffer out = ByteBuffer.allocate(HEAD_BYTES + payload.length);
         out.put((byte) (kind | (isLast ? FINAL : 0)));

@@ -17,14 +17,14 @@ import org.jspecify.annotations.Nullable;
 
 /** The server side of a WebSocket. One thread receives; any thread may send. */
 public final class WebSocket implements AutoCloseable {
-    /** The reason for an end with which all is well. */
+    /** The status code of a normal closure. */
     public static final int NORMAL = 1000;
 
     private static final int BUFFER_BYTES = 16 << 10;
 
     private final Exchange.Duplex wire;
     private final DataInputStream in;
-    /** Takes each frame in one call, so that those of several threads do not mix. */
+    /** Each frame is written in one call, so that frames of different threads do not interleave. */
     private final BufferedOutputStream out;
 
     private final AtomicBoolean saidGoodbye = new AtomicBoolean();
@@ -35,7 +35,7 @@ public final class WebSocket implements AutoCloseable {
         this.out = new BufferedOutputStream(wire.output(), BUFFER_BYTES);
     }
 
-    /** Whether the caller wants to speak websocket from here on. */
+    /** Returns true if the client requests an upgrade to WebSocket. */
     public static boolean isAskedFor(Headers request) {
         return request.first("Upgrade").filter("websocket"::equalsIgnoreCase).isPresent();
     }
@@ -49,7 +49,7 @@ public final class WebSocket implements AutoCloseable {
                 .toList();
     }
 
-    /** What is wrong with a request for a websocket; empty when it can be accepted. */
+    /** Returns the error in a WebSocket handshake; empty if it can be accepted. */
     public static Optional<String> fault(Headers request) {
         if (request.first("Sec-WebSocket-Key").filter(key -> !key.isBlank()).isEmpty()) {
             return Optional.of("the header Sec-WebSocket-Key is missing");
@@ -60,12 +60,12 @@ public final class WebSocket implements AutoCloseable {
                 : Optional.of("Sec-WebSocket-Version must be 13, not \"%s\"".formatted(version));
     }
 
-    /** Answers a request that has no fault; the parameter is the offered protocol that is spoken, or null for none. */
+    /** Accepts a valid handshake with the selected subprotocol, or null for none. */
     public static WebSocket accept(Exchange exchange, @Nullable String protocol) throws IOException {
         return new WebSocket(upgrade(exchange, protocol));
     }
 
-    /** As {@link #accept}, for those who read and write the frames themselves. */
+    /** Like {@link #accept}, for callers that read and write frames themselves. */
     public static Exchange.Duplex upgrade(Exchange exchange, @Nullable String protocol) throws IOException {
         String key = exchange.requestHeaders().first("Sec-WebSocket-Key").orElseThrow();
         Headers answer = exchange.responseHeaders();
@@ -88,9 +88,9 @@ public final class WebSocket implements AutoCloseable {
     }
 
     /**
-     * The next message, put together; pings are answered meanwhile.
+     * Returns the next reassembled message, responding to pings meanwhile.
      *
-     * @return null once the caller has said goodbye or is gone
+     * @return null once the client has sent a close frame or disconnected
      */
     public @Nullable Frame receive() throws IOException {
         var message = new ByteArrayOutputStream();
@@ -121,13 +121,13 @@ public final class WebSocket implements AutoCloseable {
                     }
                 }
                 default -> {
-                    // Answers to pings, and what RFC 6455 may say one day.
+                    // Ignore pongs and reserved opcodes.
                 }
             }
         }
     }
 
-    /** Says that nothing more will come, and why; the caller answers with its own goodbye. */
+    /** Sends a close frame with this status code; the client responds with its own. */
     public void sayGoodbye(int reason) throws IOException {
         if (saidGoodbye.compareAndSet(false, true)) {
             send(new Frame(
@@ -138,13 +138,13 @@ public final class WebSocket implements AutoCloseable {
         }
     }
 
-    /** Says goodbye, unless that was said, and hangs up. */
+    /** Sends a close frame unless one was sent, and closes the connection. */
     @Override
     public void close() {
         try (wire) {
             sayGoodbye(NORMAL);
         } catch (IOException _) {
-            // The caller is gone already.
+            // The client has already disconnected.
         }
     }
 }

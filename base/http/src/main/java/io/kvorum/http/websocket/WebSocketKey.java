@@ -11,7 +11,7 @@ public final class WebSocketKey {
 
     private WebSocketKey() {}
 
-    /** The header {@code Sec-WebSocket-Accept} to a {@code Sec-WebSocket-Key}. */
+    /** Returns the {@code Sec-WebSocket-Accept} value for a {@code Sec-WebSocket-Key}. */
     public static String accept(String key) {
         try {
             byte[] digest =

@@ -28,7 +28,7 @@ public final class JsonWebKeys {
         this.keys = List.copyOf(keys);
     }
 
-    /** @param set the document; keys of other sorts, or for encryption, are left out */
+    /** @param set the JWKS document; keys of other types, or for encryption, are ignored */
     public static JsonWebKeys read(JsonNode set) {
         List<PublishedKey> keys = new ArrayList<>();
         for (JsonNode each : set.path("keys")) {
@@ -45,7 +45,7 @@ public final class JsonWebKeys {
         return keys.isEmpty();
     }
 
-    /** @param allowed algorithms; a token that names another one is not believed */
+    /** @param allowed algorithms; a token that uses another one is rejected */
     public boolean verify(SignedToken token, Set<SigningAlgorithm> allowed) {
         return allowed.stream()
                 .filter(each -> each.name().equals(token.algorithm()))

@@ -36,9 +36,9 @@ public final class ServiceAccountTokens {
 
     /**
      * @param signer RSA or EC P-256, with which new tokens are signed
-     * @param alsoAccepted keys of earlier signers, whose tokens are still believed
+     * @param alsoAccepted previous signing keys, whose tokens are still accepted
      * @param issuer such as {@code https://kubernetes.default.svc.cluster.local}
-     * @param ids makes each token's unique id, such as a random UUID
+     * @param ids generates each token's unique ID, such as a random UUID
      */
     public ServiceAccountTokens(
             KeyPair signer, List<PublicKey> alsoAccepted, String issuer, InstantSource clock, Supplier<String> ids) {
@@ -64,7 +64,7 @@ public final class ServiceAccountTokens {
     }
 
     /**
-     * Makes the everlasting kind of token that a Secret of type {@code kubernetes.io/service-account-token} holds.
+     * Issues the non-expiring token of a Secret of type {@code kubernetes.io/service-account-token}.
      *
      * @param secret the name of that Secret
      */

@@ -10,7 +10,7 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** An unverified JSON Web Token. Do not trust its content before the signature is verified. Immutable. */
 public final class SignedToken {
-    /** Longer ones are not worth parsing; issuers that name hundreds of groups stay below. */
+    /** Longer tokens are rejected without parsing. Tokens with hundreds of groups stay below this limit. */
     private static final int MAX_CHARS = 32 * 1024;
 
     private static final Base64.Decoder DECODER = Base64.getUrlDecoder();
@@ -27,7 +27,7 @@ public final class SignedToken {
         this.signature = signature;
     }
 
-    /** @return empty for what is no such token */
+    /** @return empty if the text is not a signed JWT */
     public static Optional<SignedToken> parse(String token) {
         String[] parts = token.length() > MAX_CHARS ? new String[0] : token.split("\\.", -1);
         if (parts.length != 3) {
@@ -49,7 +49,7 @@ public final class SignedToken {
         return header.path("alg").asString("");
     }
 
-    /** Empty when the token does not say by which key it is signed. */
+    /** Empty if the token has no key ID. */
     String keyId() {
         return header.path("kid").asString("");
     }

@@ -32,7 +32,7 @@ class ServiceAccountTokensTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"RSA", "EC"})
-    void aTokenSaysWhatWasGranted(String algorithm) throws Exception {
+    void tokenHasTheGrantedClaims(String algorithm) throws Exception {
         ServiceAccountTokens tokens = tokens(keys(algorithm), List.of());
         var issued = tokens.issue(grant());
         assertThat(tokens.verify(issued.token(), AUDIENCES))
@@ -58,14 +58,14 @@ class ServiceAccountTokensTest {
     }
 
     @Test
-    void aTokenForOthersIsRefused() throws Exception {
+    void tokenForAnotherAudienceIsRejected() throws Exception {
         ServiceAccountTokens tokens = tokens(keys("EC"), List.of());
         String token = tokens.issue(grant()).token();
         assertThat(tokens.verify(token, List.of("vault"))).isInstanceOf(Invalid.class);
     }
 
     @Test
-    void aChangedTokenIsRefused() throws Exception {
+    void aChangedTokenIsRejected() throws Exception {
         ServiceAccountTokens tokens = tokens(keys("EC"), List.of());
         String[] parts = tokens.issue(grant()).token().split("\\.");
         String payload = new String(Base64.getUrlDecoder().decode(parts[1]), StandardCharsets.UTF_8);
@@ -77,7 +77,7 @@ class ServiceAccountTokensTest {
     }
 
     @Test
-    void anUnsignedTokenIsRefused() throws Exception {
+    void anUnsignedTokenIsRejected() throws Exception {
         ServiceAccountTokens tokens = tokens(keys("EC"), List.of());
         String[] parts = tokens.issue(grant()).token().split("\\.");
         String none = Base64.getUrlEncoder()
@@ -87,7 +87,7 @@ class ServiceAccountTokensTest {
     }
 
     @Test
-    void tokensOfAnEarlierKeyAreStillBelieved() throws Exception {
+    void tokensOfAPreviousKeyAreStillAccepted() throws Exception {
         KeyPair old = keys("RSA");
         String token = tokens(old, List.of()).issue(grant()).token();
         KeyPair current = keys("EC");
@@ -97,12 +97,12 @@ class ServiceAccountTokensTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "abc", "a.b.c", "....", "e30.e30.e30"})
-    void whatIsNoTokenOfOursIsForeign(String token) throws Exception {
+    void tokenOfAnotherIssuerIsForeign(String token) throws Exception {
         assertThat(tokens(keys("EC"), List.of()).verify(token, AUDIENCES)).isEqualTo(new Foreign());
     }
 
     @Test
-    void aLegacyTokenNamesItsSecretAndLasts() throws Exception {
+    void legacyTokenNamesItsSecretAndDoesNotExpire() throws Exception {
         ServiceAccountTokens tokens = tokens(keys("RSA"), List.of());
         String token = tokens.issueLegacy("web", new ObjectIdentity("default", "sa-uid"), "default-token");
         now = START.plus(Duration.ofDays(5000));

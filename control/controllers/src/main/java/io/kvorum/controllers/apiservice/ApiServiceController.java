@@ -62,7 +62,7 @@ public final class ApiServiceController extends KeyedController {
         apiServices.byIndex(BY_SERVICE, service.toString()).forEach(each -> enqueue(ObjectKey.of(each)));
     }
 
-    /** The Service that answers; empty for an API that is served here. */
+    /** Returns the backing Service; empty for a local API. */
     private static Optional<ObjectKey> server(APIService apiService) {
         return Optional.ofNullable(apiService.getSpec().getService())
                 .map(named -> new ObjectKey(named.getNamespace(), named.getName()));
@@ -102,7 +102,7 @@ public final class ApiServiceController extends KeyedController {
         }
     }
 
-    /** Writes only what is new; the time is that of the last change between available and not. */
+    /** Writes the condition only if it changed. Its time is that of the last change of availability. */
     private void say(APIService apiService, Availability now) {
         Optional<APIServiceCondition> said = conditions(apiService).stream()
                 .filter(condition -> AVAILABLE.equals(condition.getType()))

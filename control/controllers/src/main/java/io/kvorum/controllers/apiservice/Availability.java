@@ -22,7 +22,7 @@ record Availability(boolean isAvailable, String reason, String message) {
     }
 
     /**
-     * What keeps the Service from answering, as far as the cluster's objects tell; empty when its server should be asked.
+     * Returns the reason why the Service is unavailable according to the cluster's objects; empty if its server should be probed.
      *
      * @param slices of this Service
      */

@@ -39,9 +39,9 @@ public final class AttachController extends KeyedController {
     private static final String BY_NODE = "attach-node";
     private static final String BY_DRIVER = "attach-driver";
     private static final Duration LOOK = Duration.ofSeconds(15);
-    /** A node tells within seconds what it is about to mount, even for a pod that is gone already. */
+    /** A node reports within seconds what it is about to mount, even for a pod that is already deleted. */
     private static final Duration SETTLING = Duration.ofSeconds(5);
-    /** As upstream: a node that is not ready for so long has no use for the volume any more. */
+    /** As in upstream, a volume is force-detached from a node that has not been ready for this long. */
     private static final Duration FORCE = Duration.ofMinutes(6);
 
     private final ControllerContext context;
@@ -209,7 +209,7 @@ public final class AttachController extends KeyedController {
                 : "used by pod(s) " + String.join(", ", pods);
     }
 
-    /** The informer may be late, and a file system that two nodes write is lost: the server itself is asked. */
+    /** Reads from the API server, because the informer may be stale and a file system that two nodes write is corrupted. */
     private boolean isElsewhere(String volume, String node) {
         return context.api().client().storage().v1().volumeAttachments().list().getItems().stream()
                 .filter(isOf(volume))
@@ -237,7 +237,7 @@ public final class AttachController extends KeyedController {
         users.forEach(pod -> context.events().warning(pod, "FailedAttachVolume", message));
     }
 
-    /** Never from under a node that still uses it: that would cost data. */
+    /** Never detaches from a node that still uses the volume, which would lose data. */
     private Result detach(ObjectKey key, VolumeAttachment attachment, Optional<PersistentVolume> volume) {
         Optional<Node> node = nodes.find(ObjectKey.ofCluster(key.namespace()));
         if (node.isPresent() && !NodeState.isOutOfService(node.get())) {
@@ -263,7 +263,7 @@ public final class AttachController extends KeyedController {
                         .isPresent();
     }
 
-    /** Lists on the node what is attached to it; what of it was not listed before. */
+    /** Writes the attached volumes to the node's status and returns those that were not listed before. */
     private List<String> tellNode(String name) {
         Optional<Node> node = nodes.find(ObjectKey.ofCluster(name));
         if (node.isEmpty()) {

@@ -33,7 +33,7 @@ import java.util.stream.Stream;
 /** Computes the desired replica count for each metric of an autoscaler. Thread-safe. */
 final class Metrics {
 
-    /** While a container starts it may need more than it ever will again. */
+    /** The CPU initialization period: a starting container may use far more than it does later. */
     private static final Duration START = Duration.ofMinutes(5);
 
     private static final Duration FIRST_READINESS = Duration.ofSeconds(30);
@@ -52,7 +52,7 @@ final class Metrics {
         this.targets = targets;
     }
 
-    /** @throws MetricUnavailable when the metric says nothing now */
+    /** @throws MetricUnavailable if the metric has no current value */
     Proposal propose(MetricSpec metric, Workload workload) {
         return switch (metric.getType()) {
             case "Resource" ->
@@ -179,7 +179,7 @@ final class Metrics {
         return new Proposal(replicas, status.build(), name);
     }
 
-    /** A pod that is not there yet uses nothing, and says nothing. */
+    /** A pending pod has no usable sample. */
     private static PodUse use(Pod pod, Optional<Sample> sample, double wanted, boolean isSettled) {
         return PodState.phase(pod).equals("Pending")
                 ? new PodUse(OptionalDouble.of(0), wanted, false)
@@ -253,7 +253,7 @@ final class Metrics {
                 replicas, status, "pods metric " + source.getMetric().getName());
     }
 
-    /** Of a number that belongs to all pods together. */
+    /** Returns the replica count for a metric that applies to all pods together. */
     private static int replicas(MetricTarget target, double value, Workload workload) {
         Scaled scaled = workload.scaled;
         if (target.getAverageValue() != null) {

@@ -33,7 +33,7 @@ record MetricsApi(KubernetesClient client) {
     /** A pod's usage in the metric's unit, such as cores or bytes, and the start of the measurement window. */
     record Sample(double value, Instant since) {}
 
-    /** By pod; those that lack a container's figures are left out. An empty container name means the whole pod. */
+    /** Returns samples by pod, omitting pods that lack a container's metrics. An empty container name means the whole pod. */
     Map<String, Sample> ofResource(String namespace, String selector, String resource, String container) {
         String path = "/apis/metrics.k8s.io/v1beta1/namespaces/%s/pods?labelSelector=%s"
                 .formatted(namespace, encoded(selector));
@@ -153,7 +153,7 @@ record MetricsApi(KubernetesClient client) {
         return text.isEmpty() ? "" : parameter + encoded(text);
     }
 
-    /** As it stands in a URL. */
+    /** Formats the selector in query syntax. */
     private static String text(LabelSelector selector) {
         List<String> terms = new ArrayList<>();
         Values.or(selector.getMatchLabels()).forEach((key, value) -> terms.add(key + "=" + value));

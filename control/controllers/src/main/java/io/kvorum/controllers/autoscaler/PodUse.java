@@ -12,11 +12,11 @@ import java.util.function.ToDoubleFunction;
  */
 record PodUse(OptionalDouble used, double wanted, boolean isSettled) {
     /**
-     * How many pods would each use what is wanted. Pods that cannot be judged yet are taken to speak against the change, so that it
-     * is smaller, or does not happen.
+     * Returns the replica count at which each pod would meet the target. Pods without a usable sample are assumed to oppose the change,
+     * which reduces or prevents it.
      *
      * @param percent the target utilization, or 0 if the target is an absolute value
-     * @throws MetricUnavailable when no pod can be judged
+     * @throws MetricUnavailable if no pod has a usable sample
      */
     static int replicas(List<PodUse> pods, int current, Tolerance tolerance, int percent) {
         List<PodUse> known = pods.stream()
@@ -47,7 +47,7 @@ record PodUse(OptionalDouble used, double wanted, boolean isSettled) {
         return tolerance.covers(cautious) || hasTurned ? current : replicas;
     }
 
-    /** A utilization counts in whole percent, as the status shows it. */
+    /** Utilization is in whole percent, as the status shows it. */
     private static double ratio(List<PodUse> pods, ToDoubleFunction<PodUse> used, int percent) {
         double exact = pods.stream().mapToDouble(used).sum()
                 / pods.stream().mapToDouble(PodUse::wanted).sum();
@@ -58,7 +58,7 @@ record PodUse(OptionalDouble used, double wanted, boolean isSettled) {
         return (long) Math.floor(value + 1e-9);
     }
 
-    /** Forgives what adding up many numbers leaves behind the point. */
+    /** Rounds up, ignoring accumulated floating-point error. */
     static int ceil(double replicas) {
         return (int) Math.min(Integer.MAX_VALUE, Math.ceil(replicas - 1e-9));
     }

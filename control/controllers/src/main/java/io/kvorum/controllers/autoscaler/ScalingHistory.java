@@ -27,7 +27,7 @@ final class ScalingHistory {
     private record Entry(Instant at, int replicas) {}
 
     private final Deque<Entry> recommended = new ArrayDeque<>();
-    /** By how many replicas it grew, or with a minus sign shrank. */
+    /** The recent changes of the replica count; negative for a scale-down. */
     private final Deque<Entry> changes = new ArrayDeque<>();
 
     /** A recommendation after the stabilization window, and after the rate limit as well. */
@@ -106,7 +106,7 @@ final class ScalingHistory {
         return Math.min(current, limit);
     }
 
-    /** How many replicas there were when the policy's period began. */
+    /** Returns the replica count at the start of the policy's period. */
     private int before(HPAScalingPolicy policy, int current, Instant now) {
         return current - within(changes, policy.getPeriodSeconds(), now).sum();
     }

@@ -51,7 +51,7 @@ public final class CertificateApprovingController extends KeyedController {
                 && hasRight(request, "selfnodeclient");
     }
 
-    /** @param subresource of CertificateSigningRequests; nothing stands behind it but this right */
+    /** @param subresource of CertificateSigningRequests; it exists only for authorization */
     private boolean hasRight(CertificateSigningRequestSpec requester, String subresource) {
         SubjectAccessReview question = new SubjectAccessReviewBuilder()
                 .withNewSpec()

@@ -7,7 +7,7 @@ import io.fabric8.kubernetes.api.model.certificates.v1.CertificateSigningRequest
  * CA key. Thread-safe.
  */
 public interface CertificateSigners {
-    /** Whether they sign such a request once it is approved. */
+    /** Checks whether the request can be signed once it is approved. */
     Verdict examine(CertificateSigningRequestSpec request);
 
     /** @return the certificate for an acceptable request, in PEM */

@@ -34,7 +34,7 @@ final class Conditions {
                 && !Values.or(request.getStatus().getCertificate(), "").isEmpty();
     }
 
-    /** When something was last said of it. */
+    /** Returns the time of the latest condition. */
     static Optional<Instant> latest(CertificateSigningRequest request) {
         return all(request).stream()
                 .map(condition -> Values.time(condition.getLastUpdateTime()))

@@ -42,7 +42,7 @@ public final class CronJobController extends KeyedController {
     private final Informer<CronJob> cronJobs;
     private final Informer<Job> jobs;
 
-    /** @param serverZone by which CronJobs run that name no time zone */
+    /** @param serverZone the time zone of CronJobs that specify none */
     public CronJobController(ControllerContext context, ZoneId serverZone) {
         super("cronjob", 2);
         this.context = context;
@@ -108,7 +108,7 @@ public final class CronJobController extends KeyedController {
             if (schedule.next(lastTime(cronJob), context.clock().instant()).isPresent()) {
                 return Optional.of(schedule);
             }
-            // Upstream's message for a date that never comes.
+            // Upstream's message for a date that never occurs.
             context.events()
                     .warning(
                             cronJob,
@@ -228,7 +228,7 @@ public final class CronJobController extends KeyedController {
         }
     }
 
-    /** Asks the server, because the informer may not show a new Job yet. */
+    /** Reads from the API server, because the informer may not show a new Job yet. */
     private Optional<Job> fetch(CronJob cronJob, ObjectReference listed) {
         return context.api()
                 .find(Job.class, new ObjectKey(cronJob.getMetadata().getNamespace(), listed.getName()))

@@ -36,7 +36,7 @@ record CronSchedule(ExecutionTime times, ZoneId zone) implements Schedule {
         return new CronSchedule(ExecutionTime.forCron(parser.parse(fields)), zone);
     }
 
-    /** Between two changes of the clocks the offset is fixed, so that the library need not know of any. */
+    /** The offset is fixed between two daylight saving transitions, so the library need not handle them. */
     @Override
     public Optional<Instant> next(Instant since, Instant now) {
         Instant from = now;

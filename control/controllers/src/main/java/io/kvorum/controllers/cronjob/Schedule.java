@@ -8,7 +8,7 @@ import java.util.Optional;
 
 /** The schedule of a CronJob. Immutable. */
 sealed interface Schedule permits CronSchedule, IntervalSchedule {
-    /** Names of the IANA list that Java knows only by this longer way. */
+    /** IANA zone names that Java knows only by their long form. */
     Map<String, String> SHORT_ZONES =
             Map.of("EST", "America/Panama", "MST", "America/Phoenix", "HST", "Pacific/Honolulu", "ROC", "Asia/Taipei");
 
@@ -18,7 +18,7 @@ sealed interface Schedule permits CronSchedule, IntervalSchedule {
     /** The first time after now; empty when there is none. */
     Optional<Instant> next(Instant since, Instant now);
 
-    /** @throws IllegalArgumentException when the text is not understood */
+    /** @throws IllegalArgumentException if the schedule is malformed */
     static Schedule parse(String text, ZoneId zone) {
         String trimmed = text.strip();
         return trimmed.startsWith("@every ") ? IntervalSchedule.parse(trimmed) : CronSchedule.parse(trimmed, zone);

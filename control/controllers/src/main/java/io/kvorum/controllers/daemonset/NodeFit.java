@@ -22,7 +22,7 @@ final class NodeFit {
 
     private NodeFit() {}
 
-    /** A daemon's pods stand what tells others to stay away from a troubled node. */
+    /** Returns the tolerations of daemon pods, which include the taints of unhealthy nodes. */
     static List<Toleration> tolerations(PodSpec spec) {
         List<Toleration> all = new ArrayList<>(spec.getTolerations());
         STOOD_NO_EXECUTE.forEach(key -> addIfAbsent(all, key, "NoExecute"));
@@ -47,12 +47,12 @@ final class NodeFit {
         }
     }
 
-    /** Whether a pod should be put there. */
+    /** Returns true if the node should get a pod. */
     static boolean shouldRun(PodSpec spec, Node node) {
         return isSelected(spec, node) && stands(spec, node, List.of("NoSchedule", "NoExecute"));
     }
 
-    /** Whether a pod that is there may stay. */
+    /** Returns true if an existing pod may keep running on the node. */
     static boolean mayStay(PodSpec spec, Node node) {
         return isSelected(spec, node) && stands(spec, node, List.of("NoExecute"));
     }

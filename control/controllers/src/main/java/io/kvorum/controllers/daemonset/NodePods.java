@@ -80,7 +80,7 @@ record NodePods(String name, Fit fit, List<Pod> all, String hash, MinReady minRe
         return pod.isPresent() ? 1 : 0;
     }
 
-    /** Whether the node needs another reconciliation even if nothing changes: after a back-off or minReadySeconds. */
+    /** Returns true if the node needs another reconciliation even if nothing changes: after a back-off or minReadySeconds. */
     boolean isWaiting() {
         return present().stream()
                 .anyMatch(pod -> PodState.isFinished(pod) || (PodState.isReady(pod) && !minReady.isAvailable(pod)));

@@ -13,7 +13,7 @@ record RollingUpdate(List<Pod> outdated, List<String> surging) {
     /** The old and new pods on one node. */
     record Place(String node, Optional<Pod> old, boolean isOldAvailable, boolean hasNew, boolean isNewAvailable) {}
 
-    /** Old pods go first, no more at a time than may be missing; those that do not serve cost nothing. */
+    /** Deletes old pods first, at most maxUnavailable at a time. Pods that are already unavailable can always be deleted. */
     static RollingUpdate replacing(List<Place> places, int maxUnavailable) {
         List<Pod> serving = new ArrayList<>();
         List<Pod> outdated = new ArrayList<>();
@@ -29,7 +29,7 @@ record RollingUpdate(List<Pod> outdated, List<String> surging) {
         return new RollingUpdate(outdated, List.of());
     }
 
-    /** New pods come first, on no more nodes at a time than may have two; the old one goes when the new one serves. */
+    /** Creates new pods first, on at most maxSurge nodes at a time; deletes the old pod when the new one is available. */
     static RollingUpdate surging(List<Place> places, int maxSurge) {
         List<Pod> outdated = new ArrayList<>();
         List<String> surging = new ArrayList<>();
@@ -52,7 +52,7 @@ record RollingUpdate(List<Pod> outdated, List<String> surging) {
         return new RollingUpdate(outdated, surging);
     }
 
-    /** Of several living pods on a node, oldest first, all but one; while an update surges, all but one old and one new. */
+    /** Returns the excess among a node's active pods, given oldest first: all but one, or during a surge all but one old and one new. */
     static List<Pod> superfluous(List<Pod> living, boolean isSurging, Predicate<Pod> isNew) {
         if (!isSurging) {
             return living.subList(Math.min(1, living.size()), living.size());

@@ -65,7 +65,7 @@ public final class DeploymentController extends KeyedController {
 
         pods.onChange((before, after) -> {
             if (before != null && (after == null || PodState.isFinished(after))) {
-                enqueueRecreating(before); // the last old pod's end lets the new ones start
+                enqueueRecreating(before); // the new pods can start when the last old pod has terminated
             }
         });
     }
@@ -91,7 +91,7 @@ public final class DeploymentController extends KeyedController {
     protected Result reconcile(ObjectKey key) {
         Optional<Deployment> found = latest.find(key);
         if (found.isEmpty() || LabelSelectors.matches(found.get().getSpec().getSelector(), Map.of())) {
-            return Result.done(); // gone, or a selector that takes everything, which the API refuses
+            return Result.done(); // deleted, or an empty selector, which validation rejects
         }
         Deployment deployment = found.get();
         List<ReplicaSet> sets = claims.settle(
@@ -189,7 +189,7 @@ public final class DeploymentController extends KeyedController {
         return Progress.judged(deployment, Progress.counted(deployment, current, all, now()), current, now());
     }
 
-    /** The present template's ReplicaSet, made or brought up to date; its revision is the newest. */
+    /** Creates or updates the ReplicaSet of the current template, with the newest revision. */
     private ReplicaSet currentOrNew(Deployment deployment, Optional<ReplicaSet> found, List<ReplicaSet> sets) {
         long revision = Revisions.highest(without(sets, found)) + 1;
         if (found.isPresent()) {
@@ -248,7 +248,7 @@ public final class DeploymentController extends KeyedController {
         }
     }
 
-    /** The name is taken: by our own earlier write, or by a template with the same hash. */
+    /** The name exists, either from this controller's earlier write or from a template with the same hash. */
     private ReplicaSet existingOrCollision(Deployment deployment, ReplicaSet wanted) {
         Optional<ReplicaSet> existing = context.api()
                 .find(ReplicaSet.class, ObjectKey.of(wanted))
@@ -355,7 +355,7 @@ public final class DeploymentController extends KeyedController {
                 .orElse(Result.done());
     }
 
-    /** A note of progress written a moment ago must not be overwritten by the older copy this status grew from. */
+    /** Keeps a recently written Progressing condition that the stale copy behind this status lacks. */
     private static DeploymentStatus keepingNewer(Deployment live, Deployment seen, DeploymentStatus status) {
         var written = Progress.condition(Progress.before(live), Progress.PROGRESSING);
         var known = Progress.condition(Progress.before(seen), Progress.PROGRESSING);

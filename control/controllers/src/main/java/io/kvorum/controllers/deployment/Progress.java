@@ -41,7 +41,7 @@ final class Progress {
         return deployment.getStatus() == null ? new DeploymentStatus() : deployment.getStatus();
     }
 
-    /** The counts as they are now, with the conditions of before and Available decided. */
+    /** Returns the status with current counts, the previous conditions, and an updated Available condition. */
     static DeploymentStatus counted(
             Deployment deployment, Optional<ReplicaSet> current, List<ReplicaSet> all, Instant now) {
         int total = Rollout.running(all);
@@ -79,7 +79,7 @@ final class Progress {
                         now);
     }
 
-    /** Adds what is known about the rollout: done, going on, or out of time. */
+    /** Adds the state of the rollout: complete, progressing or past its deadline. */
     static DeploymentStatus judged(
             Deployment deployment, DeploymentStatus counted, Optional<ReplicaSet> current, Instant now) {
         if (!hasDeadline(deployment)) {
@@ -122,7 +122,7 @@ final class Progress {
                         : with(status, PROGRESSING, "Unknown", "DeploymentResumed", "Deployment is resumed", now));
     }
 
-    /** When a rollout that makes no progress runs out of time, if it can. */
+    /** Returns the time until the progress deadline, if one applies. */
     static Optional<Duration> untilDeadline(Deployment deployment, DeploymentStatus status, Instant now) {
         Optional<DeploymentCondition> known = condition(status, PROGRESSING);
         if (!hasDeadline(deployment)

@@ -61,7 +61,7 @@ final class Revisions {
         try {
             return Long.parseLong(text);
         } catch (NumberFormatException e) {
-            return 0; // somebody else wrote it: count on from the others
+            return 0; // not written by this controller: continue from the other revisions
         }
     }
 
@@ -69,7 +69,7 @@ final class Revisions {
         return sets.stream().mapToLong(Revisions::of).max().orElse(0);
     }
 
-    /** The annotations a ReplicaSet takes over from its Deployment, with its own beside them. */
+    /** Returns a ReplicaSet's annotations merged with those that it copies from its Deployment. */
     static Map<String, String> annotations(Deployment deployment, Map<String, String> present, long revision) {
         Map<String, String> all = new LinkedHashMap<>(present);
         Values.or(deployment.getMetadata().getAnnotations()).forEach((name, value) -> {

@@ -86,7 +86,7 @@ final class Rollout {
                 .sum();
     }
 
-    /** The count with which the present template's ReplicaSet may go on. */
+    /** Returns the next replica count of the current template's ReplicaSet. */
     static int nextOfCurrent(Deployment deployment, int currentCount, int total) {
         int wanted = replicas(deployment);
         if (!isRolling(deployment)) {
@@ -126,7 +126,7 @@ final class Rollout {
         return new Plan(counts);
     }
 
-    /** Pods that do not serve go first: losing them costs no availability. */
+    /** Removes unavailable pods first, because that does not reduce availability. */
     private static int takeUnhealthy(List<ReplicaSet> old, int mayGo, Map<String, Integer> counts) {
         int taken = 0;
         for (ReplicaSet set : old) {

@@ -23,7 +23,7 @@ record Backend(Pod pod, List<Port> ports) {
         ports = List.copyOf(ports);
     }
 
-    /** Pods count until they have ended; without an address they cannot be reached. */
+    /** Returns true if the pod has an IP address and has not finished. */
     static boolean counts(Pod pod) {
         return !PodState.isFinished(pod)
                 && pod.getStatus() != null
@@ -31,7 +31,7 @@ record Backend(Pod pod, List<Port> ports) {
                 && !pod.getStatus().getPodIP().isEmpty();
     }
 
-    /** Leaves out the named ports that the pod does not have. */
+    /** Omits the named ports that the pod does not have. */
     static Backend of(Service service, Pod pod) {
         List<Port> ports = new ArrayList<>();
         List<ServicePort> wanted = service.getSpec().getPorts();

@@ -21,7 +21,7 @@ import java.util.Optional;
 public final class EndpointMirrorController extends KeyedController {
     private static final String BY_ENDPOINTS = "mirrored-endpoints";
     private static final String SKIP = "endpointslice.kubernetes.io/skip-mirror";
-    /** Endpoints that old programs elect their leader with are no addresses. */
+    /** Endpoints that legacy components use for leader election are not mirrored. */
     private static final String LEADER = "control-plane.alpha.kubernetes.io/leader";
 
     private final ControllerContext context;

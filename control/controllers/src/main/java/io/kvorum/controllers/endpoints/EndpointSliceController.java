@@ -31,7 +31,7 @@ public final class EndpointSliceController extends KeyedController {
     private final Informer<EndpointSlice> slices;
     private final TriggerTimes triggers = new TriggerTimes();
 
-    /** Slices just created, by service, until the informer shows them: else a late copy would make a second one. */
+    /** The newly created slices by Service, until the informer shows them. A stale cache would otherwise cause a duplicate. */
     private final Set<String> unseen = ConcurrentHashMap.newKeySet();
 
     public EndpointSliceController(ControllerContext context) {
@@ -75,7 +75,7 @@ public final class EndpointSliceController extends KeyedController {
         Optional<Service> found = services.find(key);
         if (found.isEmpty() || found.get().getMetadata().getDeletionTimestamp() != null) {
             triggers.forget(key);
-            return Result.done(); // garbage collection takes the slices with their owner
+            return Result.done(); // the garbage collector deletes the slices with their owner
         }
         Service service = found.get();
         if (!ServicePods.hasSelector(service)) {

@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 /** Converts Endpoints to EndpointSlices: one per address family and set of ports. Pure functions. */
 final class MirroredSlices {
     static final String MANAGER = "endpointslicemirroring-controller.k8s.io";
-    /** More than upstream mirrors, too. */
+    /** Upstream's limit is no higher. */
     private static final int MOST = 1000;
 
     private record Group(String family, List<EndpointPort> ports) {}
@@ -40,7 +40,7 @@ final class MirroredSlices {
         return slices;
     }
 
-    /** How many addresses are too many. */
+    /** Returns the number of addresses above the limit. */
     static int leftOut(Endpoints endpoints, List<EndpointSlice> mirrored) {
         int all = (int) endpoints.getSubsets().stream()
                 .flatMap(subset -> Stream.concat(subset.getAddresses().stream(), subset.getNotReadyAddresses().stream())
@@ -93,7 +93,7 @@ final class MirroredSlices {
         }
     }
 
-    /** Named after what tells it from its siblings, so that a late look at the cluster cannot make it twice. */
+    /** The name is derived from the slice's group, so that a stale cache cannot cause a duplicate. */
     private static EndpointSlice slice(Endpoints endpoints, Group group, List<Endpoint> content) {
         String name = endpoints.getMetadata().getName();
         String suffix = Integer.toHexString(group.toString().hashCode());

@@ -36,7 +36,7 @@ final class ServicePods {
         return pods.selectedBy(service.getMetadata().getNamespace(), selector(service));
     }
 
-    /** Tells which Services to look at when a pod changes in a way that endpoints show. */
+    /** Reports the Services to reconcile when a pod changes in a way that affects endpoints. */
     static void follow(Informer<Pod> pods, SelectorIndex services, Consumer<ObjectKey> look) {
         pods.onChange((before, after) -> {
             boolean isBackend = (before != null && Backend.counts(before)) || (after != null && Backend.counts(after));

@@ -87,7 +87,9 @@ final class Slices {
             }
             boolean isEmpty = groups.keySet().stream().noneMatch(group -> group.family.equals(family));
             if (isEmpty) {
-                groups.put(new Group(family, List.of()), new ArrayList<>()); // readers want to see that there is none
+                groups.put(
+                        new Group(family, List.of()),
+                        new ArrayList<>()); // an empty slice tells consumers that there are no endpoints
             }
         }
         return groups;
@@ -126,7 +128,7 @@ final class Slices {
         return endpoint;
     }
 
-    /** Callers near an endpoint are to use it, where the Service prefers that. */
+    /** Returns the topology hints for the Service's traffic distribution. */
     private static @Nullable EndpointHints hints(Service service, @Nullable String node, Optional<String> zone) {
         String distribution = Values.or(service.getSpec().getTrafficDistribution(), "");
         boolean byNode = distribution.equals("PreferSameNode") && node != null;

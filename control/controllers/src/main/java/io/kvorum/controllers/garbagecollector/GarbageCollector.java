@@ -41,10 +41,10 @@ public final class GarbageCollector implements Controller {
 
     private static final Logger LOG = LoggerFactory.getLogger(GarbageCollector.class);
     private static final Duration REDISCOVER = Duration.ofSeconds(30);
-    /** Thousands of objects may have an owner of a kind that is gone for good, and ask again and again. */
+    /** Limits discovery, which thousands of objects whose owner's kind was removed would otherwise trigger repeatedly. */
     private static final Duration BETWEEN_DISCOVERIES = Duration.ofSeconds(1);
 
-    /** An owner may be of a kind that was defined a moment ago: only after so many tries is that worth a warning. */
+    /** An owner's kind may have just been defined, so a warning is logged only after this many attempts. */
     private static final int TRIES_FOR_KIND = 12;
 
     private static final Duration FIRST_LISTS = Duration.ofSeconds(30);
@@ -92,7 +92,7 @@ public final class GarbageCollector implements Controller {
         watches.values().forEach(MetadataWatch::close);
     }
 
-    /** Watches what is there, starts the workers once the graph is whole, then looks for new kinds now and then. */
+    /** Watches all resources, starts the workers once the graph is complete, then periodically discovers new kinds. */
     private void followResources() {
         boolean working = false;
         while (!closed) {
@@ -108,7 +108,7 @@ public final class GarbageCollector implements Controller {
                 awaitNewKinds();
             } catch (InterruptedException e) {
                 return;
-            } catch (RuntimeException e) { // the top of this thread: discovery is tried again
+            } catch (RuntimeException e) { // top-level handler of the thread: discovery is retried
                 if (closed) {
                     return;
                 }
@@ -185,7 +185,7 @@ public final class GarbageCollector implements Controller {
                 if (!object.owners().stream()
                         .allMatch(owner -> graph.isSolid(owner.uid())
                                 && !graph.isOutside(owner.uid(), object.key().namespace()))) {
-                    queue.addAfter(object.uid(), SETTLE); // the owner's own event may be on its way
+                    queue.addAfter(object.uid(), SETTLE); // the owner's own event may not have arrived yet
                 }
             }
             if (before.isPresent() && ownersChanged) {
@@ -239,7 +239,7 @@ public final class GarbageCollector implements Controller {
             if (queue.addFailed(uid) > TRIES_FOR_KIND) {
                 LOG.atWarn().addKeyValue("reason", e.getMessage()).log("cannot garbage-collect an object");
             }
-        } catch (RuntimeException e) { // the top of the work on one object: it is tried again later
+        } catch (RuntimeException e) { // top-level handler for one object, which is retried later
             if (!closed) {
                 int failures = queue.addFailed(uid);
                 (failures < 3 ? LOG.atDebug() : LOG.atWarn())
@@ -271,7 +271,7 @@ public final class GarbageCollector implements Controller {
         judge(node, live.get());
     }
 
-    /** Deletes the object if no owner is left; otherwise drops references to those that are. */
+    /** Deletes the object if it has no remaining owner; otherwise removes its references to deleted owners. */
     private void judge(OwnerGraph.Node node, JsonNode live) {
         JsonNode references = live.path("metadata").path("ownerReferences");
         List<String> useless = new ArrayList<>();
@@ -442,7 +442,7 @@ public final class GarbageCollector implements Controller {
                 .addKeyValue("policy", policy)
                 .log("deleting an object without owners");
         if (!context.api().deleteAt(node.resource().path(node.object().key()), options)) {
-            queue.addAfter(node.object().uid(), SETTLE); // gone, or changed under us: the graph will tell
+            queue.addAfter(node.object().uid(), SETTLE); // deleted or changed concurrently: a watch event follows
         }
     }
 

@@ -78,7 +78,7 @@ record IndexFailures(Job job, Map<Integer, Pod> latest, NavigableSet<Integer> ru
         return exhausted;
     }
 
-    /** Whether this pod alone still knows how often its index has failed. */
+    /** Returns true if only this pod records how often its index has failed. */
     boolean isNeeded(Pod pod, PodCounts tally) {
         int index = Jobs.index(job, pod).orElse(-1);
         Pod last = latest.get(index);

@@ -48,7 +48,7 @@ final class Jobs {
         return job.getStatus() == null ? new JobStatus() : job.getStatus();
     }
 
-    /** Complete or failed for good. */
+    /** Returns true if the Job is Complete or Failed. */
     static boolean isFinished(Job job) {
         return isTrue(status(job), "Complete") || isTrue(status(job), "Failed");
     }
@@ -126,7 +126,7 @@ final class Jobs {
         return pod.getMetadata().getFinalizers().contains(FINALIZER);
     }
 
-    /** Deleted by the Job itself, which drops the finalizer first: its end is neither success nor failure. */
+    /** Returns true if the controller deleted the pod after removing its finalizer, so that it neither succeeded nor failed. */
     static boolean isGivenUp(Pod pod) {
         return PodState.isDeleting(pod) && !isTracked(pod);
     }
@@ -141,7 +141,7 @@ final class Jobs {
                 || (PodState.isDeleting(pod) && !isSucceeded(pod) && !replacesOnlyFailedPods(job));
     }
 
-    /** How often the containers of a running pod were started again. */
+    /** Returns the number of container restarts of a running pod. */
     static int restarts(Pod pod) {
         if (pod.getStatus() == null || PodState.isFinished(pod)) {
             return 0;

@@ -43,7 +43,7 @@ record PodCounts(
         return Indexes.parse(indexes).headSet(Jobs.completions(job).orElse(0), false);
     }
 
-    /** With the pods that ended and are not yet written down. */
+    /** Adds the finished pods that are not recorded yet. */
     PodCounts noting(Job job, List<Pod> pods, IndexFailures failures) {
         Set<String> newlySucceeded = new LinkedHashSet<>(uncountedSucceeded);
         NavigableSet<Integer> indexes = new TreeSet<>(completedIndexes);
@@ -72,7 +72,7 @@ record PodCounts(
                         .toList());
     }
 
-    /** With each of these pods as failed, unless it succeeded, its index is out of range, or the failure policy ignores it. */
+    /** Adds each of these pods as failed, unless it succeeded, its index is out of range, or the failure policy ignores it. */
     PodCounts failingAll(Job job, List<Pod> pods) {
         Set<String> newlyFailed = new LinkedHashSet<>(uncountedFailed);
         pods.stream()
@@ -83,7 +83,7 @@ record PodCounts(
         return new PodCounts(succeeded, failed, uncountedSucceeded, newlyFailed, completedIndexes, failedIndexes);
     }
 
-    /** With the uids moved into the numbers whose pods have lost their finalizer or are gone. */
+    /** Moves into the counts the UIDs of pods that no longer have the finalizer or no longer exist. */
     PodCounts settled(Set<String> stillTracked) {
         Set<String> openSucceeded = new LinkedHashSet<>(uncountedSucceeded);
         openSucceeded.retainAll(stillTracked);

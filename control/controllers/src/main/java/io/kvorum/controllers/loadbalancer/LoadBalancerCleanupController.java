@@ -39,7 +39,7 @@ public final class LoadBalancerCleanupController extends KeyedController {
         return Result.done();
     }
 
-    /** The finalizer goes once: what came just before must be seen, so the API is asked. */
+    /** Reads from the API server, because removing the finalizer is final and a recent change must not be missed. */
     private void release(Service service) {
         context.api().client().apps().daemonSets().inNamespace("kube-system").list().getItems().stream()
                 .filter(set -> isServing(set, service))

@@ -114,7 +114,7 @@ public final class ControllerManager implements AutoCloseable {
         controllers.add(new AutoscalerController(context.as("horizontal-pod-autoscaler")));
     }
 
-    /** Waits for the first lists, for a controller must not act on half a picture, then starts every controller. */
+    /** Waits for the informers to sync, so that no controller acts on incomplete data, then starts every controller. */
     public void start() throws InterruptedException {
         while (!informers.start(FIRST_LISTS)) {
             LOG.atWarn().addKeyValue("waited", FIRST_LISTS).log("controllers are waiting for informer caches to sync");

@@ -19,7 +19,7 @@ public record ControllersConfig(
         clusterCidrs = List.copyOf(clusterCidrs);
     }
 
-    /** Upstream's defaults: /24 (/64) per node, 40 s of silence, 12500 ended pods, this machine's time zone. */
+    /** Upstream's defaults: /24 (/64) per node, a node grace period of 40 s, 12500 terminated pods, and the host's time zone. */
     public static ControllersConfig defaults(
             String clusterAuthorityPem, CertificateSigners signers, List<String> clusterCidrs) {
         Duration grace = Duration.ofSeconds(40);

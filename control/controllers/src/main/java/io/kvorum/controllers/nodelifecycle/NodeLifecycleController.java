@@ -47,7 +47,7 @@ public final class NodeLifecycleController extends KeyedController {
 
     private final ControllerContext context;
     private final Duration grace;
-    /** Of looking at each node; a short grace is not to be doubled by it. */
+    /** The interval between node checks, short enough not to double a short grace period. */
     private final Duration period;
 
     private final Informer<Node> nodes;
@@ -193,8 +193,8 @@ public final class NodeLifecycleController extends KeyedController {
     }
 
     /**
-     * When so many nodes look dead, the fault is more likely ours or the network's, and those left could not carry the load:
-     * nobody is moved. Upstream only slows down beyond 50 nodes, where a hundred seconds pass from node to node.
+     * If this many nodes are unreachable, the cause is probably the control plane or the network, and the remaining nodes could not take
+     * the load, so no pods are evicted. Above 50 nodes, upstream only slows eviction to one node per 100 seconds.
      */
     static boolean isDisrupted(int down, int nodes) {
         return down >= nodes || (down > 2 && down >= MOST_DOWN * nodes);

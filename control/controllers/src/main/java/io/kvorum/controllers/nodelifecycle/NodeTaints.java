@@ -34,7 +34,7 @@ final class NodeTaints {
                         .findFirst();
     }
 
-    /** {@code True}, {@code False} or {@code Unknown}; the last also for a node that never said. */
+    /** Returns {@code True}, {@code False} or {@code Unknown}; the last also for a node that never reported. */
     static String ready(Node node) {
         return condition(node, "Ready").map(NodeCondition::getStatus).orElse("Unknown");
     }
@@ -43,7 +43,7 @@ final class NodeTaints {
         return node.getSpec() == null ? List.of() : node.getSpec().getTaints();
     }
 
-    /** The taints to have; those that are right already keep their time. Eviction may be held back. */
+    /** Returns the desired taints. Existing ones keep their time, and NoExecute taints may be withheld. */
     static List<Taint> wanted(Node node, boolean mayEvict, String now) {
         List<String> keys = new ArrayList<>();
         switch (ready(node)) {

@@ -112,7 +112,7 @@ public final class PodGcController extends KeyedController {
         }
     }
 
-    /** A node that just vanished from the list may come back; only after a while, and asked once more, it counts as gone. */
+    /** A node that just disappeared may return, so it counts as deleted only after a delay and a second request. */
     private void removeOrphaned() {
         Set<String> missing = new TreeSet<>();
         for (String name : List.copyOf(suspects)) {
@@ -137,7 +137,7 @@ public final class PodGcController extends KeyedController {
                         pod, live -> NODE_GONE.marked(live, context.clock().instant())));
     }
 
-    /** Whoever sets the taint out-of-service vouches that the node is off, so that nothing of its pods runs on. */
+    /** The out-of-service taint declares that the node is shut down, so none of its pods is running. */
     static List<Pod> leftOnSwitchedOff(Collection<Pod> pods, Collection<Node> nodes) {
         Set<String> off = nodes.stream()
                 .filter(node -> !NodeState.isReady(node) && NodeState.isOutOfService(node))

@@ -49,7 +49,7 @@ public final class ClaimProtectionController extends KeyedController {
         return Result.done();
     }
 
-    /** The informer may be late, and a claim that is gone does not come back: the server itself is asked. */
+    /** Reads from the API server, because the informer may be stale and deleting a claim is irreversible. */
     private Collection<Pod> live(ObjectKey claim) {
         return context.api()
                 .client()

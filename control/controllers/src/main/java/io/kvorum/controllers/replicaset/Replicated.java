@@ -22,7 +22,7 @@ interface Replicated<T extends HasMetadata> {
 
     int minReadySeconds(T object);
 
-    /** Whether the status has {@code terminatingReplicas}. */
+    /** Returns true if the status has {@code terminatingReplicas}. */
     boolean countsTerminating();
 
     ReplicaStatus status(T object);

@@ -77,7 +77,7 @@ public final class ClaimReservations extends KeyedController {
         return claim.getMetadata().getDeletionTimestamp() != null;
     }
 
-    /** Those that are still there, and pods that came to their node without the scheduler. */
+    /** Returns the consumers that still exist, and pods that were bound without the scheduler. */
     private List<ResourceClaimConsumerReference> consumers(ResourceClaim claim) {
         List<ResourceClaimConsumerReference> consumers = new ArrayList<>(PodResourceClaims.consumers(claim).stream()
                 .filter(each -> mayUse(claim, each))
@@ -94,7 +94,7 @@ public final class ClaimReservations extends KeyedController {
         return consumers;
     }
 
-    /** The informer may be behind; what is not a pod is left to whoever wrote it down. */
+    /** The informer may be stale. A consumer that is not a pod is left to the controller that added it. */
     private boolean mayUse(ResourceClaim claim, ResourceClaimConsumerReference consumer) {
         boolean isPod = "pods".equals(consumer.getResource())
                 && (consumer.getApiGroup() == null || consumer.getApiGroup().isEmpty());
@@ -111,12 +111,12 @@ public final class ClaimReservations extends KeyedController {
         return pod.getMetadata().getUid().equals(uid);
     }
 
-    /** One that is being deleted keeps its devices until its node has let go of them. */
+    /** A terminating pod keeps its devices until its node has released them. */
     private static boolean isDone(Pod pod) {
         return PodState.isFinished(pod) || (PodState.isDeleting(pod) && !PodState.isScheduled(pod));
     }
 
-    /** Fails when somebody else wrote meanwhile, such as the scheduler for another pod; then it is looked at anew. */
+    /** Fails on a concurrent write, such as the scheduler's for another pod; the claim is then reconciled again. */
     private ResourceClaim reserve(ResourceClaim claim, List<ResourceClaimConsumerReference> consumers) {
         boolean isFree = consumers.isEmpty() && Finalizers.has(claim, PodResourceClaims.FINALIZER);
         ResourceClaimBuilder wanted = new ResourceClaimBuilder(claim)
@@ -133,7 +133,7 @@ public final class ClaimReservations extends KeyedController {
         return written;
     }
 
-    /** Whether it was made for a pod that will not need it any more; one whose pod is gone is the garbage collector's. */
+    /** Returns true if the claim was generated for a pod that no longer needs it. The garbage collector handles those of deleted pods. */
     private boolean isLeftOver(ResourceClaim claim) {
         Optional<OwnerReference> owner =
                 Owners.controllerOf(claim).filter(each -> each.getKind().equals("Pod"));

@@ -30,7 +30,7 @@ import java.util.stream.Stream;
 public final class TemplateClaims extends KeyedController {
     private static final String ANNOTATION = "resource.kubernetes.io/pod-claim-name";
     private static final String BY_TEMPLATE = "resource-claim-template";
-    /** The server appends five characters, and cuts longer names at their end, where the claim's own name is. */
+    /** The server appends five characters and truncates longer names at the end, which would cut the claim's own name. */
     private static final int LONGEST_PREFIX = 56;
 
     /** A claim, identified by its pod and its name in the pod's spec. */
@@ -40,7 +40,7 @@ public final class TemplateClaims extends KeyedController {
     private final Informer<Pod> pods;
     private final Informer<ResourceClaimTemplate> templates;
     private final Informer<ResourceClaim> claims;
-    /** Names of claims that were made and that the informer may not show yet; dropped with the pod. */
+    /** The names of created claims that the informer may not show yet; removed with the pod. */
     private final Map<Wanted, String> made = new ConcurrentHashMap<>();
 
     public TemplateClaims(ControllerContext context) {

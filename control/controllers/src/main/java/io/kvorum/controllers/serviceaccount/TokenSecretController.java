@@ -41,7 +41,7 @@ public final class TokenSecretController extends KeyedController {
     private static final String NAME = "kubernetes.io/service-account.name";
     private static final String UID = "kubernetes.io/service-account.uid";
     private static final String BY_ACCOUNT = "service-account";
-    /** The longest the API grants, 136 years: such a token ends with its Secret. */
+    /** The longest lifetime that the API allows, 136 years; deleting the Secret invalidates the token. */
     private static final long SECONDS = 1L << 32;
 
     private final ControllerContext context;
@@ -147,7 +147,7 @@ public final class TokenSecretController extends KeyedController {
                         uid == null || uid.equals(present.getMetadata().getUid()));
         if (live.isPresent()) {
             fill(secret, live.get());
-        } else if (uid != null) { // without one its ServiceAccount has not come yet
+        } else if (uid != null) { // without one, its ServiceAccount has not been created yet
             context.api().delete(secret, ObjectApi.Dependents.BACKGROUND);
         }
         return Result.done();

@@ -25,7 +25,7 @@ import java.util.Optional;
 public final class ServiceCidrController extends KeyedController {
     private static final String FINALIZER = "networking.k8s.io/service-cidr-finalizer";
     private static final Duration PERIOD = Duration.ofSeconds(10);
-    /** An address may have been taken while the deletion was on its way. */
+    /** An address may have been allocated while the deletion was propagating. */
     private static final Duration GRACE = Duration.ofSeconds(10);
 
     private final ControllerContext context;
@@ -50,7 +50,7 @@ public final class ServiceCidrController extends KeyedController {
         }
         if (!Finalizers.has(cidr, FINALIZER)) {
             Finalizers.add(context.api(), cidr, FINALIZER);
-            return Result.done(); // its change comes here again
+            return Result.done(); // its update triggers another reconciliation
         }
         report(cidr, "True", "", "Kubernetes Service CIDR is ready");
         return Result.done();

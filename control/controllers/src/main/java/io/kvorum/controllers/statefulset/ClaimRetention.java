@@ -17,7 +17,7 @@ final class ClaimRetention {
     private ClaimRetention() {}
 
     /**
-     * @param isWanted whether the set still asks for a pod of this number
+     * @param isWanted whether the StatefulSet still needs a pod with this ordinal
      * @param pod that uses the claim, if there is one
      */
     static List<OwnerReference> owners(
@@ -26,8 +26,8 @@ final class ClaimRetention {
         boolean goesWithPod = !isWanted && isDelete(set, false);
         boolean isNotOurs = owners.stream().noneMatch(owner -> isOurs(owner, set, claim));
         if (!isWanted && pod.isEmpty() && (goesWithPod || isNotOurs)) {
-            // It was given to its pod before that went; or a set of before left it, with data that no pod of this one
-            // had.
+            // The claim was handed to its pod before that was deleted, or an earlier StatefulSet left it with data
+            // that this one never used.
             return owners;
         }
         owners.removeIf(owner -> isOurs(owner, set, claim));

@@ -27,7 +27,7 @@ final class Identity {
         return set.getMetadata().getName() + "-" + ordinal;
     }
 
-    /** The number behind the set's name, or -1 for a pod of another name. */
+    /** Returns the ordinal in the pod's name, or -1 if the name does not match the StatefulSet. */
     static int ordinal(StatefulSet set, Pod pod) {
         String prefix = set.getMetadata().getName() + "-";
         String name = pod.getMetadata().getName();
@@ -60,7 +60,7 @@ final class Identity {
                 Integer.toString(ordinal));
     }
 
-    /** Whether the pod was made from this revision; pods of before have but the end of its name. */
+    /** Returns true if the pod has this revision. Older pods record only the suffix of its name. */
     static boolean isOf(Pod pod, String revision) {
         String label = Values.or(pod.getMetadata().getLabels()).getOrDefault(TemplateHistory.HASH_LABEL, "");
         return !label.isEmpty() && (revision.equals(label) || revision.endsWith("-" + label));
@@ -86,7 +86,7 @@ final class Identity {
         return template + "-" + name(set, ordinal);
     }
 
-    /** The number of the pod that a claim of this name is for, or -1 when it is not the set's. */
+    /** Returns the ordinal of the pod that a claim of this name is for, or -1 if it is not one of the StatefulSet's claims. */
     static int ordinalOfClaim(StatefulSet set, String claim) {
         for (PersistentVolumeClaim template : set.getSpec().getVolumeClaimTemplates()) {
             String prefix = claimName(set, template.getMetadata().getName(), 0);

@@ -163,7 +163,7 @@ public final class StatefulSetController extends KeyedController {
             this.inOrder = !"Parallel".equals(set.getSpec().getPodManagementPolicy());
         }
 
-        /** Before any pod goes, its claims know whether they go with it. */
+        /** Sets the owners of claims before any pod is deleted, so that the retention policy applies. */
         void settleClaims() {
             List<PersistentVolumeClaim> named = claimPrefixes(set).stream()
                     .flatMap(prefix -> volumeClaims.byIndex(BY_CLAIM_PREFIX, prefix).stream())
@@ -191,7 +191,7 @@ public final class StatefulSetController extends KeyedController {
             }
         }
 
-        /** Does the next step; in order means: one step, and only when the one before it is done. */
+        /** Performs the next step. With OrderedReady, that is one step, and only after the previous one is complete. */
         void play() {
             if (!grow() || !shrink() || isOnDelete()) {
                 return;
@@ -294,7 +294,7 @@ public final class StatefulSetController extends KeyedController {
                 if (pod == null || Identity.isOf(pod, updateName) || PodState.isDeleting(pod)) {
                     continue;
                 }
-                if (!isAvailable(pod)) { // nobody misses it, and the new template may be what heals it
+                if (!isAvailable(pod)) { // the pod is unavailable anyway, and the new template may fix it
                     delete(pod);
                 } else if (mayGo > 0) {
                     delete(pod);

@@ -94,7 +94,7 @@ public final class ClaimBinder extends KeyedController {
         return claim.get().getMetadata().getDeletionTimestamp() == null ? search(claim.get()) : Result.done();
     }
 
-    /** A claim that names its volume, because it was bound or because somebody chose it. */
+    /** Reconciles a claim that names its volume, because it is bound or was pre-bound by a user. */
     private Result keep(PersistentVolumeClaim claim) {
         String name = claim.getSpec().getVolumeName();
         boolean wasBound =
@@ -181,7 +181,7 @@ public final class ClaimBinder extends KeyedController {
         }
     }
 
-    /** A class that came with its claim may not be in the copy yet, and says whether the claim has to wait. */
+    /** A class that was created with its claim may not be cached yet, and it decides whether the claim must wait. */
     private Optional<StorageClass> classOf(PersistentVolumeClaim claim) {
         String name = VolumeMatch.className(claim);
         ObjectKey key = ObjectKey.ofCluster(name);
@@ -190,7 +190,7 @@ public final class ClaimBinder extends KeyedController {
                 : classes.find(key).or(() -> context.api().find(StorageClass.class, key));
     }
 
-    /** None that a claim names, whatever the volume says: somebody's data is in it. */
+    /** Excludes volumes that another claim names, whatever their own state, because they may contain data. */
     private Stream<PersistentVolume> reachable(
             PersistentVolumeClaim claim, List<PersistentVolume> free, Optional<String> from) {
         Optional<Node> node = from.flatMap(name -> nodes.find(ObjectKey.ofCluster(name)));
@@ -204,7 +204,7 @@ public final class ClaimBinder extends KeyedController {
                 .filter(volume -> node.isEmpty() || VolumeMatch.isReachable(volume, node.get()));
     }
 
-    /** The volume says first whose it is, so that it never has two claims; a late look is taken again. */
+    /** Writes the volume's claimRef first, so that it never has two claims. A stale read causes a retry. */
     private Result bind(PersistentVolume volume, PersistentVolumeClaim claim) {
         Optional<PersistentVolume> held = reserve(volume, claim);
         if (held.isEmpty()) {
@@ -230,7 +230,7 @@ public final class ClaimBinder extends KeyedController {
         return Result.done();
     }
 
-    /** Empty when another claim was quicker. */
+    /** Returns empty if another claim reserved the volume first. */
     private Optional<PersistentVolume> reserve(PersistentVolume volume, PersistentVolumeClaim claim) {
         if (isHeldBy(volume, claim)) {
             return Optional.of(volume);

@@ -38,7 +38,7 @@ final class Provisioning {
         }
     }
 
-    /** Without its node the claim tells the scheduler to choose again: volumes may be on others. */
+    /** Removing the selected node from the claim makes the scheduler choose again, because other nodes may have volumes. */
     private void fail(PersistentVolumeClaim claim, String why) {
         events.warning(claim, "ProvisioningFailed", why);
         if (VolumeAnnotations.of(claim, VolumeAnnotations.SELECTED_NODE).isPresent()) {
@@ -73,7 +73,7 @@ final class Provisioning {
                         .formatted(provisioner));
     }
 
-    /** For a claim that came before there was a default class. */
+    /** For a claim that was created before there was a default class. */
     private void giveDefaultClass(PersistentVolumeClaim claim) {
         Optional<String> preset = VolumeMatch.isWithoutClass(claim) ? defaultClass() : Optional.empty();
         if (preset.isEmpty()) {
@@ -94,7 +94,7 @@ final class Provisioning {
                         : live);
     }
 
-    /** The newest, where several are marked so. */
+    /** Returns the default class; the newest one if there are several. */
     private Optional<String> defaultClass() {
         return classes.all().stream()
                 .filter(each -> VolumeAnnotations.of(each, DEFAULT_CLASS)

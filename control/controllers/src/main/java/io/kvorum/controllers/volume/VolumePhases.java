@@ -104,7 +104,7 @@ public final class VolumePhases extends KeyedController {
                         .isPresent();
     }
 
-    /** A late copy must not release a volume whose claim is there: the API is asked before. */
+    /** Confirms with the API server, because a stale cache must not release a volume whose claim exists. */
     private Optional<PersistentVolumeClaim> claimOf(ObjectReference holder) {
         ObjectKey key = new ObjectKey(holder.getNamespace(), holder.getName());
         return claims.find(key)
@@ -139,7 +139,7 @@ public final class VolumePhases extends KeyedController {
         return volume.getStatus() != null && phase.equals(volume.getStatus().getPhase());
     }
 
-    /** False when it was said already. */
+    /** Returns false if the status is already set. */
     private boolean say(PersistentVolume volume, String phase, String message) {
         if (isSaid(volume, phase)) {
             return false;

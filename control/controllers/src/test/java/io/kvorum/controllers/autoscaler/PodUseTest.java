@@ -20,7 +20,7 @@ class PodUseTest {
     }
 
     @Test
-    void utilizationCountsInWholePercent() {
+    void utilizationUsesWholePercent() {
         assertThat(PodUse.replicas(List.of(uses(75), uses(75.9)), 2, Tolerance.DEFAULT, 50))
                 .isEqualTo(3);
     }
@@ -53,14 +53,14 @@ class PodUseTest {
     }
 
     @Test
-    void aPodWithoutFiguresSpeaksAgainstTheChange() {
+    void podWithoutMetricsDampensTheChange() {
         assertThat(replicas(uses(100), uses(100), MISSING)).isEqualTo(4);
         assertThat(replicas(uses(60), MISSING)).isEqualTo(2);
         assertThat(replicas(uses(10), uses(10), uses(10), MISSING)).isEqualTo(2);
     }
 
     @Test
-    void whatAPodUsesWhileItStartsCallsForNoOthers() {
+    void startupUsageDoesNotCauseAScaleUp() {
         assertThat(replicas(uses(60), STARTING)).isEqualTo(2);
         assertThat(replicas(uses(20), uses(20), STARTING)).isEqualTo(1);
         assertThatThrownBy(() -> replicas(STARTING)).hasMessageContaining("pods might be unready");

@@ -24,7 +24,7 @@ class ScalingHistoryTest {
     }
 
     @Test
-    void growthIsDoublingOrFourPodsInAQuarterOfAMinute() {
+    void scaleUpDoublesOrAddsFourPodsPer15Seconds() {
         assertThat(allowed(0, 1, 100, null, null)).isEqualTo(5);
         assertThat(allowed(5, 5, 100, null, null)).isEqualTo(5);
         assertThat(allowed(20, 5, 100, null, null)).isEqualTo(10);
@@ -37,14 +37,14 @@ class ScalingHistoryTest {
     }
 
     @Test
-    void lessWorkMustLastForFiveMinutes() {
+    void scaleDownIsStabilizedForFiveMinutes() {
         assertThat(allowed(0, 10, 2, null, null)).isEqualTo(10);
         assertThat(allowed(290, 10, 2, null, null)).isEqualTo(10);
         assertThat(allowed(301, 10, 2, null, null)).isEqualTo(2);
     }
 
     @Test
-    void anAutoscalersOwnBehaviorCounts() {
+    void configuredBehaviorApplies() {
         HPAScalingRules down = new HPAScalingRulesBuilder()
                 .withStabilizationWindowSeconds(0)
                 .addNewPolicy(60, "Pods", 1)

@@ -17,13 +17,13 @@ class ScheduleTest {
 
     @ParameterizedTest
     @CsvSource({
-        "30 2 * * *, 2026-03-28T12:00:00Z, 2026-03-30T00:30:00Z, 2026-03-31T00:30:00Z", // 02:30 is left out
+        "30 2 * * *, 2026-03-28T12:00:00Z, 2026-03-30T00:30:00Z, 2026-03-31T00:30:00Z", // 02:30 is skipped
         "0 3 * * *,  2026-03-28T12:00:00Z, 2026-03-29T01:00:00Z, 2026-03-30T01:00:00Z",
-        "30 2 * * *, 2026-10-24T12:00:00Z, 2026-10-25T00:30:00Z, 2026-10-25T01:30:00Z", // 02:30 is there twice
+        "30 2 * * *, 2026-10-24T12:00:00Z, 2026-10-25T00:30:00Z, 2026-10-25T01:30:00Z", // 02:30 occurs twice
         "0 * * * *,  2026-10-25T00:30:00Z, 2026-10-25T01:00:00Z, 2026-10-25T02:00:00Z",
         "0 0 29 2 *, 2026-10-25T00:30:00Z, 2028-02-28T23:00:00Z, 2032-02-28T23:00:00Z"
     })
-    void aScheduleFollowsTheClockOnTheWallThroughItsChanges(String text, Instant from, Instant first, Instant second) {
+    void scheduleFollowsLocalTimeAcrossDaylightSavingChanges(String text, Instant from, Instant first, Instant second) {
         Schedule schedule = Schedule.parse(text, BERLIN);
         assertThat(schedule.next(from, from)).hasValue(first);
         assertThat(schedule.next(from, first)).hasValue(second);
@@ -50,7 +50,7 @@ class ScheduleTest {
     }
 
     @Test
-    void aDateThatNeverComesHasNoTime() {
+    void impossibleDateHasNoNextRun() {
         Instant now = Instant.parse("2026-01-01T00:00:00Z");
         assertThat(Schedule.parse("0 0 30 2 *", BERLIN).next(now, now)).isEmpty();
     }

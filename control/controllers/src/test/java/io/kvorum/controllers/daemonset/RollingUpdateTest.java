@@ -12,13 +12,13 @@ class RollingUpdateTest {
     private static final Pod OLD = new Pod();
 
     @Test
-    void withASurgeTheNewPodComesFirstOnSoManyNodes() {
+    void surgeCreatesNewPodsFirstOnAtMostMaxSurgeNodes() {
         List<Place> places = List.of(old("a"), old("b"), old("c"));
         assertThat(RollingUpdate.surging(places, 2)).isEqualTo(new RollingUpdate(List.of(), List.of("a", "b")));
     }
 
     @Test
-    void theOldPodGoesWhenTheNewOneServesAndTheNextNodeWaitsForThat() {
+    void oldPodIsDeletedWhenTheNewOneIsAvailableAndTheNextNodeWaits() {
         Place starting = new Place("a", Optional.of(OLD), true, true, false);
         assertThat(RollingUpdate.surging(List.of(starting, old("b")), 1))
                 .isEqualTo(new RollingUpdate(List.of(), List.of()));

@@ -68,7 +68,7 @@ class MirroredSlicesTest {
     }
 
     @Test
-    void aThousandAddressesAreTaken() {
+    void atMostAThousandAddressesAreMirrored() {
         List<EndpointAddress> addresses = IntStream.range(0, 1003)
                 .mapToObj(i -> new EndpointAddressBuilder()
                         .withIp("192.0." + i / 250 + "." + i % 250)

@@ -122,7 +122,7 @@ class SlicesTest {
     }
 
     @Test
-    void aServiceThatPrefersNearEndpointsHintsAtWhomEachIsFor() {
+    void trafficDistributionSetsEndpointHints() {
         assertThat(endpoint(null, true).getHints()).isNull();
         assertThat(endpoint("PreferClose", true).getHints().getForZones()).containsExactly(new ForZone("cellar"));
         assertThat(endpoint("PreferClose", true).getHints().getForNodes()).isEmpty();

@@ -40,7 +40,7 @@ class OutcomeTest {
     }
 
     @Test
-    void aPodThatTheClusterEndedIsNotCountedIfTheJobSaysSo() {
+    void failurePolicyCanIgnoreADisruptedPod() {
         Job job = new JobBuilder(job(1))
                 .editSpec()
                 .withNewPodFailurePolicy()
@@ -59,7 +59,7 @@ class OutcomeTest {
     }
 
     @Test
-    void enoughFailedIndexesEndAJobEarly() {
+    void maxFailedIndexesFailsAJobEarly() {
         Job job = new JobBuilder(job(5))
                 .editSpec()
                 .withBackoffLimitPerIndex(0)
@@ -73,7 +73,7 @@ class OutcomeTest {
     }
 
     @Test
-    void aPodThatTheJobGaveUpIsNoFailureOfItsIndex() {
+    void podDeletedByTheControllerIsNotAFailureOfItsIndex() {
         Job job = new JobBuilder(job(5))
                 .editSpec()
                 .withBackoffLimitPerIndex(0)
@@ -90,7 +90,7 @@ class OutcomeTest {
     }
 
     @Test
-    void aSuccessPolicyEndsAJobWhenTheIndexesThatCountAreDone() {
+    void successPolicyCompletesAJobWhenItsIndexesSucceed() {
         Job job = new JobBuilder(job(5))
                 .editSpec()
                 .withNewSuccessPolicy()

@@ -34,7 +34,7 @@ class ClaimRetentionTest {
         "Delete, Delete, true,  set",
         "Delete, Delete, false, pod"
     })
-    void aClaimGoesWithWhomThePolicyNames(String whenDeleted, String whenScaled, boolean isWanted, String owner) {
+    void claimOwnerFollowsTheRetentionPolicy(String whenDeleted, String whenScaled, boolean isWanted, String owner) {
         StatefulSet set = set(whenDeleted, whenScaled);
         PersistentVolumeClaim fresh = new PersistentVolumeClaimBuilder()
                 .withNewMetadata()
@@ -55,7 +55,7 @@ class ClaimRetentionTest {
     }
 
     @Test
-    void ownersThatSomebodyElseNamedStay() {
+    void foreignOwnerReferencesAreKept() {
         OwnerReference shop = new OwnerReference("v1", null, null, "ConfigMap", "shop", "shop");
         OwnerReference operator = new OwnerReference("example.org/v1", null, true, "Database", "db", "operator");
 
@@ -67,7 +67,7 @@ class ClaimRetentionTest {
     }
 
     @Test
-    void aClaimThatASetOfBeforeLeftIsNotDeletedWithThisOneUnlessAPodOfItHadIt() {
+    void claimOfAnEarlierStatefulSetIsDeletedOnlyIfAPodOfThisOneUsedIt() {
         StatefulSet set = set("Delete", "Retain");
 
         assertThat(ClaimRetention.owners(set, claimOf(), false, Optional.empty()))

@@ -45,7 +45,7 @@ final class AllocationResults {
                 .build();
     }
 
-    /** That of classes comes first, so that what the claim says counts in the end. */
+    /** The configuration of classes comes first, so that the claim's takes precedence. */
     private static List<DeviceAllocationConfiguration> configuration(
             ResourceClaim claim, List<Choice> chosen, Map<String, DeviceClass> classes) {
         List<DeviceAllocationConfiguration> all = new ArrayList<>();

@@ -17,11 +17,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Searches one node, with backtracking, for devices that satisfy all claims of a pod. Deterministic; used once, by one thread. */
+/** Searches one node, with backtracking, for devices that satisfy all claims of a pod. Deterministic, single-use and not thread-safe. */
 public final class Allocator {
-    /** A search that has not ended by then would keep other pods waiting. */
+    /** Bounds the search, which delays other pods. */
     private static final int MOST_STEPS = 100_000;
-    /** As many results as a claim's status can have. */
+    /** The maximum number of results in a claim's status. */
     private static final int MOST_DEVICES = 32;
 
     /** One of the devices that a claim gets. */
@@ -57,11 +57,11 @@ public final class Allocator {
     }
 
     /**
-     * What each claim would get on the node; empty when there are not enough devices.
+     * Returns the allocation of each claim on the node; empty if there are not enough devices.
      *
-     * @param claims without devices, of one pod
-     * @param allClaims of the cluster, whose devices are taken
-     * @throws AllocationFailed when that cannot be said
+     * @param claims the unallocated claims of one pod
+     * @param allClaims all claims of the cluster, whose devices are in use
+     * @throws AllocationFailed if the allocation cannot be computed
      */
     public static Optional<Map<ObjectKey, AllocationResult>> allocate(
             List<ResourceClaim> claims, Node node, DeviceOffers offers, Collection<ResourceClaim> allClaims) {
@@ -92,7 +92,7 @@ public final class Allocator {
         return false;
     }
 
-    /** Takes as many as are left to take of the candidates from there on, then goes on with the next request. */
+    /** Selects the remaining devices from the candidates at or after the given position, then continues with the next request. */
     private boolean pick(int index, Wanted wanted, List<OfferedDevice> candidates, int from, int left) {
         if (left == 0) {
             return satisfy(index + 1);

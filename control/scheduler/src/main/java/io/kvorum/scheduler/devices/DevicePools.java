@@ -24,7 +24,7 @@ public final class DevicePools {
 
     /** The slices of a pool's newest generation. */
     private record Pool(String driver, String name, List<ResourceSliceSpec> slices) {
-        /** Otherwise the driver is about to write the others. */
+        /** False while the driver has not published all slices of the pool. */
         boolean isComplete() {
             return slices.size() == slices.getFirst().getPool().getResourceSliceCount();
         }
@@ -92,7 +92,7 @@ public final class DevicePools {
                 .toList();
     }
 
-    /** A pool that the node can use and whose driver is still writing down what is in it. */
+    /** Returns a pool that the node can use and whose slices are not all published yet. */
     Optional<String> unfinished(Node node) {
         return pools.stream()
                 .filter(pool -> !pool.isComplete()
@@ -105,7 +105,7 @@ public final class DevicePools {
         return counters;
     }
 
-    /** What the device takes of its pool's counters; nothing for one that its driver offers no more. */
+    /** Returns the device's consumption of its pool's counters; empty if it is no longer published. */
     Map<Counter, BigDecimal> consumption(DeviceId id) {
         OfferedDevice offered = devices.get(id);
         Map<Counter, BigDecimal> consumption = new HashMap<>();

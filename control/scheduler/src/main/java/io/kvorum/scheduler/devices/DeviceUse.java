@@ -28,7 +28,7 @@ final class DeviceUse {
                 .forEach(id -> draw(id, -1));
     }
 
-    /** False when it is taken, or its pool has too little left for it. */
+    /** Returns false if the device is in use or its pool's counters are insufficient. */
     boolean take(DeviceId id) {
         boolean isFree = !taken.contains(id)
                 && pools.consumption(id).entrySet().stream()

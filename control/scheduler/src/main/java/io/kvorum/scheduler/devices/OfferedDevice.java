@@ -48,7 +48,7 @@ record OfferedDevice(DeviceId id, Device device, ResourceSliceSpec slice) {
         return isReachable(place(), node);
     }
 
-    /** Whether whoever gets it is bound to the node for which it was allocated. */
+    /** Returns true if an allocation of the device is restricted to the node for which it was made. */
     boolean isBoundToNode() {
         return !place().node().isEmpty() || Boolean.TRUE.equals(device.getBindsToNode());
     }
@@ -57,10 +57,7 @@ record OfferedDevice(DeviceId id, Device device, ResourceSliceSpec slice) {
         return place().nodes();
     }
 
-    /**
-     * Whether all that the driver wants for it can be done here: devices that several claims share by their capacity, and those that
-     * a controller has to prepare before a pod is bound, cannot be given yet.
-     */
+    /** Returns false for devices with unsupported features: sharing by consumable capacity, and binding conditions. */
     boolean isSupported() {
         return !Boolean.TRUE.equals(device.getAllowMultipleAllocations())
                 && device.getBindingConditions().isEmpty();
@@ -81,7 +78,7 @@ record OfferedDevice(DeviceId id, Device device, ResourceSliceSpec slice) {
                         all, new Taint(taint.getEffect(), taint.getKey(), null, taint.getValue())));
     }
 
-    /** A name without a domain is in the driver's. */
+    /** A name without a domain is in the driver's domain. */
     <T> Optional<T> named(Map<String, T> values, String qualifiedName) {
         String ofDriver = id.driver() + "/";
         return values == null

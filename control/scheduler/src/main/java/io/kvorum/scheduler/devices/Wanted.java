@@ -59,7 +59,7 @@ record Wanted(
                 requests(one.getCapacity()));
     }
 
-    /** Whoever does not know a mode must not guess what it means. */
+    /** An unknown mode is an error and must not be guessed. */
     private static boolean isAll(String mode) {
         return switch (mode == null ? "ExactCount" : mode) {
             case "All" -> true;
@@ -76,7 +76,7 @@ record Wanted(
         return capacity == null || capacity.getRequests() == null ? Map.of() : capacity.getRequests();
     }
 
-    /** Whether a constraint or a configuration that names these requests is about this one; it is if none is named. */
+    /** Returns true if a constraint or configuration with these request names applies to this request; an empty list applies to all. */
     boolean isAmong(List<String> requests) {
         int slash = name.indexOf('/');
         return requests.isEmpty()

@@ -19,7 +19,7 @@ public record DisruptionBudgets(List<PodDisruptionBudget> all) {
         all = List.copyOf(all);
     }
 
-    /** Those whose loss would break a budget if all of them went, one after the other; by uid. */
+    /** Returns the UIDs of the pods whose eviction would violate a budget if all were evicted in order. */
     Set<String> broken(Collection<PodInfo> pods) {
         IdentityHashMap<PodDisruptionBudget, Integer> left = new IdentityHashMap<>();
         Set<String> broken = new HashSet<>();

@@ -25,7 +25,7 @@ public final class ResourceClaimFilters {
 
     private ResourceClaimFilters() {}
 
-    /** What keeps the pod from every node, in upstream's words, until a claim or the pod changes. */
+    /** Returns upstream's reason why no node can run the pod until a claim or the pod changes. */
     static Optional<String> obstacle(PodInfo pod, ClusterState cluster) {
         return pod.pod().getSpec().getResourceClaims().stream()
                 .flatMap(reference -> obstacle(pod.pod(), reference, cluster).stream())
@@ -58,7 +58,7 @@ public final class ResourceClaimFilters {
                 : Optional.empty();
     }
 
-    /** To devices that others use: whoever may label the namespace decides on it. */
+    /** Admin access reaches devices that are in use, so a namespace label must permit it. */
     private static boolean wantsAdmin(ResourceClaim claim) {
         return claim.getSpec() != null
                 && claim.getSpec().getDevices() != null
@@ -73,7 +73,7 @@ public final class ResourceClaimFilters {
                         .get(ADMIN_LABEL));
     }
 
-    /** Asked after {@link #obstacle}: each claim is there. */
+    /** Call it after {@link #obstacle}, which ensures that each claim exists. */
     static List<String> reasonsAgainst(PodInfo pod, NodeInfo node, ClusterState cluster) {
         List<ResourceClaim> claims = claims(pod.pod(), cluster);
         if (claims.isEmpty()) {
@@ -91,7 +91,7 @@ public final class ResourceClaimFilters {
         }
     }
 
-    /** What those of the pod's claims would get on this node that have no devices yet; empty when there are too few. */
+    /** Returns the allocations of the pod's unallocated claims on this node; empty if there are too few devices. */
     static Optional<Map<ObjectKey, AllocationResult>> allocate(PodInfo pod, NodeInfo node, ClusterState cluster) {
         List<ResourceClaim> waiting = claims(pod.pod(), cluster).stream()
                 .filter(claim -> !PodResourceClaims.isAllocated(claim))

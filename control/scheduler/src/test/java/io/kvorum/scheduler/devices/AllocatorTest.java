@@ -92,7 +92,7 @@ class AllocatorTest {
     }
 
     @Test
-    void aClaimGetsFreeDevicesThatItsClassAndItsSelectorsMean() {
+    void claimGetsFreeDevicesThatMatchItsClassAndSelectors() {
         String one = "requests: [{name: r, exactly: {deviceClassName: card}}]";
 
         assertThat(devices(one)).containsExactly("r=card-0");
@@ -106,7 +106,7 @@ class AllocatorTest {
     }
 
     @Test
-    void aClaimForMoreDevicesThanItCanHaveGetsNone() {
+    void claimAboveTheDeviceLimitIsNotAllocated() {
         for (long count : List.of(33L, 1L << 40)) {
             String wish = "requests: [{name: r, exactly: {deviceClassName: card, count: " + count + "}}]";
             assertThat(allocate(List.of(cards(40)), claim(wish))).isEmpty();
@@ -114,7 +114,7 @@ class AllocatorTest {
     }
 
     @Test
-    void aSearchThatWouldNotEndIsGivenUp() {
+    void excessiveSearchIsAborted() {
         ResourceClaim claim = claim("requests: [{name: r, exactly: {deviceClassName: card, count: 15}},"
                 + " {name: s, exactly: {deviceClassName: card, count: 16}}]");
 
@@ -131,14 +131,14 @@ class AllocatorTest {
     }
 
     @Test
-    void aTaintedDeviceIsForThoseWhoTolerateIt() {
+    void taintedDeviceRequiresAToleration() {
         assertThat(devices("requests: [{name: r, exactly: {deviceClassName: card, count: 4,"
                         + " tolerations: [{key: broken, operator: Exists}]}}]"))
                 .hasSize(4);
     }
 
     @Test
-    void theSearchGoesBackUntilAllConstraintsHold() {
+    void searchBacktracksUntilAllConstraintsHold() {
         String two =
                 "requests: [{name: r, exactly: {deviceClassName: card, count: 2}}], constraints: [{%s: d.example.com/root}]";
 
@@ -148,7 +148,7 @@ class AllocatorTest {
     }
 
     @Test
-    void theFirstAlternativeThatCanBeHadIsTaken() {
+    void firstAvailableSubrequestIsChosen() {
         assertThat(devices("requests: [{name: r, firstAvailable: ["
                         + "{name: large, deviceClassName: card, capacity: {requests: {memory: 32Gi}}},"
                         + "{name: small, deviceClassName: card, capacity: {requests: {memory: 10Gi}}}]}]"))
@@ -156,7 +156,7 @@ class AllocatorTest {
     }
 
     @Test
-    void whoWantsAllDevicesGetsAllOrNone() {
+    void allocationModeAllGetsAllDevicesOrNone() {
         String all = "requests: [{name: r, exactly: {deviceClassName: card, allocationMode: All}}]";
 
         assertThat(devices(all)).containsExactly("r=card-0", "r=card-1", "r=card-2");
@@ -168,14 +168,14 @@ class AllocatorTest {
     }
 
     @Test
-    void whoAdministersDevicesTakesThemFromNobody() {
+    void adminAccessDoesNotConsumeDevices() {
         String admin = "requests: [{name: r, exactly: {deviceClassName: card, adminAccess: true}}]";
 
         assertThat(devices(admin, holding("card-0"))).containsExactly("r=card-0");
     }
 
     @Test
-    void onlyTheNewestGenerationOfAPoolCounts() {
+    void onlyTheNewestPoolGenerationIsUsed() {
         List<ResourceSlice> slices = List.of(
                 slice("old", 1, 1, "devices: [{name: card-old}]"), slice("new", 2, 1, "devices: [{name: card-new}]"));
 
@@ -184,7 +184,7 @@ class AllocatorTest {
     }
 
     @Test
-    void partsOfACardTogetherTakeNoMoreThanItHas() {
+    void partitionsDoNotExceedTheSharedCounters() {
         List<ResourceSlice> slices = List.of(
                 slice("counters", 1, 2, "sharedCounters: [{name: whole, counters: {memory: {value: 16Gi}}}]"),
                 slice("parts", 1, 2, """
@@ -203,7 +203,7 @@ class AllocatorTest {
     }
 
     @Test
-    void theAllocationTellsTheDriverOfConfigurationAndTheSchedulerOfTheNode() {
+    void allocationIncludesTheDriverConfigurationAndTheNodeSelector() {
         AllocationResult result = allocate(
                         List.of(slice("s", 1, 1, "devices: [" + FOUR_CARDS + "]")),
                         claim(

@@ -11,13 +11,13 @@ import java.util.Set;
 
 /** Events of the core group. */
 public final class Event implements Kind {
-    /** Also with the names of events.k8s.io, whose objects are stored as these. */
+    /** Includes the field names of events.k8s.io, whose objects are stored as core Events. */
     public static final FieldLabels FIELDS = selectableByObject()
             .from("reportingComponent", "", "reportingComponent")
             .from("source", "", "source.component", "reportingComponent")
             .plain("reason", "type");
 
-    /** Those of the reference to what an event tells of. */
+    /** Returns the fields of the reference to the involved object. */
     public static List<String> referenceFields() {
         return List.of("kind", "namespace", "name", "uid", "apiVersion", "resourceVersion", "fieldPath");
     }

@@ -21,7 +21,7 @@ final class Evaluation {
         return budget;
     }
 
-    /** Whether no further rules are looked at. */
+    /** Returns true if no further rules are evaluated. */
     boolean isOver() {
         return isOver;
     }

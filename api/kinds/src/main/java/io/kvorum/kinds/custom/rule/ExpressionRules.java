@@ -32,7 +32,7 @@ public final class ExpressionRules {
         return of(schema, schema, isResource);
     }
 
-    /** @param structure the schema that says the types; another one than that with the rules where they are part of an allOf */
+    /** @param structure the schema that declares the types; it differs from the one with the rules inside an allOf */
     private static Optional<ExpressionRules> of(JsonNode schema, JsonNode structure, boolean isResource) {
         ExpressionRules rules = new ExpressionRules(schema, structure, isResource);
         boolean isEmpty = rules.own.isEmpty()
@@ -90,7 +90,7 @@ public final class ExpressionRules {
             JsonNode value,
             @Nullable JsonNode old,
             @Nullable Before around) {
-        /** Whoever changes something else need not mend what another version of the rules let pass. */
+        /** Validation ratcheting: an update need not fix an unchanged value that earlier rules accepted. */
         boolean isUnchanged() {
             return old != null ? value.equals(old) : around != null && around.isUnchanged();
         }
@@ -132,7 +132,7 @@ public final class ExpressionRules {
         }
     }
 
-    /** Only elements with keys can be told from each other after a change. */
+    /** Only elements with keys can be correlated across an update. */
     private void array(ArrayNode array, Before before, Place at, Evaluation evaluation) {
         if (items == null) {
             return;

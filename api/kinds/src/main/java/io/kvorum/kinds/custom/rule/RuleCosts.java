@@ -13,7 +13,7 @@ import tools.jackson.databind.JsonNode;
 final class RuleCosts {
     private static final double MOST_OF_RULE = 10_000_000;
     private static final double MOST_OF_SCHEMA = 100_000_000;
-    /** Of the rules that make a schema too expensive the first few are named, if they matter at all. */
+    /** The maximum number of rules that are named as contributors when a schema exceeds its budget. */
     private static final int MOST_NAMED = 4;
 
     private static final double LEAST_NAMED = MOST_OF_SCHEMA / 100;
@@ -56,7 +56,7 @@ final class RuleCosts {
         }
     }
 
-    /** Says at the end whether all rules together cost too much. */
+    /** Reports an error if the total cost of all rules exceeds the budget. */
     void reportTotal(Place schema) {
         if (total > MOST_OF_SCHEMA) {
             expensive.stream()

@@ -38,7 +38,7 @@ final class ValidationRule {
     private record Compiled(
             ValueType self, Expression test, @Nullable Expression message) {}
 
-    /** A rule, or what is wrong with it; either is found out once. */
+    /** Returns the compiled rule or throws its error. Either result is cached. */
     private Compiled compiled() throws ExpressionRefused {
         ExpressionRefused failure = refused;
         if (failure != null) {
@@ -72,7 +72,7 @@ final class ValidationRule {
         try {
             return hasMessageExpression() ? compileMessage(scope) : null;
         } catch (ExpressionRefused e) {
-            return null; // the definition was refused, or stored by a release with other functions
+            return null; // the definition was rejected, or stored by a release with other functions
         }
     }
 
@@ -89,9 +89,9 @@ final class ValidationRule {
     }
 
     /**
-     * Tells what keeps a definition with this rule from being stored.
+     * Reports the errors that make a definition with this rule invalid.
      *
-     * @param list the place of a list around it whose elements cannot be told from each other after a change, if there is one
+     * @param list the path of an enclosing list whose elements cannot be correlated across an update, if any
      */
     void compile(@Nullable Place list, Place at, Problems problems) {
         try {
@@ -124,7 +124,7 @@ final class ValidationRule {
     }
 
     /**
-     * How much the rule and its message can cost for one value; nothing for what does not compile.
+     * Returns the maximum cost of the rule and its message for one value; zero if they do not compile.
      *
      * @param schema of the value
      */
@@ -181,7 +181,7 @@ final class ValidationRule {
         }
     }
 
-    /** Only for who looks at it: an old value that cannot be read must not keep a good one from replacing it. */
+    /** Reads the old value only if the rule uses it: an unreadable old value must not block a valid update. */
     private void readOld(ValueType type, Before before, Map<String, Object> values) throws EvaluationFailed {
         JsonNode old = before.old();
         if (isOldOptional()) {
@@ -208,7 +208,7 @@ final class ValidationRule {
                     return text;
                 }
             } catch (EvaluationFailed e) {
-                // the rule's plain message says enough
+                // fall back to the rule's static message
             }
         }
         return Tree.text(rule, "message").isBlank() ? "failed rule: " + name() : name();

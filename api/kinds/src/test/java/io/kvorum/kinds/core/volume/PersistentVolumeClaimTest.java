@@ -31,7 +31,7 @@ final class PersistentVolumeClaimTest {
                 "'dataSourceRef':{'apiGroup':'a.b','kind':'Backup','name':'b','namespace':'c'}" + "|~~",
                 "'dataSource':{'apiGroup':'a.b','kind':'Backup','name':'b'}|~~"
             })
-    void bothFieldsSayWhatAVolumeBeginsWith(String given, String kept) {
+    void dataSourceAndDataSourceRefAreKeptInSync(String given, String kept) {
         ObjectNode claim = claim(given);
 
         kind.prepareCreate(claim);
@@ -65,7 +65,7 @@ final class PersistentVolumeClaimTest {
                 "'dataSourceRef':{'kind':'ConfigMap','name':'a'}"
                         + "|must be 'PersistentVolumeClaim' when referencing the default apiGroup"
             })
-    void whatNoVolumeCanBeginWithIsRefused(String source, String why) {
+    void invalidDataSourceIsRejected(String source, String why) {
         Problems problems = new Problems();
         kind.rules().check(claim(source), problems);
         assertThat(problems.causes())

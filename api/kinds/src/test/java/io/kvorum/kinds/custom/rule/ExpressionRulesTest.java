@@ -29,7 +29,7 @@ final class ExpressionRulesTest {
         return (ObjectNode) JsonMapper.shared().readTree(text.replace('\'', '"'));
     }
 
-    /** @param place empty for the whole, or one of SPEC, NAME, TIME, LIMIT, PORT and WORD */
+    /** @param place empty for the root, or one of SPEC, NAME, TIME, LIMIT, PORT and WORD */
     private static ObjectNode schema(String place, String rule) {
         String mark = place.isEmpty() ? "RULES " : "RULES_OF_" + place + " ";
         return json(SCHEMA.replace(mark, "'x-kubernetes-validations':[%s],".formatted(rule))
@@ -72,12 +72,12 @@ final class ExpressionRulesTest {
                 "WORD|{'rule':'self != \\\"no\\\"','message':'no'}|'words':['yes','no']|spec.words[1]: Invalid value: \"no\": no",
                 "~~|{'rule':'self.metadata.name == \\\"b\\\"','message':'wrong name'}|'least':1|: Invalid value: wrong name",
             })
-    void whatBreaksARuleIsToldByItsPlace(String place, String rule, String spec, String problem) {
+    void ruleViolationIsReportedWithItsPath(String place, String rule, String spec, String problem) {
         assertThat(check(place, rule, spec, null)).containsExactly(problem);
     }
 
     @Test
-    void aRuleAboutAChangeWaitsForOne() {
+    void transitionRuleIsSkippedWithoutAnOldValue() {
         String rule = "{'rule':'self == oldSelf','message':'fixed'}";
 
         assertThat(check("NAME", rule, "'name':'y'", null)).isEmpty();
@@ -97,7 +97,7 @@ final class ExpressionRulesTest {
     }
 
     @Test
-    void aRuleCanAskWhetherThereWasAValueBefore() {
+    void ruleCanTestWhetherAnOldValueExists() {
         String rule =
                 "{'rule':'oldSelf.hasValue() || self == \\\"new\\\"','optionalOldSelf':true,'message':'begin with new'}";
 
@@ -107,7 +107,7 @@ final class ExpressionRulesTest {
     }
 
     @Test
-    void whatDidNotChangeIsNotJudgedAgain() {
+    void unchangedValuesAreNotValidatedAgain() {
         String rule = "{'rule':'self.startsWith(\\\"x\\\")','message':'no x'}";
 
         assertThat(check("NAME", rule, "'name':'y','least':1", "'name':'y','least':2"))
@@ -120,7 +120,7 @@ final class ExpressionRulesTest {
 
     @ParameterizedTest
     @CsvSource({"TIME,self", "SPEC,self.since"})
-    void aTextThatIsNotWhatItsFormatSaysIsAProblemThatAnUpdateMends(String place, String time) {
+    void malformedFormattedStringIsAnErrorThatAnUpdateCanFix(String place, String time) {
         String rule = "{'rule':'%s > timestamp(\\\"2026-01-01T00:00:00Z\\\")'}".formatted(time);
 
         assertThat(check(place, rule, "'since':'soon'", null))
@@ -160,7 +160,7 @@ final class ExpressionRulesTest {
                 "SPEC|{'rule':'true','optionalOldSelf':true}|[0].optionalOldSelf: Invalid value: true: may not be set if oldSelf is not used in rule",
                 "WORD|{'rule':'self == oldSelf'}|[0].rule: Invalid value: \"self == oldSelf\": oldSelf cannot be used on the uncorrelatable portion of the schema within schema.properties\\[spec\\].properties\\[words\\]",
             })
-    void aDefinitionIsRefusedForARuleThatCannotWork(String place, String rule, String problem) {
+    void aDefinitionIsRejectedForARuleThatCannotWork(String place, String rule, String problem) {
         Problems problems = new Problems();
         SchemaDefinition.check(Field.of(schema(place, rule), Place.of("schema"), problems), false);
 
@@ -183,7 +183,7 @@ final class ExpressionRulesTest {
                         + " rule cost exceeds budget by factor of more than 100x.*",
                 "'maxItems':100,|'type':'string','maxLength':60|",
             })
-    void aRuleThatCouldCostTooMuchIsRefusedUntilItsValuesHaveBounds(String ofList, String ofWord, String problem) {
+    void aRuleThatCouldCostTooMuchIsRejectedUntilItsValuesHaveBounds(String ofList, String ofWord, String problem) {
         ObjectNode schema = json("""
                 {'type':'object','properties':{'words':{'type':'array',%s'items':{%s},'x-kubernetes-validations':[
                  {'rule':'self.all(a, !self.exists(b, a != b && a.startsWith(b)))'}]}}}""".formatted(ofList == null ? "" : ofList, ofWord));
