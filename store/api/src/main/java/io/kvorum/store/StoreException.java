@@ -16,7 +16,7 @@ public abstract sealed class StoreException extends RuntimeException {
         private final Revision compacted;
 
         public Compacted(Revision compacted) {
-            super("revision is compacted; history begins behind " + compacted);
+            super("revision is compacted; history starts after revision " + compacted);
             this.compacted = compacted;
         }
 
@@ -28,7 +28,7 @@ public abstract sealed class StoreException extends RuntimeException {
     /** The revision asked for is not there yet. */
     public static final class FutureRevision extends StoreException {
         public FutureRevision(Revision asked, Revision newest) {
-            super("revision " + asked + " is in the future; the newest is " + newest);
+            super("revision " + asked + " is in the future; the current revision is " + newest);
         }
     }
 
@@ -37,7 +37,7 @@ public abstract sealed class StoreException extends RuntimeException {
         private final Instant since;
 
         public NoQuorum(Instant since) {
-            this(since, "no quorum of members since " + since + "; writes are refused until another member is back");
+            this(since, "no quorum since " + since + "; writes are rejected until quorum is restored");
         }
 
         /** For a store that keeps its data elsewhere, which has its own words for what is missing. */
@@ -68,7 +68,7 @@ public abstract sealed class StoreException extends RuntimeException {
     /** Too much is under way; nothing was written. */
     public static final class Busy extends StoreException {
         public Busy() {
-            super("too many requests under way; try again");
+            super("too many requests in flight; try again");
         }
     }
 
@@ -108,7 +108,7 @@ public abstract sealed class StoreException extends RuntimeException {
     /** The leader that asked is not the leader any more; nothing was written. */
     public static final class Deposed extends StoreException {
         public Deposed(Fence fence, long term) {
-            super("term %d is over, the store is in term %d".formatted(fence.term(), term));
+            super("term %d has ended; the current term is %d".formatted(fence.term(), term));
         }
     }
 
@@ -183,14 +183,14 @@ public abstract sealed class StoreException extends RuntimeException {
     /** The disk has no room for a write; nothing was written, and serializable reads go on. */
     public static final class DiskFull extends StoreException {
         public DiskFull(String reason) {
-            super("the store takes no writes: " + reason);
+            super("the datastore is not accepting writes: " + reason);
         }
     }
 
     /** The store is stopped or broken. */
     public static final class Stopped extends StoreException {
         public Stopped(String reason) {
-            super("the store does not serve: " + reason);
+            super("the datastore is unavailable: " + reason);
         }
     }
 }

@@ -166,7 +166,7 @@ final class AppliedBatch {
         }
         Entry entry = EntryCodec.decode(committed.entry());
         Outcome refused = new Outcome.Malformed(
-                "the store cannot carry this out, and nothing was changed: " + failure.getMessage());
+                "the datastore failed to apply the request and made no change: " + failure.getMessage());
         Applied applied = new Applied(writer.revision(), refused, List.of());
         results.add(new Result(entry, new ProposalResult.Done(applied), applied));
     }

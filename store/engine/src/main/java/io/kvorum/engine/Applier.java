@@ -78,7 +78,7 @@ final class Applier implements StateMachine {
                 }
             }
         } catch (RuntimeException | Error e) {
-            failed("applying entries failed", e);
+            failed("failed to apply entries", e);
             throw e;
         }
     }
@@ -167,7 +167,7 @@ final class Applier implements StateMachine {
 
     @Override
     public void membersChanged(List<Member> members) {
-        log.atInfo().addKeyValue("members", members).log("the members are");
+        log.atInfo().addKeyValue("members", members).log("current cluster members");
     }
 
     @Override
@@ -186,20 +186,20 @@ final class Applier implements StateMachine {
         try {
             parts.committer().patiently(() -> currentReplica.replace(folder));
         } catch (RuntimeException | Error e) {
-            failed("loading a snapshot failed", e);
+            failed("failed to load a snapshot", e);
             throw e;
         }
         parts.hub().restart();
         parts.appliedIndex().moveTo(applied().index());
         parts.sweeper().wake();
         // What came with the snapshot is never applied here: nobody else would tell those who wait for it.
-        parts.waiters().loseAll("the state was replaced by another member's copy meanwhile");
+        parts.waiters().loseAll("the state was replaced by a snapshot from another member");
     }
 
     @Override
     public void failed(String reason, Throwable cause) {
         if (!parts.health().isStopped()) {
-            log.atError().setCause(cause).addKeyValue("reason", reason).log("the store stops serving");
+            log.atError().setCause(cause).addKeyValue("reason", reason).log("the datastore stopped serving requests");
         }
         parts.health().stop(reason + ": " + cause.getMessage());
         parts.waiters().loseAll(reason);

@@ -78,7 +78,7 @@ final class AuthCodec {
                 new AuthChange.GrantPermission(text(in), new Permission(KINDS.get(in.octet()), in.bytes(), in.bytes()));
             case REVOKE_PERMISSION -> new AuthChange.RevokePermission(text(in), in.bytes(), in.bytes());
             case ASSIGN_TOKEN -> new AuthChange.AssignToken(text(in), new Secret(text(in)));
-            default -> throw new IllegalArgumentException("an entry holds the unknown change of users " + kind);
+            default -> throw new IllegalArgumentException("an entry contains the unknown auth operation " + kind);
         };
     }
 

@@ -96,9 +96,9 @@ final class AutoCompactor implements AutoCloseable {
             log.atInfo().addKeyValue("revision", revision).log("compacted history");
         } catch (StoreException.Compacted e) {
             // Nothing has happened since, or somebody else was quicker.
-            log.atDebug().addKeyValue("revision", revision).log("history is compacted already");
+            log.atDebug().addKeyValue("revision", revision).log("history is already compacted");
         } catch (StoreException e) {
-            log.atWarn().setCause(e).addKeyValue("revision", revision).log("compacting history failed");
+            log.atWarn().setCause(e).addKeyValue("revision", revision).log("failed to compact history");
         }
     }
 

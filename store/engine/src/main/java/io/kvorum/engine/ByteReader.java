@@ -36,14 +36,14 @@ final class ByteReader {
                 return value;
             }
         }
-        throw new IllegalArgumentException("a number in an entry has no end");
+        throw new IllegalArgumentException("an entry contains an unterminated varint");
     }
 
     int count() {
         long count = number();
         if (count < 0 || count > source.length() - position) {
             throw new IllegalArgumentException(
-                    "an entry promises %d more items than it has bytes for".formatted(count));
+                    "an entry declares %d items, which exceeds its remaining bytes".formatted(count));
         }
         return (int) count;
     }

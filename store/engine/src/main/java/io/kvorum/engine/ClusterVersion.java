@@ -113,7 +113,7 @@ public final class ClusterVersion implements AutoCloseable {
             }
             reported = versions.stream().flatMapToLong(OptionalLong::stream).reduce(SUPPORTED, Math::min);
             if (current() == SUPPORTED) {
-                LOG.atInfo().addKeyValue("version", SUPPORTED).log("the cluster version is that of this release");
+                LOG.atInfo().addKeyValue("version", SUPPORTED).log("the cluster version matches this release");
             }
         } catch (StoreException | LogUnavailable e) {
             LOG.atDebug().setCause(e).log("failed to update the cluster version");

@@ -59,7 +59,7 @@ final class CurrentReplica implements AutoCloseable {
         try {
             Files.deleteIfExists(folder.resolve("lock.mdb"));
         } catch (IOException e) {
-            log.atWarn().setCause(e).addKeyValue("folder", folder).log("a lock file stays in a snapshot");
+            log.atWarn().setCause(e).addKeyValue("folder", folder).log("failed to delete the lock file of a snapshot");
         }
     }
 
@@ -122,7 +122,7 @@ final class CurrentReplica implements AutoCloseable {
      * somebody looks at all of it: that is waited for.
      */
     void defragment(Duration patience) {
-        take(MOST_HOLDS, patience, "a snapshot is being saved; defragment once it is done");
+        take(MOST_HOLDS, patience, "a snapshot is being saved; defragment after it finishes");
         try {
             defragment();
         } finally {
@@ -143,7 +143,10 @@ final class CurrentReplica implements AutoCloseable {
         try {
             Folders.delete(folder);
         } catch (IOException e) {
-            log.atWarn().setCause(e).addKeyValue("folder", folder).log("an old state is left for the next start");
+            log.atWarn()
+                    .setCause(e)
+                    .addKeyValue("folder", folder)
+                    .log("failed to delete the old state directory; the next start deletes it");
         }
     }
 

@@ -63,7 +63,7 @@ final class DataFolder {
             }
             return chosen;
         } catch (IOException e) {
-            throw new UncheckedIOException("the store's data folder " + states + " cannot be used", e);
+            throw new UncheckedIOException("the datastore directory " + states + " cannot be used", e);
         }
     }
 

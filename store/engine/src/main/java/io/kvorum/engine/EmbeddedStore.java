@@ -307,7 +307,7 @@ public final class EmbeddedStore implements Store {
                     "the transaction was applied at revision %s, but its response is larger than %d MiB"
                             .formatted(applied.revision(), ReadBudget.MAX_BYTES >> 20));
         }
-        throw new IllegalStateException("a transaction was answered with " + applied.outcome());
+        throw new IllegalStateException("unexpected result of a transaction: " + applied.outcome());
     }
 
     /**
@@ -417,7 +417,7 @@ public final class EmbeddedStore implements Store {
                 throw new StoreException.Busy();
             } catch (BackendException.Closed e) {
                 if (System.nanoTime() > deadline) {
-                    throw new StoreException.TimedOut("a look at the whole state", config.requestDeadline());
+                    throw new StoreException.TimedOut("reading the whole database", config.requestDeadline());
                 }
             } catch (BackendException.NoSpace e) {
                 throw new StoreException.DiskFull(String.valueOf(e.getMessage()));

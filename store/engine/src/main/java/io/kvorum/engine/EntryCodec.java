@@ -166,13 +166,14 @@ final class EntryCodec {
         int format = in.octet();
         if (format != PLAIN && format != WITH_CHECKSUM) {
             throw new IllegalArgumentException(
-                    "an entry has format %d, this program reads up to %d; update it".formatted(format, WITH_CHECKSUM));
+                    "an entry has format %d, and this release supports up to %d; upgrade this server"
+                            .formatted(format, WITH_CHECKSUM));
         }
         Entry.Id id = new Entry.Id(in.fixed(), in.number());
         Instant at = Instant.ofEpochMilli(in.number());
         Entry entry = new Entry(id, at, in.number(), command(in));
         if (!in.isAtEnd()) {
-            throw new IllegalArgumentException("an entry has bytes behind its end");
+            throw new IllegalArgumentException("an entry has trailing bytes");
         }
         return entry;
     }
@@ -217,7 +218,8 @@ final class EntryCodec {
             case AUTHORIZED -> new Command.Authorized(in.number(), command(in));
             default ->
                 throw new IllegalArgumentException(
-                        "an entry holds the command %d, which this program does not know; update it".formatted(kind));
+                        "an entry contains command %d, which this release does not support; upgrade this server"
+                                .formatted(kind));
         };
     }
 }

@@ -70,10 +70,12 @@ final class HistoryCheck implements AutoCloseable {
         try {
             List<MemberId> odd = check();
             if (!odd.isEmpty()) {
-                logger.atError().addKeyValue("members", odd).log("the members' histories differ");
+                logger.atError()
+                        .addKeyValue("members", odd)
+                        .log("corruption check found different hashes on the members");
             }
         } catch (StoreException | LogUnavailable e) {
-            logger.atDebug().setCause(e).log("the members' histories could not be compared");
+            logger.atDebug().setCause(e).log("failed to compare the hashes of the members");
         }
     }
 

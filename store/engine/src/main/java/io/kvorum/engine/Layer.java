@@ -50,7 +50,7 @@ final class Layer {
     private ConcurrentSkipListMap<Bytes, Changes.Change> table(Table table) {
         ConcurrentSkipListMap<Bytes, Changes.Change> found = tables.get(table);
         if (found == null) {
-            throw new IllegalStateException("a layer has all tables, but not " + table);
+            throw new IllegalStateException("a layer has no table " + table);
         }
         return found;
     }

@@ -70,7 +70,7 @@ final class LearnerPromoter implements AutoCloseable {
                     logger.atDebug()
                             .addKeyValue("member", Long.toHexString(record.id()))
                             .addKeyValue("reason", e.getMessage())
-                            .log("a member cannot get its vote yet");
+                            .log("cannot promote the learner yet");
                 }
             }
         }
@@ -95,7 +95,7 @@ final class LearnerPromoter implements AutoCloseable {
         } else if (known.get().isLearner()
                 && log.progress(id, LOOK.multipliedBy(5)).isCaughtUp()) {
             log.promote(id, PATIENCE);
-            logger.atInfo().addKeyValue("member", id).log("a member has caught up and got its vote");
+            logger.atInfo().addKeyValue("member", id).log("promoted the learner to a voting member");
         }
     }
 

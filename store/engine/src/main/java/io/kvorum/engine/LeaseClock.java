@@ -276,7 +276,7 @@ final class LeaseClock implements AutoCloseable {
                 log.atDebug()
                         .setCause(e)
                         .addKeyValue("lease", Long.toHexString(id.value()))
-                        .log("a lease could not be ended yet");
+                        .log("failed to expire a lease, retrying");
             }
         });
     }

@@ -130,7 +130,7 @@ public final class Leases {
                     return;
                 }
             }
-            throw new StoreException.TimedOut("asking the leader about a lease", Duration.ofSeconds(ANSWER_SECONDS));
+            throw new StoreException.TimedOut("a lease request to the leader", Duration.ofSeconds(ANSWER_SECONDS));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new StoreException.OutcomeUnknown("interrupted while waiting");

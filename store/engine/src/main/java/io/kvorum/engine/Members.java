@@ -108,7 +108,8 @@ public final class Members {
     public ClusterMember add(MemberId id, List<String> peerUrls, boolean asLearner) {
         InetSocketAddress address = PeerUrls.address(peerUrls);
         if (all().stream().anyMatch(member -> !disjoint(member.peerUrls(), peerUrls))) {
-            throw new MembersRefused(Reason.ADDRESS_TAKEN, "a member has one of " + peerUrls + " already");
+            throw new MembersRefused(
+                    Reason.ADDRESS_TAKEN, "a member uses one of the peer URLs " + peerUrls + " already");
         }
         change(() -> log.addLearner(new Member(id, address, true), PATIENCE), Reason.UNAVAILABLE);
         MemberRecord record = new MemberRecord(id.value(), "", peerUrls, List.of(), !asLearner);
@@ -167,7 +168,7 @@ public final class Members {
     public void promote(MemberId id) {
         ClusterMember member = member(id);
         if (!member.isLearner()) {
-            throw new MembersRefused(Reason.NOT_A_LEARNER, "member " + id + " has a vote");
+            throw new MembersRefused(Reason.NOT_A_LEARNER, "member " + id + " is not a learner");
         }
         change(() -> log.promote(id, PATIENCE), Reason.LEARNER_NOT_READY);
     }
@@ -197,7 +198,7 @@ public final class Members {
             logger.atWarn()
                     .addKeyValue("member", Long.toHexString(record.id()))
                     .setCause(e)
-                    .log("a member that could not be removed lost its name until it starts again");
+                    .log("failed to restore the name of a member after its removal failed; restart that member");
         }
     }
 
@@ -208,7 +209,8 @@ public final class Members {
         boolean isTaken =
                 all().stream().anyMatch(other -> !other.id().equals(id) && !disjoint(other.peerUrls(), peerUrls));
         if (isTaken) {
-            throw new MembersRefused(Reason.ADDRESS_TAKEN, "another member has one of " + peerUrls + " already");
+            throw new MembersRefused(
+                    Reason.ADDRESS_TAKEN, "another member uses one of the peer URLs " + peerUrls + " already");
         }
         change(() -> log.update(id, address, PATIENCE), Reason.UNAVAILABLE);
         boolean isVoteDue = record(currentReplica.get().mvcc().members(), id)

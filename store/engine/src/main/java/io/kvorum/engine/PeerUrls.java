@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The URLs by which other members reach one, which have to be what etcd takes. Stateless; any thread may call it. */
 final class PeerUrls {
-    private static final String FORM = "; it has to be like https://10.0.0.2:2380";
+    private static final String FORM = "; use the form https://10.0.0.2:2380";
 
     private PeerUrls() {}
 
@@ -31,15 +31,15 @@ final class PeerUrls {
             URI parsed = new URI(url.strip());
             String scheme = String.valueOf(parsed.getScheme());
             if (!scheme.equals("http") && !scheme.equals("https")) {
-                throw refused("the peer URL " + url + " is neither http nor https" + FORM);
+                throw refused("the peer URL " + url + " must use http or https" + FORM);
             }
             String path = String.valueOf(parsed.getRawPath());
             if (!path.isEmpty() && !path.equals("/")) {
-                throw refused("the peer URL " + url + " has a path" + FORM);
+                throw refused("the peer URL " + url + " must not have a path" + FORM);
             }
             return address(url, parsed.getRawAuthority());
         } catch (URISyntaxException e) {
-            throw refused("the peer URL " + url + " is no URL: " + e.getMessage() + FORM);
+            throw refused("the peer URL " + url + " is invalid: " + e.getMessage() + FORM);
         }
     }
 
@@ -47,13 +47,13 @@ final class PeerUrls {
     private static InetSocketAddress address(String url, @Nullable String authority) {
         int colon = authority == null ? -1 : authority.lastIndexOf(':');
         if (authority == null || colon < 1 || authority.endsWith("]")) {
-            throw refused("the peer URL " + url + " has no host and port" + FORM);
+            throw refused("the peer URL " + url + " must have a host and a port" + FORM);
         }
         String host = authority.substring(0, colon).replace("[", "").replace("]", "");
         try {
             return new InetSocketAddress(host, Integer.parseInt(authority.substring(colon + 1)));
         } catch (IllegalArgumentException e) {
-            throw refused("the peer URL " + url + " has no port of 0 to 65535" + FORM);
+            throw refused("the peer URL " + url + " must have a port from 0 to 65535" + FORM);
         }
     }
 

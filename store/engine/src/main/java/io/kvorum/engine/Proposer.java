@@ -95,7 +95,7 @@ final class Proposer {
         try {
             EntryCodec.decode(entry);
         } catch (EntryCodec.Unreadable e) {
-            throw new StoreException.Invalid("the store cannot write this down: " + e.getMessage());
+            throw new StoreException.Invalid("the datastore cannot encode the request: " + e.getMessage());
         }
     }
 

@@ -54,9 +54,9 @@ final class Quota {
                 proposer.propose(new Command.ChangeAlarm(new Alarm(self.value(), Alarm.Kind.NO_SPACE), true), null);
                 logger.atError()
                         .addKeyValue("quota-bytes", quotaBytes)
-                        .log("the database is full: compact, defragment, and disarm the alarm");
+                        .log("database space exceeded; compact, defragment and disarm the alarm");
             } catch (StoreException e) {
-                logger.atDebug().setCause(e).log("the alarm could not be raised; the next write tries again");
+                logger.atDebug().setCause(e).log("failed to raise the NOSPACE alarm; the next write retries");
             } finally {
                 raising.set(false);
             }

@@ -80,7 +80,7 @@ final class ReadRounds {
 
     private StoreException late() {
         return applied.isStopped()
-                ? new StoreException.Stopped("it ended while a read waited")
+                ? new StoreException.Stopped("it stopped during a read")
                 : new StoreException.TimedOut("a linearizable read", deadline);
     }
 

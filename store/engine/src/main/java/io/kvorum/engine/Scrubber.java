@@ -46,7 +46,9 @@ final class Scrubber implements AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (BackendException.Corrupt e) {
-            log.atDebug().setCause(e).log("the store was told of the damage and stops"); // nothing more to look for
+            log.atDebug()
+                    .setCause(e)
+                    .log("the database scrub found corruption; the datastore is stopping"); // nothing more to look for
         }
     }
 
@@ -61,7 +63,7 @@ final class Scrubber implements AutoCloseable {
         }
         log.atDebug()
                 .addKeyValue("took", Duration.ofNanos(System.nanoTime() - begun))
-                .log("read the whole database; nothing is damaged");
+                .log("the database scrub found no corruption");
     }
 
     private @Nullable Bytes piece(Table table, Bytes from) {

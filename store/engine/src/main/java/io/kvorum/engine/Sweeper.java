@@ -67,7 +67,7 @@ final class Sweeper implements AutoCloseable {
                 isClosed = closed.await(pace.rest().toNanos(), TimeUnit.NANOSECONDS);
             }
         } catch (RuntimeException e) {
-            log.atWarn().setCause(e).log("removing compacted history was interrupted");
+            log.atWarn().setCause(e).log("failed to finish deleting compacted history");
         }
     }
 

@@ -150,7 +150,7 @@ final class TxnCodec {
                 new Compare.OfNumber(
                         range(in), COMPARE_TARGETS.get(in.octet()), RELATIONS.get(in.octet()), in.number());
             case COMPARE_VALUE -> new Compare.OfValue(range(in), RELATIONS.get(in.octet()), in.bytes());
-            default -> throw new IllegalArgumentException("an entry holds the unknown comparison " + kind);
+            default -> throw new IllegalArgumentException("an entry contains the unknown comparison " + kind);
         };
     }
 
@@ -161,7 +161,7 @@ final class TxnCodec {
             case DELETE -> new Operation.DeleteRange(range(in), in.flag());
             case RANGE -> rangeRead(in);
             case TXN -> read(in);
-            default -> throw new IllegalArgumentException("an entry holds the unknown operation " + kind);
+            default -> throw new IllegalArgumentException("an entry contains the unknown operation " + kind);
         };
     }
 

@@ -130,12 +130,12 @@ public final class Upkeep {
     public void moveLeader(MemberId to) {
         if (!log.leadership().isSelf()) {
             throw new StoreException.MembersRefused(
-                    StoreException.MembersRefused.Reason.NOT_LEADER, "only the leader can hand on the lead");
+                    StoreException.MembersRefused.Reason.NOT_LEADER, "only the leader can transfer leadership");
         }
         boolean canLead = log.members().stream().anyMatch(member -> member.id().equals(to) && !member.isLearner());
         if (!canLead) {
             throw new StoreException.MembersRefused(
-                    StoreException.MembersRefused.Reason.BAD_SUCCESSOR, "member " + to + " cannot lead");
+                    StoreException.MembersRefused.Reason.BAD_SUCCESSOR, "member " + to + " is not a voting member");
         }
         if (to.equals(log.self())) {
             return;

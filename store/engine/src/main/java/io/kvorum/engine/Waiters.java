@@ -126,7 +126,7 @@ final class Waiters {
             } catch (TimeoutException e) {
                 return Optional.empty();
             } catch (ExecutionException e) {
-                throw new IllegalStateException("a result is never exceptional", e);
+                throw new IllegalStateException("a result future must not complete exceptionally", e);
             }
         }
 

@@ -227,7 +227,7 @@ class CommitTest {
 
             assertThatThrownBy(() -> script.put("a", "2"))
                     .isInstanceOf(StoreException.Stopped.class)
-                    .hasMessageContaining("update it");
+                    .hasMessageContaining("upgrade this server");
         }
     }
 

@@ -33,7 +33,7 @@ class InapplicableEntryTest {
             script.put("a", "1");
             assertThatThrownBy(() -> script.store().upkeep().raise(IMPOSSIBLE))
                     .isInstanceOf(StoreException.Invalid.class)
-                    .hasMessageContaining("nothing was changed");
+                    .hasMessageContaining("made no change");
 
             assertThat(script.put("a", "2")).isEqualTo(new Revision(3));
             script.store().upkeep().hashEverything(); // brings all of it to the file

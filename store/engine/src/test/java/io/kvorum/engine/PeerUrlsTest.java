@@ -35,7 +35,7 @@ class PeerUrlsTest {
         for (List<String> urls : List.of(List.of(url), List.of("https://10.0.0.2:2380", url))) {
             assertThatThrownBy(() -> PeerUrls.address(urls))
                     .isInstanceOf(StoreException.MembersRefused.class)
-                    .hasMessageContaining("like https://");
+                    .hasMessageContaining("the form https://");
         }
     }
 }

@@ -56,7 +56,7 @@ final class Answers {
             case RESPONSE_PUT -> put(answer.getResponsePut());
             case RESPONSE_DELETE_RANGE -> delete(answer.getResponseDeleteRange());
             case RESPONSE_TXN -> txn(answer.getResponseTxn());
-            case RESPONSE_NOT_SET -> throw new IllegalStateException("etcd answered an operation with nothing");
+            case RESPONSE_NOT_SET -> throw new IllegalStateException("etcd returned an empty response to an operation");
         };
     }
 

@@ -124,7 +124,7 @@ final class Calls {
             if (answer != null) {
                 return answer;
             }
-            throw contact.lost("a stream ended without an answer");
+            throw contact.lost("the stream closed without a response");
         } catch (StatusException e) {
             Refusal refusal = judge(e.getStatus().asRuntimeException(), request, true);
             members.leave(member);
@@ -133,7 +133,7 @@ final class Calls {
             Thread.currentThread().interrupt();
             throw new StoreException.OutcomeUnknown("interrupted while waiting");
         } finally {
-            call.cancel("one answer is enough", null);
+            call.cancel("only one response is needed", null);
         }
     }
 

@@ -33,7 +33,7 @@ final class ClientTls {
                 built.keyManager(new ReloadableKeyManager(identity));
             }
         } catch (PkiException | IOException e) {
-            throw new OperatorError("the files for TLS with the outside etcd cannot be used: " + e.getMessage(), e);
+            throw new OperatorError("failed to load the TLS files for the external etcd: " + e.getMessage(), e);
         }
         return built.build();
     }

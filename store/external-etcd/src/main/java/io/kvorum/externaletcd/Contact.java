@@ -59,7 +59,7 @@ final class Contact {
             log.atInfo()
                     .addKeyValue("endpoints", addresses)
                     .addKeyValue("awaySince", lostAt)
-                    .log("datastore answers again");
+                    .log("datastore is reachable again");
         }
         Revision told = new Revision(header.getRevision());
         boolean isRolledBack = told.isBefore(known);
@@ -67,7 +67,7 @@ final class Contact {
             log.atWarn()
                     .addKeyValue("known", known)
                     .addKeyValue("found", told)
-                    .log("datastore was restored to an older state; watches begin anew");
+                    .log("datastore was restored to an older revision; restarting watches");
             rollbacks++;
         }
         boolean isNewer = isRolledBack || status.revision().isBefore(told);
@@ -87,10 +87,10 @@ final class Contact {
             log.atWarn()
                     .addKeyValue("endpoints", addresses)
                     .addKeyValue("why", reason)
-                    .log("datastore does not answer; writes are refused until it does");
+                    .log("datastore is unreachable; rejecting writes until it recovers");
         }
         return new StoreException.NoQuorum(
-                lostAt, "the datastore at %s does not answer since %s: %s".formatted(addresses, lostAt, reason));
+                lostAt, "the datastore at %s has been unreachable since %s: %s".formatted(addresses, lostAt, reason));
     }
 
     StoreStatus status() {

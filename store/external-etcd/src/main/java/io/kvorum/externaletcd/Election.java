@@ -112,7 +112,7 @@ final class Election implements AutoCloseable {
                 try {
                     look();
                 } catch (StoreException.Stopped e) {
-                    log.atDebug().setCause(e).log("election ends");
+                    log.atDebug().setCause(e).log("leader election stopped");
                 } catch (StoreException e) {
                     contact.lost(String.valueOf(e.getMessage()));
                     stepDownIfExpired();
@@ -225,7 +225,7 @@ final class Election implements AutoCloseable {
             log.atInfo()
                     .addKeyValue("server", config.serverName())
                     .addKeyValue("term", now == null ? "none" : now.term())
-                    .log(now == null ? "leads no more" : "leads");
+                    .log(now == null ? "lost leadership" : "acquired leadership");
         }
         fence = now;
         List<Listening> all;
@@ -270,7 +270,7 @@ final class Election implements AutoCloseable {
                         LeaseGrpc.getLeaseRevokeMethod(),
                         LeaseRevokeRequest.newBuilder().setID(lease).build()));
             } catch (StoreException e) {
-                log.atDebug().setCause(e).log("the lease of the leader ends by itself");
+                log.atDebug().setCause(e).log("failed to revoke the leader lease; it will expire");
             }
         }
     }

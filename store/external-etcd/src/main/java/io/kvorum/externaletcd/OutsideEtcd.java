@@ -196,7 +196,7 @@ public final class OutsideEtcd implements Store {
 
     @Override
     public String outageReason() {
-        return "no connection to its etcd";
+        return "no connection to the external etcd";
     }
 
     @Override

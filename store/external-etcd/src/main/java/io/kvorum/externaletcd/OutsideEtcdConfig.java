@@ -29,7 +29,7 @@ public record OutsideEtcdConfig(
     public OutsideEtcdConfig {
         endpoints = List.copyOf(endpoints);
         if (endpoints.isEmpty()) {
-            throw new IllegalArgumentException("an etcd cluster has at least one address");
+            throw new IllegalArgumentException("at least one etcd endpoint is required");
         }
     }
 
@@ -48,7 +48,7 @@ public record OutsideEtcdConfig(
         public TlsFiles {
             if ((certificate == null) != (key == null)) {
                 throw new OperatorError(
-                        "etcd wants a client's certificate and its key: only one of the two files is set");
+                        "the etcd client certificate and key must be set together; only one of the two files is set");
             }
         }
     }
@@ -68,7 +68,7 @@ public record OutsideEtcdConfig(
         }
         if (endpoints.isEmpty()) {
             throw new OperatorError(
-                    "no address of an etcd cluster; give https://host:2379, several with commas between");
+                    "no etcd endpoint is specified; use https://host:2379, and separate several endpoints with commas");
         }
         return new OutsideEtcdConfig(endpoints, tls, serverName, REQUEST_LIMIT, LEADER_LEASE);
     }
@@ -85,8 +85,9 @@ public record OutsideEtcdConfig(
             // Said below, as for all else that is no address.
         }
         // without the text: somebody may have put a password into it
-        throw new OperatorError("--datastore-endpoint: an address of an etcd member is https://host:2379 and no more;"
-                + " a user is shown by --datastore-certfile and --datastore-keyfile");
+        throw new OperatorError(
+                "--datastore-endpoint: an etcd endpoint must have the form https://host:2379; to authenticate, "
+                        + "use --datastore-certfile and --datastore-keyfile");
     }
 
     public OutsideEtcdConfig withLeaderLease(Duration newLease) {

@@ -58,7 +58,8 @@ final class Refusal {
             case DATA_LOSS -> Optional.of(new StoreException.Corrupt());
             case PERMISSION_DENIED -> Optional.of(new StoreException.AuthRefused(AuthProblem.PERMISSION_DENIED));
             case UNAUTHENTICATED -> Optional.of(new StoreException.AuthRefused(AuthProblem.INVALID_TOKEN));
-            case UNIMPLEMENTED -> Optional.of(new StoreException.Stopped("this is no etcd 3.4 or later: " + text()));
+            case UNIMPLEMENTED ->
+                Optional.of(new StoreException.Stopped("the external datastore is not etcd 3.4 or later: " + text()));
             default -> Optional.empty();
         };
     }
@@ -66,7 +67,7 @@ final class Refusal {
     private StoreException exhausted() {
         if (says("space exceeded")) {
             return new StoreException.DiskFull(
-                    "the outside etcd has used up its space quota; compact and defragment it, then disarm its alarm");
+                    "the external etcd has exceeded its space quota; compact and defragment it, then disarm its alarm");
         }
         if (says("exceeds maximum size") || says(ReadBudget.EXCEEDED)) { // from gRPC, or from Kvorum's etcd
             return new StoreException.ResponseTooLarge("the response of the external etcd is too large: " + text());
@@ -76,7 +77,7 @@ final class Refusal {
 
     private StoreException invalid() {
         if (says("too large")) {
-            return new StoreException.TooLarge("the outside etcd takes no request as large as this one");
+            return new StoreException.TooLarge("the request is too large for the external etcd");
         }
         if (says("user name is empty") || says("authentication failed")) {
             return new StoreException.AuthRefused(AuthProblem.AUTH_FAILED);
@@ -88,6 +89,6 @@ final class Refusal {
     private StoreException unmet() {
         return says("lease already exists")
                 ? new StoreException.LeaseExists()
-                : new StoreException.Stopped("the outside etcd refuses: " + text());
+                : new StoreException.Stopped("the external etcd rejected the request: " + text());
     }
 }

@@ -98,7 +98,7 @@ class OutageTest {
         assertThatThrownBy(() -> calls.get("a"))
                 .isInstanceOf(StoreException.NoQuorum.class)
                 .hasMessageContaining(etcd.endpoint())
-                .hasMessageContaining("does not answer");
+                .hasMessageContaining("has been unreachable");
         assertThatThrownBy(() -> calls.put("a", "2")).isInstanceOf(StoreException.NoQuorum.class);
         assertThat(store.leaderlessSince()).isPresent();
 

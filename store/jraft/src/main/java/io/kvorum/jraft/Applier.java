@@ -97,7 +97,7 @@ final class Applier extends StateMachineAdapter {
         try {
             applyAll(entries);
         } catch (RuntimeException | Error e) {
-            fail("the state machine failed behind entry %d".formatted(applied.index()), e);
+            fail("the state machine failed after entry %d".formatted(applied.index()), e);
             throw e;
         } finally {
             calls.unlock();
@@ -132,8 +132,8 @@ final class Applier extends StateMachineAdapter {
             if (position.index() <= applied.index()) {
                 Invariant.check(
                         position.term() <= applied.term(),
-                        "entry %s is to be applied, but the state holds %s already: the log and the state do not belong"
-                                + " together",
+                        "cannot apply entry %s because the state machine is already at %s: the Raft log does not match "
+                                + "the state",
                         position,
                         applied);
                 return;
@@ -223,13 +223,13 @@ final class Applier extends StateMachineAdapter {
         long index = applied.index();
         try {
             long persisted = machine.persist().index();
-            Invariant.check(persisted >= index, "the machine persisted %d of %d entries", persisted, index);
+            Invariant.check(persisted >= index, "the state machine persisted %d of %d entries", persisted, index);
             StateFiles.writeMark(Path.of(writer.getPath()));
             writer.addFile(StateFiles.MARK);
             return Status.OK();
         } catch (IOException | RuntimeException e) {
             // Not EIO, which is the end of this member: the log only stays longer.
-            return new Status(RaftError.EBUSY, "could not write the mark of a snapshot: %s", e);
+            return new Status(RaftError.EBUSY, "could not write the snapshot marker file: %s", e);
         }
     }
 
@@ -257,16 +257,16 @@ final class Applier extends StateMachineAdapter {
     private void load(Path folder, SnapshotMeta meta) throws IOException {
         if (!StateFiles.hasState(folder)) {
             throw new LogUnusable(
-                    ("the log begins behind entry %d, but the state machine holds entries up to %d only: its data was lost"
-                                    + " or replaced by an older copy. Remove this member from the cluster and join it again with"
-                                    + " an empty data folder, or restore a snapshot.")
+                    ("the Raft log starts after entry %d, but the state machine has only applied entry %d: its data "
+                                    + "was lost or replaced by an older copy. Remove this member from the cluster and rejoin it with "
+                                    + "an empty data directory, or restore a snapshot.")
                             .formatted(meta.getLastIncludedIndex(), applied.index()));
         }
         LogPosition position = StateFiles.position(folder);
         machine.loadSnapshot(StateFiles.state(folder));
         applied = position;
         Folders.delete(StateFiles.state(folder));
-        LOG.atInfo().addKeyValue("position", position).log("loaded the state from another member");
+        LOG.atInfo().addKeyValue("position", position).log("loaded a snapshot from another member");
     }
 
     private void noteMembers(SnapshotMeta meta) {
@@ -280,7 +280,7 @@ final class Applier extends StateMachineAdapter {
 
     @Override
     public void onError(RaftException error) {
-        fail("the log stopped: " + error.getStatus().getErrorMsg(), error);
+        fail("the Raft log stopped: " + error.getStatus().getErrorMsg(), error);
     }
 
     void fail(String reason, Throwable cause) {

@@ -56,7 +56,7 @@ final class DiskRoom implements RoomWatch {
                 Files.write(reserve, new byte[RESERVE_BYTES]);
             }
         } catch (IOException e) {
-            LOG.atWarn().addKeyValue("file", reserve).setCause(e).log("no room to keep a reserve");
+            LOG.atWarn().addKeyValue("file", reserve).setCause(e).log("failed to create the disk space reserve file");
         }
     }
 
@@ -84,11 +84,12 @@ final class DiskRoom implements RoomWatch {
             LOG.atError()
                     .addKeyValue("file", file)
                     .addKeyValue("reason", failure.getMessage())
-                    .log("this member's vote cannot be written: it neither votes nor leads until it can");
+                    .log("failed to persist the Raft vote; this member cannot vote or lead until the write succeeds");
             timers.schedule(this::retryVote, RETRY.toMillis(), TimeUnit.MILLISECONDS);
         }
-        voteTrouble = "%s cannot be written (%s): this member neither votes nor leads until it can; look at its disk"
-                .formatted(file, failure.getMessage());
+        voteTrouble =
+                "%s cannot be written (%s): this member cannot vote or lead until the write succeeds; check its disk"
+                        .formatted(file, failure.getMessage());
     }
 
     private void retryVote() {
@@ -124,18 +125,19 @@ final class DiskRoom implements RoomWatch {
 
     private void reportShortage(IOException failure) {
         if (shortage == null) {
-            shortage = "the disk under %s is full; free some space and this member goes on by itself".formatted(folder);
+            shortage =
+                    "the disk of %s is full; free some space, and this member resumes automatically".formatted(folder);
             LOG.atError()
                     .addKeyValue("folder", folder)
                     .addKeyValue("reason", failure.getMessage())
-                    .log("the log has no room and waits for some");
+                    .log("no disk space for the Raft log; waiting for free space");
         }
     }
 
     @Override
     public void roomAgain() {
         shortage = null;
-        LOG.atInfo().addKeyValue("folder", folder).log("the log has room again");
+        LOG.atInfo().addKeyValue("folder", folder).log("disk space for the Raft log is available again");
         keepReserve();
     }
 
@@ -159,10 +161,11 @@ final class DiskRoom implements RoomWatch {
                         .addKeyValue("folder", folder)
                         .addKeyValue("bytes", bytes)
                         .addKeyValue("bytes-left", usable())
-                        .log("the leader's state does not fit on the disk; free some space");
+                        .log("the leader's snapshot does not fit on the disk; free some space");
             }
             stateTrouble =
-                    "the disk under %s has %d MiB left and the leader's state takes %d; free some space and this member goes on by itself"
+                    ("the disk of %s has %d MiB free and the leader's snapshot needs %d MiB; free some space, and "
+                                    + "this member resumes automatically")
                             .formatted(folder, usable() >> 20, (bytes + SNAPSHOT_BYTES) >> 20);
             if (end.isOver() || closed.await(PAUSE.toMillis(), TimeUnit.MILLISECONDS)) {
                 return false;
@@ -177,7 +180,7 @@ final class DiskRoom implements RoomWatch {
             try {
                 Files.deleteIfExists(reserve);
             } catch (IOException e) {
-                LOG.atWarn().setCause(e).log("the reserve for a full disk could not be used");
+                LOG.atWarn().setCause(e).log("failed to release the disk space reserve");
             }
         }
     }

@@ -33,7 +33,7 @@ final class EntryCodec {
                 new StoredEntry(id.getIndex(), id.getTerm(), StoredEntry.Kind.DATA, Bytes.copyOf(entry.getData()));
             case ENTRY_TYPE_CONFIGURATION ->
                 new StoredEntry(id.getIndex(), id.getTerm(), StoredEntry.Kind.CONFIGURATION, configuration(entry));
-            case ENTRY_TYPE_UNKNOWN -> throw new IllegalArgumentException("entry %s has no kind".formatted(id));
+            case ENTRY_TYPE_UNKNOWN -> throw new IllegalArgumentException("entry %s has no type".formatted(id));
         };
     }
 
@@ -114,7 +114,7 @@ final class EntryCodec {
     static PeerId parsed(String text) {
         var peer = new PeerId();
         if (!peer.parse(text)) {
-            throw new IllegalArgumentException("'%s' names no peer".formatted(text));
+            throw new IllegalArgumentException("'%s' is not a valid peer".formatted(text));
         }
         return peer;
     }

@@ -55,7 +55,7 @@ public final class JRaftLog implements ReplicatedLog {
     @Override
     public synchronized void start(StateMachine machine) {
         if (running != null || closed) {
-            throw new IllegalStateException("a log is started once");
+            throw new IllegalStateException("the Raft log can be started only once");
         }
         RunningMember started = RunningMember.start(config, machine, answering);
         learntEarly.forEach(place -> started.learnAddress(place.id(), place.peerAddress()));
@@ -64,7 +64,8 @@ public final class JRaftLog implements ReplicatedLog {
 
     private synchronized RunningMember running() {
         if (running == null) {
-            throw new LogUnavailable(closed ? "this member's log is closed" : "this member's log is not started");
+            throw new LogUnavailable(
+                    closed ? "this member's Raft log is closed" : "this member's Raft log is not started");
         }
         return running;
     }
@@ -204,15 +205,15 @@ public final class JRaftLog implements ReplicatedLog {
         member.requireLead();
         var end = Deadline.in(deadline);
         var again = Deadline.in(Duration.ZERO);
-        String outcome = "it was not asked yet";
+        String outcome = "the transfer was not requested yet";
         for (Leadership now = member.leadership(); !to.equals(now.leader()); now = member.leadership()) {
             if (now.isSelf() && again.isOver()) { // at first, and whenever nobody took the lead
                 outcome = member.membership().transfer(to);
                 again = Deadline.in(TRANSFER_AGAIN);
             } else if (!now.isSelf() && now.leader() != null) {
-                throw new LogUnavailable("member %s leads now, not %s".formatted(now.leader(), to));
+                throw new LogUnavailable("the leader is now member %s, not %s".formatted(now.leader(), to));
             }
-            end.pause("hand the lead to %s: %s".formatted(to, outcome));
+            end.pause("transfer leadership to %s: %s".formatted(to, outcome));
         }
     }
 

@@ -56,10 +56,10 @@ public record JRaftLogConfig(
         initialMembers = List.copyOf(initialMembers);
         if (snapshotEntries < 1) {
             throw new IllegalArgumentException(
-                    "a snapshot every %d entries is not possible".formatted(snapshotEntries));
+                    "the snapshot interval must be at least 1 entry, got %d".formatted(snapshotEntries));
         }
         if (bind.getAddress() != null && bind.getAddress().isAnyLocalAddress()) {
-            throw new IllegalArgumentException("peers are to be heard on one address only, not on " + bind);
+            throw new IllegalArgumentException("the peer listener must bind to a specific address, not to " + bind);
         }
     }
 
@@ -96,7 +96,8 @@ public record JRaftLogConfig(
         public Timings {
             if (heartbeat.toMillis() < 10 || election.toMillis() < 2 * heartbeat.toMillis()) {
                 throw new IllegalArgumentException(
-                        "a heartbeat every %s and elections after %s do not fit: at least 10 ms, and at least two heartbeats"
+                        ("invalid heartbeat interval %s or election timeout %s: the interval must be at least 10 ms, and "
+                                        + "the timeout at least two intervals")
                                 .formatted(heartbeat, election));
             }
         }

@@ -101,7 +101,7 @@ final class LogFiles implements LogStorage {
 
     private SegmentedLog log() {
         if (log == null) {
-            throw new IllegalStateException("the log in %s is not open".formatted(folder));
+            throw new IllegalStateException("the Raft log in %s is not open".formatted(folder));
         }
         return log;
     }
@@ -170,7 +170,7 @@ final class LogFiles implements LogStorage {
             LOG.atWarn()
                     .addKeyValue("took", Duration.ofNanos(took))
                     .addKeyValue("entries", batch.size())
-                    .log("the log's disk is slow");
+                    .log("slow disk write to the Raft log");
         }
     }
 

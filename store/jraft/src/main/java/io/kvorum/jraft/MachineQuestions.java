@@ -43,7 +43,7 @@ final class MachineQuestions {
                 ByteString bytes = UnsafeByteOperations.unsafeWrap(answer.asReadOnlyBuffer());
                 reply.accept(MachineResponse.newBuilder().setAnswer(bytes).build());
             } catch (RuntimeException e) {
-                LOG.atDebug().setCause(e).log("a question of another member stays without an answer");
+                LOG.atDebug().setCause(e).log("failed to handle a query from another member");
             } finally {
                 free.release();
             }
@@ -61,11 +61,11 @@ final class MachineQuestions {
             if (answer instanceof MachineResponse response) {
                 return Bytes.copyOf(response.getAnswer().asReadOnlyByteBuffer());
             }
-            throw new LogUnavailable("member %s answered with: %s".formatted(PeerName.id(peer), answer));
+            throw new LogUnavailable("unexpected response from member %s: %s".formatted(PeerName.id(peer), answer));
         } catch (InterruptedException e) {
-            throw deadline.interrupted("ask member " + PeerName.id(peer), e);
+            throw deadline.interrupted("query member " + PeerName.id(peer), e);
         } catch (ExecutionException | TimeoutException e) {
-            throw new LogUnavailable("member %s does not answer: %s".formatted(PeerName.id(peer), e.getMessage()), e);
+            throw new LogUnavailable("member %s did not respond: %s".formatted(PeerName.id(peer), e.getMessage()), e);
         }
     }
 }

@@ -82,7 +82,10 @@ final class MemberChanges {
     }
 
     Progress progress(MemberId id, Deadline deadline) {
-        return run(question().setProgress(id.value()), "ask how far member %s is".formatted(id), deadline);
+        return run(
+                question().setProgress(id.value()),
+                "get the replication progress of member %s".formatted(id),
+                deadline);
     }
 
     void awaitCaughtUp(MemberId id, Deadline deadline) {
@@ -145,7 +148,7 @@ final class MemberChanges {
                         .setMissing(progress.missing());
             }
             case AWAIT_CAUGHT_UP -> membership.awaitCaughtUp(new MemberId(act.getAwaitCaughtUp()), deadline);
-            case ACT_NOT_SET -> throw new IllegalArgumentException("the question is of a later version");
+            case ACT_NOT_SET -> throw new IllegalArgumentException("the request is from a later release");
         }
         return MembersResponse.newBuilder().setOutcome(Outcome.DONE);
     }
@@ -153,7 +156,7 @@ final class MemberChanges {
     private MembersResponse atLeader(MembersRequest.Builder act, Deadline deadline) {
         PeerId asked = leader.get();
         if (asked == null) {
-            return answer(Outcome.NOT_LEADER, "no member leads now; is a majority of the members running?");
+            return answer(Outcome.NOT_LEADER, "there is no leader; check that a majority of the members is running");
         }
         Deadline once = deadline.atMost(ONE_ASK);
         act.setPatienceMillis(Math.max(1, once.remaining().toMillis()));
@@ -161,14 +164,15 @@ final class MemberChanges {
         try {
             return answer(client.ask(asked, act.build(), wait).get(wait.toMillis(), TimeUnit.MILLISECONDS), deadline);
         } catch (InterruptedException e) {
-            throw deadline.interrupted("ask the leader", e);
+            throw deadline.interrupted("send the request to the leader", e);
         } catch (TimeoutException e) {
-            return answer(Outcome.NOT_LEADER, "the leader did not answer");
+            return answer(Outcome.NOT_LEADER, "the leader did not respond");
         } catch (ExecutionException e) {
             String reason =
                     e.getCause() instanceof AskFailed failed ? failed.getMessage() : String.valueOf(e.getCause());
             return answer(
-                    Outcome.NOT_LEADER, "the leader %s could not be asked: %s".formatted(PeerName.id(asked), reason));
+                    Outcome.NOT_LEADER,
+                    "the request to the leader %s failed: %s".formatted(PeerName.id(asked), reason));
         }
     }
 
@@ -181,7 +185,7 @@ final class MemberChanges {
                     && !deadline.isOver() -> answer(Outcome.NOT_LEADER, answer.getReason());
             case MembersResponse answer -> answer;
             case RpcRequests.ErrorResponse error -> answer(Outcome.NOT_LEADER, error.getErrorMsg());
-            default -> answer(Outcome.UNAVAILABLE, "the leader answered with a " + message.getClass());
+            default -> answer(Outcome.UNAVAILABLE, "unexpected response from the leader: " + message.getClass());
         };
     }
 
@@ -195,11 +199,11 @@ final class MemberChanges {
     /** A question another member handed on to this one as the leader; answered from a thread of its own. */
     void takeHandedOn(MembersRequest request, Consumer<Message> reply) {
         if (!node.isLeader(false)) {
-            reply.accept(answer(Outcome.NOT_LEADER, "the member asked leads no more"));
+            reply.accept(answer(Outcome.NOT_LEADER, "the member is no longer the leader"));
             return;
         }
         if (!handedOn.tryAcquire()) {
-            reply.accept(answer(Outcome.NOT_LEADER, "too many changes of the members wait at the leader"));
+            reply.accept(answer(Outcome.NOT_LEADER, "too many membership changes are queued at the leader"));
             return;
         }
         Deadline deadline = Deadline.in(Duration.ofMillis(request.getPatienceMillis()));

@@ -53,7 +53,7 @@ final class Membership {
         Optional<Member> known = find(learner.id());
         if (known.isPresent()) {
             if (!known.get().peerAddress().equals(learner.peerAddress())) {
-                throw new IllegalArgumentException("member %s is there already, at %s instead of %s; remove it first"
+                throw new IllegalArgumentException("member %s already exists at %s, not at %s; remove it first"
                         .formatted(learner.id(), known.get().peerAddress(), learner.peerAddress()));
             }
             return;
@@ -97,11 +97,11 @@ final class Membership {
         PeerId peer = PeerName.of(member);
         requireCaughtUp(id, deadline);
         change(
-                "take member %s out of the learners".formatted(id),
+                "remove member %s from the learners".formatted(id),
                 deadline,
                 done -> node.removeLearners(List.of(peer), done));
         try {
-            change("give member %s its vote".formatted(id), deadline, done -> node.addPeer(peer, done));
+            change("add member %s to the voters".formatted(id), deadline, done -> node.addPeer(peer, done));
         } catch (LogUnavailable e) {
             node.addLearners(List.of(peer), _ -> {});
             throw e;
@@ -112,7 +112,7 @@ final class Membership {
         Progress progress = progress(id, deadline);
         if (!progress.isCaughtUp()) {
             throw new LogUnavailable(
-                    "member %s cannot get its vote yet: it lacks %d entries, at most %d may be missing; try again later"
+                    "member %s cannot be promoted yet: it is %d entries behind, and the limit is %d; try again later"
                             .formatted(id, progress.missing(), Progress.CAUGHT_UP_ENTRIES));
         }
     }
@@ -122,7 +122,7 @@ final class Membership {
         try {
             return progress(id, peer, deadline);
         } catch (IllegalStateException e) {
-            throw new LogUnavailable("this member's log has stopped: " + e.getMessage(), e);
+            throw new LogUnavailable("this member's Raft log has stopped: " + e.getMessage(), e);
         }
     }
 
@@ -139,31 +139,34 @@ final class Membership {
                 long missing = Math.max(0, node.getLastCommittedIndex() - progress.getLastIndex());
                 return new Progress(progress.getLastIndex(), progress.getAppliedIndex(), missing);
             }
-            throw new LogUnavailable("member %s did not say how far it is but: %s".formatted(id, answer));
+            throw new LogUnavailable(
+                    "unexpected response from member %s to a progress request: %s".formatted(id, answer));
         } catch (InterruptedException e) {
-            throw deadline.interrupted("asking member %s how far it is".formatted(id), e);
+            throw deadline.interrupted("get the replication progress of member %s".formatted(id), e);
         } catch (ExecutionException | TimeoutException e) {
             throw new LogUnavailable(
-                    "member %s did not say how far it is (%s); is it running?".formatted(id, e.getMessage()), e);
+                    "member %s did not report its replication progress (%s); check that it is running"
+                            .formatted(id, e.getMessage()),
+                    e);
         }
     }
 
     /** Asks again and again; ends early when this member leads no more. */
     void awaitCaughtUp(MemberId id, Deadline deadline) {
-        String last = "it has not answered yet";
+        String last = "it has not responded yet";
         while (node.isLeader(false)) {
             try {
                 Progress progress = progress(id, deadline);
                 if (progress.isCaughtUp()) {
                     return;
                 }
-                last = "it lacks %d entries".formatted(progress.missing());
+                last = "it is %d entries behind".formatted(progress.missing());
             } catch (LogUnavailable e) {
                 last = String.valueOf(e.getMessage());
             }
             deadline.pause("see member %s catch up: %s".formatted(id, last));
         }
-        throw new LogUnavailable("this member leads no more");
+        throw new LogUnavailable("this member is no longer the leader");
     }
 
     void remove(MemberId id, Deadline deadline) {
@@ -179,10 +182,10 @@ final class Membership {
         }
         if (latest.get().stream().filter(other -> !other.isLearner()).count() == 1) {
             throw new IllegalArgumentException(
-                    "member %s is the only one with a vote and cannot be removed".formatted(id));
+                    "member %s is the only voting member and cannot be removed".formatted(id));
         }
         if (peer.toString().equals(selfName) && handOver()) {
-            throw new LogUnavailable("this member handed on the lead, to be removed by another");
+            throw new LogUnavailable("this member transferred leadership so that it can be removed by the new leader");
         }
         if (node.listPeers().contains(peer)) {
             change(what, deadline, done -> node.removePeer(peer, done));
@@ -207,9 +210,9 @@ final class Membership {
                 return;
             }
             if (status.getRaftError() != RaftError.EBUSY) {
-                throw new LogUnavailable("could not make this member the only one: " + status.getErrorMsg());
+                throw new LogUnavailable("could not reset the cluster to this member: " + status.getErrorMsg());
             }
-            deadline.pause("make this member the only one: " + status.getErrorMsg());
+            deadline.pause("reset the cluster to this member: " + status.getErrorMsg());
         }
     }
 
@@ -217,10 +220,10 @@ final class Membership {
     String transfer(MemberId to) {
         Member target = known(to);
         if (target.isLearner()) {
-            throw new IllegalArgumentException("member %s is a learner and cannot lead".formatted(to));
+            throw new IllegalArgumentException("member %s is a learner and cannot become the leader".formatted(to));
         }
         Status status = node.transferLeadershipTo(PeerName.of(target));
-        return status.isOk() ? "it did not take the lead" : String.valueOf(status.getErrorMsg());
+        return status.isOk() ? "it did not become the leader" : String.valueOf(status.getErrorMsg());
     }
 
     /** Lets one change at a time through, in the order they came. */
@@ -228,7 +231,7 @@ final class Membership {
         try {
             if (!turn.tryAcquire(deadline.remaining().toNanos(), TimeUnit.NANOSECONDS)) {
                 throw new LogUnavailable(
-                        "could not %s in time: other changes of the members are under way".formatted(what));
+                        "could not %s in time: other membership changes are in progress".formatted(what));
             }
         } catch (InterruptedException e) {
             throw deadline.interrupted(what, e);
@@ -250,7 +253,7 @@ final class Membership {
                 throw new LogUnavailable(
                         "could not %s: %s (%s)".formatted(what, status.getErrorMsg(), status.getRaftError()));
             }
-            deadline.pause(what + ": another change of the members is under way");
+            deadline.pause(what + ": another membership change is in progress");
         }
     }
 
@@ -293,7 +296,8 @@ final class Membership {
             return await(ended, deadline);
         } catch (TimeoutException e) {
             throw new LogUnavailable(
-                    "could not %s in time; it may still happen. Is a majority of the members running?".formatted(what),
+                    "could not %s in time; the change may still complete. Check that a majority of the members is running."
+                            .formatted(what),
                     e);
         } catch (InterruptedException e) {
             throw deadline.interrupted(what, e);

@@ -206,7 +206,7 @@ final class PeerDiscovery {
         if (news.isEmpty() || via == null || stopped) {
             return;
         }
-        LOG.atInfo().addKeyValue("members", news).log("members are reached elsewhere now");
+        LOG.atInfo().addKeyValue("members", news).log("member addresses changed");
         executor.execute(() -> {
             via.dialAnew(news);
             for (Member member : memberships.latest().orElse(List.of())) {

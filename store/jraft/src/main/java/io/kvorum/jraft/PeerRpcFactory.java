@@ -52,12 +52,12 @@ public final class PeerRpcFactory implements RaftRpcFactory {
         if (helper instanceof OfMember(MemberOptions options)) {
             return new PeerClient(options.network());
         }
-        throw new IllegalStateException("a client belongs to a member");
+        throw new IllegalStateException("the RPC client must be created for a member");
     }
 
     @Override
     public RpcServer createRpcServer(Endpoint endpoint, @Nullable ConfigHelper<RpcServer> helper) {
-        throw new IllegalStateException("a member makes its own server");
+        throw new IllegalStateException("each member creates its own RPC server");
     }
 
     @Override

@@ -90,7 +90,7 @@ final class Proposals {
         int size = proposal.entry().length();
         if (size > limits.entryBytes()) {
             throw new IllegalArgumentException(
-                    "an entry of %d bytes is over the limit of %d".formatted(size, limits.entryBytes()));
+                    "an entry of %d bytes exceeds the limit of %d".formatted(size, limits.entryBytes()));
         }
         String why = stopped;
         if (why != null) {
@@ -220,7 +220,7 @@ final class Proposals {
                         error.getErrorCode() == RaftError.EBUSY.getNumber()
                                 ? new Refusal.Busy()
                                 : new Refusal.Unknown(error.getErrorMsg()));
-            default -> Optional.of(new Refusal.Unknown("the leader answered with a " + answer.getClass()));
+            default -> Optional.of(new Refusal.Unknown("unexpected response from the leader: " + answer.getClass()));
         };
     }
 
@@ -229,7 +229,7 @@ final class Proposals {
         Throwable cause = wrapped == null ? failure : wrapped;
         return cause instanceof AskFailed failed && failed.reach() == AskFailed.Reach.NOT_SENT
                 ? new Refusal.NoLeader()
-                : new Refusal.Unknown("the entry was passed on to the leader, then: " + cause.getMessage());
+                : new Refusal.Unknown("the entry was forwarded to the leader, then: " + cause.getMessage());
     }
 
     /** An entry another member handed on to this one as the leader. */
@@ -284,7 +284,8 @@ final class Proposals {
 
     /** Ends what is still under way; called when nothing can come of it any more. */
     void abandon() {
-        open.forEach(ticket -> ticket.ended(Optional.of(new Refusal.Unknown("this member stopped meanwhile"))));
+        open.forEach(
+                ticket -> ticket.ended(Optional.of(new Refusal.Unknown("this member stopped during the request"))));
     }
 
     private void refuse(Proposal proposal, Refusal refusal) {

@@ -47,14 +47,13 @@ final class ReadBarriers {
                 if (deadline.isOver()) {
                     throw noQuorum.apply(barrier.status().getErrorMsg());
                 }
-                deadline.pause("learn which entries are acknowledged: "
-                        + barrier.status().getErrorMsg());
+                deadline.pause("get the read index: " + barrier.status().getErrorMsg());
             } catch (TimeoutException _) {
-                throw noQuorum.apply("no answer in time");
+                throw noQuorum.apply("no response in time");
             } catch (InterruptedException e) {
-                throw deadline.interrupted("learn which entries are acknowledged", e);
+                throw deadline.interrupted("get the read index", e);
             } catch (ExecutionException e) {
-                throw new LogUnavailable("could not learn which entries are acknowledged", e);
+                throw new LogUnavailable("could not get the read index", e);
             }
         }
     }

@@ -44,7 +44,7 @@ public final class RestoredLog {
             table.addFile(StateFiles.MARK, LocalFileMeta.getDefaultInstance());
             Path meta = snapshot.resolve(Snapshot.JRAFT_SNAPSHOT_META_FILE);
             if (!table.saveToFile(meta.toString())) {
-                throw new IOException("the description of the log's beginning was not written");
+                throw new IOException("the snapshot metadata was not written");
             }
             Folders.sync(mark);
             Folders.sync(meta);
@@ -52,7 +52,7 @@ public final class RestoredLog {
             Folders.sync(snapshots);
             Folders.sync(folder);
         } catch (IOException e) {
-            throw new LogUnusable("could not lay out the log in %s: %s".formatted(folder, e.getMessage()), e);
+            throw new LogUnusable("could not create the Raft log in %s: %s".formatted(folder, e.getMessage()), e);
         }
     }
 }

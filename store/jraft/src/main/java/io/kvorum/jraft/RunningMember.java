@@ -139,7 +139,8 @@ final class RunningMember implements Applier.Listener {
             member.run();
             return member;
         } catch (IOException e) {
-            throw new LogUnusable("could not open the log in %s: %s".formatted(config.folder(), e.getMessage()), e);
+            throw new LogUnusable(
+                    "could not open the Raft log in %s: %s".formatted(config.folder(), e.getMessage()), e);
         }
     }
 
@@ -158,7 +159,7 @@ final class RunningMember implements Applier.Listener {
                         .addKeyValue("member", config.self())
                         .addKeyValue("known-as", known.getEndpoint())
                         .addKeyValue("advertised", config.advertised())
-                        .log("this member's address changed; it tells the others");
+                        .log("this member's address changed; notifying the other members");
                 return known;
             }
         }
@@ -206,7 +207,7 @@ final class RunningMember implements Applier.Listener {
         Thread.ofPlatform().daemon().name("peer-listen").start(listening);
         try {
             if (!node.init(options)) {
-                throw new LogUnusable("could not start the log in %s: %s".formatted(config.folder(), whyNot()));
+                throw new LogUnusable("could not start the Raft log in %s: %s".formatted(config.folder(), whyNot()));
             }
             options.allowFor(CollectionPauses.ofThisProcess());
             PeerClient started = node.client();
@@ -241,7 +242,7 @@ final class RunningMember implements Applier.Listener {
             throw e.getCause() instanceof RuntimeException cause ? cause : new IllegalStateException(e.getCause());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new LogUnusable("interrupted while the log started", e);
+            throw new LogUnusable("interrupted while starting the Raft log", e);
         }
     }
 
@@ -264,7 +265,7 @@ final class RunningMember implements Applier.Listener {
             return String.valueOf(cause.getMessage());
         }
         String known = broken;
-        return known != null ? known : "its last lines in the program's log say why";
+        return known != null ? known : "see the preceding log messages for the reason";
     }
 
     private ProgressResponse progress() {
@@ -278,7 +279,7 @@ final class RunningMember implements Applier.Listener {
     Proposals proposals() {
         Proposals made = proposals;
         if (made == null) {
-            throw new LogUnavailable("this member's log is starting");
+            throw new LogUnavailable("this member's Raft log is starting");
         }
         return made;
     }
@@ -286,7 +287,7 @@ final class RunningMember implements Applier.Listener {
     Membership membership() {
         Membership made = membership;
         if (made == null) {
-            throw new LogUnavailable("this member's log is starting");
+            throw new LogUnavailable("this member's Raft log is starting");
         }
         return made;
     }
@@ -294,7 +295,7 @@ final class RunningMember implements Applier.Listener {
     MemberChanges changes() {
         MemberChanges made = changes;
         if (made == null) {
-            throw new LogUnavailable("this member's log is starting");
+            throw new LogUnavailable("this member's Raft log is starting");
         }
         return made;
     }
@@ -310,8 +311,8 @@ final class RunningMember implements Applier.Listener {
         if (!now.isSelf()) {
             throw new LogUnavailable(
                     now.leader() == null
-                            ? "no member leads now, so the members cannot change: is a majority of them running?"
-                            : "member %s leads, not this one".formatted(now.leader()));
+                            ? "there is no leader, so the membership cannot change; check that a majority of the members is running"
+                            : "the leader is member %s, not this member".formatted(now.leader()));
         }
     }
 
@@ -336,7 +337,7 @@ final class RunningMember implements Applier.Listener {
         try {
             return node.getLastLogIndex();
         } catch (IllegalStateException e) {
-            throw new LogUnavailable("this member's log has stopped: " + e.getMessage(), e);
+            throw new LogUnavailable("this member's Raft log has stopped: " + e.getMessage(), e);
         }
     }
 
@@ -373,11 +374,11 @@ final class RunningMember implements Applier.Listener {
         try {
             Files.writeString(config.folder().resolve(REMOVED), "this member was removed from its cluster\n");
         } catch (IOException e) {
-            LOG.atWarn().setCause(e).log("could not write down that this member was removed");
+            LOG.atWarn().setCause(e).log("failed to record that this member was removed");
         }
         peerDiscovery.stop();
         proposals().stop(String.valueOf(reason.getMessage()));
-        applier.fail("it is no member any more", reason);
+        applier.fail("it is no longer a member", reason);
         Thread.ofVirtual().name("removed-member").start(() -> node.shutdown());
     }
 
@@ -388,7 +389,7 @@ final class RunningMember implements Applier.Listener {
     /** A change is committed before it is applied here. */
     void awaitMembers(Deadline deadline, Predicate<List<Member>> changed) {
         while (!changed.test(members())) {
-            deadline.pause("see the change of the members applied");
+            deadline.pause("apply the membership change");
         }
         showMembers();
     }
@@ -415,8 +416,8 @@ final class RunningMember implements Applier.Listener {
         String known = broken;
         return new LogUnavailable(
                 known != null
-                        ? "this member's log is broken: " + known
-                        : "no leader with a majority of the members answered (%s); leader known here: %s"
+                        ? "this member's Raft log has failed: " + known
+                        : "no leader with a quorum responded (%s); last known leader: %s"
                                 .formatted(detail, leadership.leader() == null ? "none" : leadership.leader()));
     }
 
@@ -426,7 +427,7 @@ final class RunningMember implements Applier.Listener {
         PeerClient via = client;
         PeerId peer = membership().nameOf(member).orElseThrow(() -> new LogUnavailable("there is no member " + member));
         if (via == null) {
-            throw new LogUnavailable("this member's log is starting");
+            throw new LogUnavailable("this member's Raft log is starting");
         }
         return MachineQuestions.ask(via, name.toString(), peer, question, deadline);
     }
@@ -434,10 +435,10 @@ final class RunningMember implements Applier.Listener {
     /** The name comes first: nobody of the old cluster may speak with what this member becomes. */
     void resetToSelf(long newClusterId, Deadline deadline) {
         cluster.replace(newClusterId);
-        server.dropAll("this member became a cluster of its own");
+        server.dropAll("this member was reset to a single-member cluster");
         PeerClient via = client;
         if (via != null) {
-            via.dropAll("this member became a cluster of its own");
+            via.dropAll("this member was reset to a single-member cluster");
         }
         resetToSelf(deadline);
     }
@@ -445,11 +446,12 @@ final class RunningMember implements Applier.Listener {
     void resetToSelf(Deadline deadline) {
         if (applier.applied().index() > lastIndex()) {
             throw new LogUnavailable(
-                    "this member's state is ahead of its log, which it was still receiving; reset another member instead");
+                    "this member's state is ahead of its Raft log, which it was still receiving; reset another "
+                            + "member instead");
         }
         membership().resetToSelf(name, deadline);
         while (!leadership.isSelf() || members().size() != 1) {
-            deadline.pause("lead as the only member");
+            deadline.pause("become the leader of a single-member cluster");
         }
         showMembers();
     }
@@ -492,7 +494,7 @@ final class RunningMember implements Applier.Listener {
 
     private void failed(RuntimeException cause) {
         whatFailed.compareAndSet(null, cause);
-        LOG.atError().setCause(cause).log("the log's storage failed");
+        LOG.atError().setCause(cause).log("the Raft log storage failed");
     }
 
     // What the applier tells
@@ -556,10 +558,12 @@ final class RunningMember implements Applier.Listener {
         var deadline = Deadline.in(HAND_OVER_DEADLINE);
         try {
             while (!isLedByAnother()) {
-                deadline.pause("hand the lead over");
+                deadline.pause("transfer leadership");
             }
         } catch (LogUnavailable e) {
-            LOG.atInfo().addKeyValue("reason", e.getMessage()).log("the other members elect a leader by themselves");
+            LOG.atInfo()
+                    .addKeyValue("reason", e.getMessage())
+                    .log("failed to transfer leadership; the other members will elect a leader");
         }
     }
 
@@ -580,7 +584,7 @@ final class RunningMember implements Applier.Listener {
         });
         try {
             if (!joining.join(STOP_DEADLINE)) {
-                LOG.atWarn().addKeyValue("deadline", STOP_DEADLINE).log("the log did not stop in time");
+                LOG.atWarn().addKeyValue("deadline", STOP_DEADLINE).log("the Raft log did not stop in time");
             }
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();

@@ -116,7 +116,7 @@ public final class TwoThreadTimers implements RaftTimerFactory, Timer, Scheduler
                 org.slf4j.LoggerFactory.getLogger(TwoThreadTimers.class)
                         .atError()
                         .setCause(e)
-                        .log("a timer of the log failed");
+                        .log("a Raft timer task failed");
             }
         }
 

@@ -12,7 +12,7 @@ import com.alipay.sofa.jraft.util.SPI;
 /** The default that SOFAJRaft's service loader asks for: it has none, every member passes its own {@link MemberServices}. */
 @SPI(name = "kvorum", priority = 10)
 public final class UnboundServices implements JRaftServiceFactory {
-    private static final String NONE = "each member brings its own storage";
+    private static final String NONE = "each member provides its own storage";
 
     @Override
     public LogStorage createLogStorage(String uri, RaftOptions options) {

@@ -53,7 +53,8 @@ final class VoteFile implements RaftMetaStorage {
             return true; // never voted
         } catch (IOException | RuntimeException e) { // the library's reader throws what it likes at a damaged file
             throw new LogUnusable(
-                    "%s, which holds this member's term and vote, cannot be read: %s. A member that forgot its vote may not vote again: remove it from the cluster and join it again with an empty data folder."
+                    ("%s, which contains this member's Raft term and vote, cannot be read: %s. A member that lost its "
+                                    + "vote must not vote again: remove it from the cluster and rejoin it with an empty data directory.")
                             .formatted(file, e.getMessage()),
                     e);
         }
@@ -107,7 +108,7 @@ final class VoteFile implements RaftMetaStorage {
                             .build())
                     .build();
             if (!new ProtoBufFile(file.toString()).save(meta, true)) {
-                throw new IOException("it could not be put in place");
+                throw new IOException("the file could not be replaced");
             }
             isSaved = true;
             room.voteWritten();
@@ -119,7 +120,7 @@ final class VoteFile implements RaftMetaStorage {
 
     private synchronized void retry() {
         if (!isSaved && save()) {
-            LOG.atInfo().addKeyValue("term", term).log("this member's vote could be written after all");
+            LOG.atInfo().addKeyValue("term", term).log("persisted the Raft vote after an earlier failure");
         }
     }
 

@@ -334,7 +334,7 @@ class ClusterTest {
 
         assertThatThrownBy(() -> lone.log.promote(absent.id(), SOON))
                 .isInstanceOf(LogUnavailable.class)
-                .hasMessageContaining("is it running");
+                .hasMessageContaining("check that it is running");
         lone.write("still leading");
     }
 

@@ -50,7 +50,7 @@ class FullDiskSnapshotTest {
                     "it says what it needs",
                     () -> joiner.log
                             .trouble()
-                            .filter(trouble -> trouble.contains("the leader's state takes"))
+                            .filter(trouble -> trouble.contains("the leader's snapshot needs"))
                             .isPresent());
             Files.delete(ballast);
 

@@ -108,7 +108,7 @@ class VoteFileTest {
     }
 
     private static boolean saysSo(TestMember member) {
-        return member.log.trouble().orElse("").contains("neither votes nor leads");
+        return member.log.trouble().orElse("").contains("cannot vote or lead");
     }
 
     private static Path inTheWayOf(Path member) throws IOException {

@@ -35,7 +35,7 @@ public final class Changes {
     private void add(Change change) {
         int length = change.key().length();
         if (length < 1 || length > NameKey.MOST_KEY_BYTES) {
-            throw new UnstorableKey("a key in table %s has %d bytes; the file takes 1 to %d"
+            throw new UnstorableKey("a key in table %s has %d bytes; the backend accepts 1 to %d"
                     .formatted(change.table().text(), length, NameKey.MOST_KEY_BYTES));
         }
         list.add(change);

@@ -64,7 +64,7 @@ final class KeyIndex {
     void delete(Key key, RevisionKey at) {
         KeyHistory known = byName.get(key);
         if (known == null) {
-            throw new IllegalStateException("a key that is not there cannot be deleted: " + key);
+            throw new IllegalStateException("cannot delete a key that does not exist: " + key);
         }
         known.delete(at.main(), at.sub());
     }

@@ -30,9 +30,10 @@ final class TxnReader {
                     switch (operation) {
                         case Operation.Range range -> reader.read(range, at(range), budget);
                         case Operation.Txn nested -> run(nested);
-                        case Operation.Put put -> throw new IllegalArgumentException("this writes: " + put);
+                        case Operation.Put put ->
+                            throw new IllegalArgumentException("write operation in a read-only transaction: " + put);
                         case Operation.DeleteRange delete ->
-                            throw new IllegalArgumentException("this writes: " + delete);
+                            throw new IllegalArgumentException("write operation in a read-only transaction: " + delete);
                     });
         }
         return new Answer.OfTxn(succeeds, answers);

@@ -50,7 +50,7 @@ public interface ReplicatedLog extends AutoCloseable {
 
     /** Notes where a member is reached from now on; who it is stays. */
     default void update(MemberId member, InetSocketAddress peerAddress, Duration deadline) {
-        throw new LogUnavailable("this log's members do not move");
+        throw new LogUnavailable("this log does not support changing a member's address");
     }
 
     /**
@@ -59,12 +59,12 @@ public interface ReplicatedLog extends AutoCloseable {
      * @throws LogUnavailable when there is no leader, or the member does not answer
      */
     default Progress progress(MemberId member, Duration deadline) {
-        throw new LogUnavailable("this log does not know how far its members are");
+        throw new LogUnavailable("this log does not report replication progress");
     }
 
     /** Blocks until a member may be promoted; meanwhile it need not even run. */
     default void awaitCaughtUp(MemberId member, Duration deadline) {
-        throw new LogUnavailable("this log does not know how far its members are");
+        throw new LogUnavailable("this log does not report replication progress");
     }
 
     /** Hands leadership to another voter and waits until it has it. Leader only. */
@@ -95,7 +95,7 @@ public interface ReplicatedLog extends AutoCloseable {
      * @throws LogUnavailable when it does not answer
      */
     default Bytes ask(MemberId member, Bytes question, Duration deadline) {
-        throw new LogUnavailable("this log's members answer no questions");
+        throw new LogUnavailable("this log does not support queries to members");
     }
 
     /** How this member answers what others {@link #ask}; set before the start. It may block for a while. */

@@ -97,6 +97,6 @@ public record SnapshotFacts(
         return RevisionBytes.parse(value)
                 .map(RevisionKey::main)
                 .map(Revision::new)
-                .orElseThrow(() -> new IllegalArgumentException("%s is no revision".formatted(name)));
+                .orElseThrow(() -> new IllegalArgumentException("%s is not a valid revision".formatted(name)));
     }
 }

@@ -80,15 +80,15 @@ public final class SnapshotFile implements SnapshotContent, AutoCloseable {
 
     private static RevisionKey revisionOf(Cursor entry) {
         return RevisionBytes.parse(entry.key())
-                .orElseThrow(() -> entry.damaged(
-                        "a key of %d bytes is no revision".formatted(entry.key().length())));
+                .orElseThrow(() -> entry.damaged("a key of %d bytes is not a valid revision"
+                        .formatted(entry.key().length())));
     }
 
     private static KeyValue recordOf(Cursor entry) {
         try {
             return RecordCodec.decode(entry.value());
         } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
-            SnapshotDamaged damaged = entry.damaged("the record of a change is senseless: " + e.getMessage());
+            SnapshotDamaged damaged = entry.damaged("a key-value record is malformed: " + e.getMessage());
             damaged.initCause(e);
             throw damaged;
         }
@@ -99,7 +99,7 @@ public final class SnapshotFile implements SnapshotContent, AutoCloseable {
             return SnapshotFacts.of(small(EtcdBucket.META), small(EtcdBucket.CLUSTER));
         } catch (IllegalArgumentException e) {
             throw new SnapshotDamaged(
-                    database.file(), 0, database.sizeBytes(), "its bucket meta is senseless: " + e.getMessage());
+                    database.file(), 0, database.sizeBytes(), "its meta bucket is malformed: " + e.getMessage());
         }
     }
 

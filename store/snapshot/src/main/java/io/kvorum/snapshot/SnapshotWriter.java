@@ -57,6 +57,7 @@ public final class SnapshotWriter {
     private static RevisionKey revisionOf(Bytes key) {
         return RevisionBytes.parse(key)
                 .orElseThrow(() -> new IllegalArgumentException(
-                        "the content to be written has a key of %d bytes that is no revision".formatted(key.length())));
+                        "the snapshot content has a key of %d bytes that is not a valid revision"
+                                .formatted(key.length())));
     }
 }

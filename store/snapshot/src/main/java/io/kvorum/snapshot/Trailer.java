@@ -49,7 +49,7 @@ final class Trailer {
                         file,
                         Math.max(0, size - BYTES),
                         size,
-                        "a file of %d bytes has no checksum at its end".formatted(size));
+                        "a file of %d bytes has no trailing checksum".formatted(size));
             }
             byte[] promised = new byte[BYTES];
             ByteBuffer target = ByteBuffer.wrap(promised);
@@ -62,7 +62,7 @@ final class Trailer {
                         file,
                         0,
                         size,
-                        "its SHA-256 is %s, its end promises %s"
+                        "its SHA-256 is %s, but its trailer contains %s"
                                 .formatted(
                                         HexFormat.of().formatHex(found),
                                         HexFormat.of().formatHex(promised)));

@@ -58,7 +58,9 @@ final class ChangeTail implements AutoCloseable {
             }
         } catch (SQLException | StoreException e) {
             doubt();
-            LOG.atDebug().addKeyValue("reason", e.getMessage()).log("what others write is not seen for now");
+            LOG.atDebug()
+                    .addKeyValue("reason", e.getMessage())
+                    .log("failed to read the changes of other servers, retrying");
         }
     }
 

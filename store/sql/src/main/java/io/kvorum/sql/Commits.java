@@ -97,7 +97,7 @@ final class Commits implements AutoCloseable {
             clients.addAndGet(-commit.group().size());
             commit.group().forEach(WaitingWrite::tell);
         } catch (RuntimeException e) {
-            LOG.atError().setCause(e).log("watchers could not be told of a write");
+            LOG.atError().setCause(e).log("failed to notify watchers of a write");
             fail(commit, new StoreException.OutcomeUnknown(String.valueOf(e)));
         }
     }

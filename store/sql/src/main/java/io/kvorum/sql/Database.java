@@ -49,11 +49,11 @@ final class Database implements AutoCloseable {
         askedAt = null;
         String reason = String.valueOf(e.getMessage());
         return switch (dialect.failure(e)) {
-            case FULL -> new StoreException.DiskFull(reason + "; free space, then it goes on by itself");
-            case LOCKED -> new StoreException.Occupied("another program holds the database: " + reason);
+            case FULL -> new StoreException.DiskFull(reason + "; free some space, and writes resume automatically");
+            case LOCKED -> new StoreException.Occupied("the database is locked by another process: " + reason);
             case AWAY -> away(reason);
             case DAMAGED -> damaged(reason);
-            case CONFLICT, OTHER -> new StoreException.Occupied("the database refused: " + reason);
+            case CONFLICT, OTHER -> new StoreException.Occupied("the database rejected the request: " + reason);
         };
     }
 
@@ -64,9 +64,10 @@ final class Database implements AutoCloseable {
             awaySince = since;
             LOG.atWarn()
                     .addKeyValue("reason", reason)
-                    .log("the database does not answer; writes are refused until it is back");
+                    .log("the database is unreachable; rejecting writes until it recovers");
         }
-        return new StoreException.NoQuorum(since, "the database does not answer since %s: %s".formatted(since, reason));
+        return new StoreException.NoQuorum(
+                since, "the database has been unreachable since %s: %s".formatted(since, reason));
     }
 
     /** Before each question. */
@@ -80,7 +81,7 @@ final class Database implements AutoCloseable {
         askedAt = null;
         if (awaySince != null) {
             awaySince = null;
-            LOG.atInfo().log("the database answers again");
+            LOG.atInfo().log("the database is reachable again");
         }
     }
 
@@ -89,7 +90,7 @@ final class Database implements AutoCloseable {
             stopReason = "the database is damaged: " + reason;
             LOG.atError()
                     .addKeyValue("reason", reason)
-                    .log("the database is damaged; nothing is served until a backup takes its place");
+                    .log("the database is damaged; rejecting all requests until it is restored from a backup");
         }
         return new StoreException.Stopped("the database is damaged: " + reason);
     }
@@ -107,11 +108,11 @@ final class Database implements AutoCloseable {
                 dialect.sync();
             }
         } catch (IOException e) {
-            syncFailure = "the disk did not take the last writes: " + e.getMessage();
-            stopReason = syncFailure + "; look after the disk, then start the server again";
+            syncFailure = "failed to sync the last writes to disk: " + e.getMessage();
+            stopReason = syncFailure + "; check the disk, then restart the server";
             LOG.atError()
                     .addKeyValue("reason", e.getMessage())
-                    .log("the disk did not take the last writes; nothing is served until the server is started again");
+                    .log("failed to sync the last writes to disk; rejecting all requests until the server restarts");
         }
         String failure = syncFailure;
         if (failure != null) {

@@ -49,9 +49,10 @@ public sealed interface Datastore {
                     yield Optional.of(defaultIn(serverFolder));
                 }
                 // without the text: where a scheme is misspelt, a password may follow
-                throw new OperatorError("--datastore-endpoint names no datastore known here; write"
-                        + " postgres://USER:PASSWORD@HOST:5432/DATABASE, mysql://USER:PASSWORD@tcp(HOST:3306)/DATABASE,"
-                        + " sqlite://FILE or the https:// addresses of an etcd");
+                throw new OperatorError(
+                        "--datastore-endpoint: unsupported datastore; use postgres://USER:PASSWORD@HOST:5432/DATABASE, "
+                                + "mysql://USER:PASSWORD@tcp(HOST:3306)/DATABASE, sqlite://FILE or the https:// endpoints of an "
+                                + "etcd cluster");
             }
         };
     }
@@ -82,8 +83,7 @@ public sealed interface Datastore {
 
     private static TlsFiles tls(DatastoreFlags flags, Path serverFolder) {
         if (flags.certFile().isEmpty() != flags.keyFile().isEmpty()) {
-            throw new OperatorError(
-                    "--datastore-certfile and --datastore-keyfile belong together; give both or neither");
+            throw new OperatorError("--datastore-certfile and --datastore-keyfile must be set together");
         }
         return new TlsFiles(
                 path(flags.caFile(), serverFolder),

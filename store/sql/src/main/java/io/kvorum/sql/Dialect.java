@@ -116,10 +116,10 @@ interface Dialect extends AutoCloseable {
         String describe(String address, SQLException e) {
             String what = "the database " + address + " ";
             return switch (this) {
-                case AWAY -> what + "does not answer: " + e.getMessage();
-                case LOCKED -> what + "is locked by another program; stop it first (K3s: systemctl stop k3s)";
-                case FULL -> what + "has no room left; free space on its disk";
-                case DAMAGED -> what + "is damaged; put a backup in its place: " + e.getMessage();
+                case AWAY -> what + "is unreachable: " + e.getMessage();
+                case LOCKED -> what + "is locked by another process; stop it first (K3s: systemctl stop k3s)";
+                case FULL -> what + "is out of disk space; free space on its disk";
+                case DAMAGED -> what + "is damaged; restore it from a backup: " + e.getMessage();
                 case CONFLICT, OTHER -> what + "cannot be used: " + e.getMessage();
             };
         }

@@ -96,7 +96,9 @@ final class Election implements AutoCloseable {
                 lead(now);
             }
         } catch (StoreException e) {
-            LOG.atDebug().addKeyValue("reason", e.getMessage()).log("no word from the database about who leads");
+            LOG.atDebug()
+                    .addKeyValue("reason", e.getMessage())
+                    .log("failed to read or renew the leader lease in the database");
             // the next step would come too late
             if (fence != null
                     && nanoTime.getAsLong() - lastAt > PATIENCE.minus(EVERY).toNanos()) {
@@ -153,7 +155,9 @@ final class Election implements AutoCloseable {
                         },
                         PATIENCE);
             } catch (StoreException e) {
-                LOG.atDebug().addKeyValue("reason", e.getMessage()).log("the others will notice by themselves");
+                LOG.atDebug()
+                        .addKeyValue("reason", e.getMessage())
+                        .log("failed to release the leader lease; it will expire");
             }
         }
     }

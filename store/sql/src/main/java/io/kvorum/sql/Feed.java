@@ -124,7 +124,7 @@ final class Feed {
     private void awaitTurn() {
         try {
             if (!lock.tryLock(patience.toNanos(), TimeUnit.NANOSECONDS)) {
-                throw new StoreException.TimedOut("a look at the database", patience);
+                throw new StoreException.TimedOut("polling the database", patience);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -512,7 +512,7 @@ final class KineTable {
         try {
             connection.close();
         } catch (SQLException e) {
-            LOG.atDebug().addKeyValue("reason", e.getMessage()).log("a connection to the database did not close well");
+            LOG.atDebug().addKeyValue("reason", e.getMessage()).log("failed to close a database connection");
         }
     }
 }

@@ -73,7 +73,7 @@ record MySqlAddress(
         }
         if (server.indexOf('(') >= 0) {
             throw new OperatorError(
-                    "--datastore-endpoint: MySQL is reached by tcp(HOST:PORT) or unix(FILE); write " + FORM);
+                    "--datastore-endpoint: a MySQL address must be tcp(HOST:PORT) or unix(FILE); use " + FORM);
         }
         return server.equals("tcp") ? "" : server;
     }
@@ -87,7 +87,7 @@ record MySqlAddress(
         } catch (NumberFormatException e) {
             // Said below.
         }
-        throw new OperatorError("--datastore-endpoint: a port is a number up to 65535; write " + FORM);
+        throw new OperatorError("--datastore-endpoint: the port must be a number up to 65535; use " + FORM);
     }
 
     private static Map<String, String> parameters(String query) {

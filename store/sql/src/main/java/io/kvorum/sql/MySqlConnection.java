@@ -67,14 +67,14 @@ final class MySqlConnection implements InvocationHandler {
         try {
             T value = result.block(limit);
             if (value == null) {
-                throw new SQLException("the driver gave no answer", BROKEN);
+                throw new SQLException("the driver returned no result", BROKEN);
             }
             return value;
         } catch (R2dbcException e) {
             throw translated(e);
         } catch (RuntimeException e) {
             // time is up, or the connection broke
-            throw new SQLException("the database does not answer: " + e.getMessage(), BROKEN, e);
+            throw new SQLException("the database did not respond: " + e.getMessage(), BROKEN, e);
         }
     }
 
@@ -303,7 +303,7 @@ final class MySqlConnection implements InvocationHandler {
             if (column instanceof Integer place) {
                 return rows.get(at).get(place - 1);
             }
-            throw new SQLFeatureNotSupportedException("columns have numbers");
+            throw new SQLFeatureNotSupportedException("columns must be accessed by index");
         }
 
         private static @Nullable String text(@Nullable Object value) {

@@ -185,8 +185,9 @@ final class MySqlDialect implements Dialect {
             case "true" -> SslMode.VERIFY_FULL;
             case "skip-verify" -> SslMode.TRUST;
             default ->
-                throw new OperatorError("--datastore-endpoint: tls= takes true, false or skip-verify; give files of"
-                        + " your own with --datastore-cafile, --datastore-certfile and --datastore-keyfile");
+                throw new OperatorError(
+                        "--datastore-endpoint: tls= must be true, false or skip-verify; to use custom certificates, set "
+                                + "--datastore-cafile, --datastore-certfile and --datastore-keyfile");
         };
     }
 
@@ -204,7 +205,7 @@ final class MySqlDialect implements Dialect {
             }
             return built;
         } catch (PkiException | IOException e) {
-            throw new OperatorError("the files for TLS with the database cannot be used: " + e.getMessage(), e);
+            throw new OperatorError("failed to load the TLS files for the database: " + e.getMessage(), e);
         }
     }
 
@@ -221,7 +222,7 @@ final class MySqlDialect implements Dialect {
                         connection.prepareStatement("SELECT id FROM kvorum_writer WHERE id = 1 FOR UPDATE");
                 ResultSet row = statement.executeQuery()) {
             if (!row.next()) {
-                throw new SQLException("the table kvorum_writer has lost its row; start this server again");
+                throw new SQLException("the row of the table kvorum_writer is missing; restart this server");
             }
         }
     }

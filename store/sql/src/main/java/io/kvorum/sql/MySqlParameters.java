@@ -81,7 +81,7 @@ final class MySqlParameters {
     /** Zero means no limit to the Go driver, and the default here. */
     private static Optional<Duration> timeout(Map<String, String> parameters, String name) {
         return Optional.ofNullable(parameters.get(name))
-                .map(text -> GoDuration.read(text).orElseThrow(() -> rejected(name, "is no duration such as 30s")))
+                .map(text -> GoDuration.read(text).orElseThrow(() -> rejected(name, "is not a duration such as 30s")))
                 .filter(Duration::isPositive);
     }
 
@@ -93,7 +93,7 @@ final class MySqlParameters {
             throw rejected(name, "has an invalid percent encoding");
         }
         if (!VARIABLE.matcher(name).matches() || !VALUE.matcher(value).matches()) {
-            throw rejected(name, "is no session variable with a number, a word or a quoted string as its value");
+            throw rejected(name, "is not a session variable with a number, a word or a quoted string as its value");
         }
         if (name.equals("autocommit") && !ON.matcher(value).matches()) {
             throw rejected(name, "must be on");

@@ -37,10 +37,11 @@ final class Names {
     String toWrite(Key key) {
         String name = find(key);
         if (name == null) {
-            throw new StoreException.Invalid("this datastore keeps keys of UTF-8 text only that look like no number");
+            throw new StoreException.Invalid(
+                    "this datastore supports only keys that are UTF-8 text and are not numeric");
         }
         if (isReserved(name)) {
-            throw new StoreException.Invalid("key \"" + name + "\" belongs to the datastore itself");
+            throw new StoreException.Invalid("key \"" + name + "\" is reserved by the datastore");
         }
         return name;
     }

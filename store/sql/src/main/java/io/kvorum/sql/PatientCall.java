@@ -40,7 +40,7 @@ final class PatientCall<T> {
             } catch (TimeoutException e) {
                 next = LOOK;
                 awaySince.get().ifPresent(since -> {
-                    throw new StoreException.NoQuorum(since, "the database does not answer since " + since);
+                    throw new StoreException.NoQuorum(since, "the database has been unreachable since " + since);
                 });
             } catch (ExecutionException e) {
                 throw e.getCause() instanceof StoreException refused

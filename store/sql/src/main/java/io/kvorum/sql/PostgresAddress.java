@@ -38,8 +38,8 @@ record PostgresAddress(String hosts, String user, String password, String databa
         refuseCutOff(hosts, slash < 0 ? "" : address.substring(slash + 1));
         String host = parameters.getOrDefault("host", "");
         if (host.startsWith("/")) {
-            throw new OperatorError("--datastore-endpoint: PostgreSQL is reached by TCP, not by the socket " + host
-                    + "; write " + FORM);
+            throw new OperatorError("--datastore-endpoint: PostgreSQL is supported only over TCP, not over the socket "
+                    + host + "; write " + FORM);
         }
         String[] account = at < 0 ? new String[0] : authority.substring(0, at).split(":", 2);
         boolean isBare = text.isEmpty();
@@ -71,7 +71,8 @@ record PostgresAddress(String hosts, String user, String password, String databa
                 .allMatch(one -> HOST_AND_PORT.matcher(one).matches());
         if (!areHosts || database.contains("@")) {
             throw new OperatorError(
-                    "--datastore-endpoint: write / as %2F and ? as %3F in a name or a password; the form is " + FORM);
+                    "--datastore-endpoint: write / as %2F and ? as %3F in a user name or password; the form is "
+                            + FORM);
         }
     }
 
@@ -91,7 +92,7 @@ record PostgresAddress(String hosts, String user, String password, String databa
             // a plus sign in a password is one
             return URLDecoder.decode(text.replace("+", "%2B"), StandardCharsets.UTF_8);
         } catch (IllegalArgumentException e) {
-            throw new OperatorError("--datastore-endpoint: write a % in a name or a password as %25");
+            throw new OperatorError("--datastore-endpoint: write % in a user name or password as %25");
         }
     }
 

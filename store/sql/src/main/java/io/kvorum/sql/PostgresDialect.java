@@ -172,7 +172,7 @@ final class PostgresDialect implements Dialect {
         own.setProperty("PGDBNAME", name);
         Connection connection = driver.connect("jdbc:postgresql://" + address.hosts() + "/", own);
         if (connection == null) {
-            throw new SQLException("the address " + address + " is none of PostgreSQL");
+            throw new SQLException("the address " + address + " is not a PostgreSQL address");
         }
         try (Statement statement = connection.createStatement()) {
             boolean ignored = statement.execute(SESSION);

@@ -39,7 +39,7 @@ final class Quota {
             turn.facts().write(Fact.NO_SPACE, 1);
             LOG.atError()
                     .addKeyValue("quota-bytes", quotaBytes)
-                    .log("the database is full: delete what is not needed, and disarm the alarm ten minutes later");
+                    .log("database space exceeded; delete unneeded objects, and disarm the alarm ten minutes later");
         }
         if (isFull || isAlarmOn) {
             throw new StoreException.Full(Math.max(mostUsedBytes, quotaBytes), quotaBytes);

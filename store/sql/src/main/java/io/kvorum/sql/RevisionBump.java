@@ -26,7 +26,7 @@ record RevisionBump(SeenChange seen) implements Turn.Work<Long> {
                     .addKeyValue("seen", seen.revision())
                     .addKeyValue("found", found)
                     .addKeyValue("goesOnAt", turn.newest())
-                    .log("the database is an older copy; all clients are told to list again");
+                    .log("the database was restored from an older copy; all clients must relist");
         }
         return turn.newest();
     }

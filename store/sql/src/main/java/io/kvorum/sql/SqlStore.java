@@ -272,7 +272,7 @@ public final class SqlStore implements Store {
 
     @Override
     public String outageReason() {
-        return "no connection to its database";
+        return "no connection to the database";
     }
 
     @Override

@@ -99,12 +99,16 @@ final class SqliteCheckpoints implements AutoCloseable {
                     isNearlyDone = look(statement);
                 } while (awaitLook());
             } catch (SQLException e) {
-                LOG.atDebug().addKeyValue("reason", e.getMessage()).log("SQLite's log stays as long as it is for now");
+                LOG.atDebug()
+                        .addKeyValue("reason", e.getMessage())
+                        .log("failed to checkpoint the SQLite write-ahead log");
             } catch (IOException e) {
                 // only the log still has what the disk lost: nobody may have it begin anew before the next start reads
                 // it
                 isNearlyDone = false;
-                LOG.atDebug().addKeyValue("reason", e.getMessage()).log("SQLite's log stays for the next start");
+                LOG.atDebug()
+                        .addKeyValue("reason", e.getMessage())
+                        .log("keeping the SQLite write-ahead log for the next start");
                 return;
             }
         }

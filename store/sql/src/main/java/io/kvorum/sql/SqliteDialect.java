@@ -68,9 +68,10 @@ class SqliteDialect implements Dialect {
     @Override
     public String describe(SQLException e) {
         return switch (failure(e)) {
-            case LOCKED -> file + " is in use by another program; stop it first (K3s: systemctl stop k3s)";
-            case DAMAGED -> file + " is damaged or no database of SQLite; put a backup in its place: " + e.getMessage();
-            case FULL -> "there is no room left for " + file + "; free space on its disk";
+            case LOCKED -> file + " is in use by another process; stop it first (K3s: systemctl stop k3s)";
+            case DAMAGED ->
+                file + " is damaged or is not a SQLite database; restore it from a backup: " + e.getMessage();
+            case FULL -> "there is no disk space left for " + file + "; free space on its disk";
             case CONFLICT, AWAY, OTHER -> file + " cannot be opened: " + e.getMessage();
         };
     }
@@ -91,7 +92,7 @@ class SqliteDialect implements Dialect {
             }
             deleteOldLibraries(folder);
         } catch (IOException e) {
-            throw new OperatorError("the folder of " + file + " cannot be made: " + e.getMessage(), e);
+            throw new OperatorError("the directory of " + file + " cannot be created: " + e.getMessage(), e);
         }
         // else the driver unpacks its library into /tmp, where programs may not be allowed
         if (System.getProperty(LIBRARY_FOLDER) == null) {
@@ -155,7 +156,7 @@ class SqliteDialect implements Dialect {
             LOG.atWarn()
                     .addKeyValue("file", file)
                     .addKeyValue("reason", e.getMessage())
-                    .log("the database's file stays as it is; the next start tries again");
+                    .log("failed to convert the database file; the next start retries");
         }
     }
 
@@ -163,12 +164,13 @@ class SqliteDialect implements Dialect {
     private void copy(Connection connection, Statement statement) throws SQLException {
         long bytes = usedBytes(connection);
         if (roomBytes() < 3 * bytes) {
-            throw new SQLException("its disk has no room for a copy of %d MiB".formatted(bytes >> 20));
+            throw new SQLException("its disk has no space for a copy of %d MiB".formatted(bytes >> 20));
         }
         LOG.atInfo()
                 .addKeyValue("file", file)
                 .addKeyValue("bytes", bytes)
-                .log("copying the database's file to smaller pages, once; a slow disk may take minutes");
+                .log("converting the database file to a smaller page size; this happens once and may take minutes on "
+                        + "a slow disk");
         if (sizeBytes(connection) > 2 * bytes) {
             // only with a write-ahead log is the room that is free in the file left out
             statement.execute("VACUUM");
@@ -223,7 +225,7 @@ class SqliteDialect implements Dialect {
             return connection;
         } catch (IOException e) {
             connection.close();
-            throw new SQLException("SQLite's files cannot be opened to be synced: " + e.getMessage(), e);
+            throw new SQLException("failed to open the SQLite files for syncing: " + e.getMessage(), e);
         } catch (SQLException e) {
             connection.close();
             throw e;

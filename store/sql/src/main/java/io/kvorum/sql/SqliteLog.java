@@ -147,7 +147,9 @@ final class SqliteLog implements AutoCloseable {
         try {
             writeback().write(bytes);
         } catch (IOException e) {
-            LOG.atDebug().addKeyValue("reason", e.getMessage()).log("the database's file is synced in one go");
+            LOG.atDebug()
+                    .addKeyValue("reason", e.getMessage())
+                    .log("incremental writeback failed; syncing the database file in one step");
         }
     }
 
@@ -169,7 +171,7 @@ final class SqliteLog implements AutoCloseable {
                 opened.close();
             }
         } catch (IOException e) {
-            LOG.atDebug().addKeyValue("reason", e.getMessage()).log("a file of SQLite's did not close well");
+            LOG.atDebug().addKeyValue("reason", e.getMessage()).log("failed to close a SQLite file");
         }
     }
 

@@ -66,7 +66,7 @@ final class Upkeep implements AutoCloseable {
             }
             return tidy(fence);
         } catch (StoreException e) {
-            LOG.atDebug().addKeyValue("reason", e.getMessage()).log("upkeep of the table is put off");
+            LOG.atDebug().addKeyValue("reason", e.getMessage()).log("database maintenance failed, retrying later");
             return true;
         }
     }
@@ -77,7 +77,7 @@ final class Upkeep implements AutoCloseable {
             known = fence;
         }
         while (writer.write(turn -> turn.expire(fence, KEYS_A_STEP)) == KEYS_A_STEP) {
-            LOG.atDebug().log("more keys are to end");
+            LOG.atDebug().log("more keys are due to expire");
         }
     }
 
@@ -99,7 +99,7 @@ final class Upkeep implements AutoCloseable {
             warnedAt = System.nanoTime();
             LOG.atWarn()
                     .addKeyValue("revisions", left)
-                    .log("compacted history still fills the database; it is removed bit by bit");
+                    .log("the database still contains much compacted history; deleting it incrementally");
         }
         return left == 0
                 && !writer.write(

@@ -37,7 +37,7 @@ final class Writeback implements AutoCloseable {
             throw new IllegalStateException(e);
         }
         if (descriptor < 0) {
-            throw new IOException(file + " cannot be opened once more");
+            throw new IOException(file + " cannot be reopened");
         }
     }
 

@@ -134,7 +134,7 @@ final class Writer implements AutoCloseable {
             try {
                 dialect.endWriting(now.connection(), newest);
             } catch (SQLException e) {
-                LOG.atDebug().addKeyValue("reason", e.getMessage()).log("the database was not left in order");
+                LOG.atDebug().addKeyValue("reason", e.getMessage()).log("failed to clean up the database at shutdown");
             }
         }
         disconnect();
@@ -275,7 +275,7 @@ final class Writer implements AutoCloseable {
         try {
             now.connection().rollback();
         } catch (SQLException e) {
-            LOG.atDebug().addKeyValue("reason", e.getMessage()).log("a transaction could not be rolled back");
+            LOG.atDebug().addKeyValue("reason", e.getMessage()).log("failed to roll back a transaction");
             disconnect();
         }
         if (isOver) {

@@ -47,7 +47,7 @@ class DatabaseTest {
         try (var database = new Database(new AbsentDialect(), SqlSettings.DEFAULT, () -> Instant.EPOCH)) {
             assertThat(database.refusal(new SQLException("connection refused")))
                     .isInstanceOf(StoreException.NoQuorum.class)
-                    .hasMessage("the database does not answer since 1970-01-01T00:00:00Z: connection refused");
+                    .hasMessage("the database has been unreachable since 1970-01-01T00:00:00Z: connection refused");
         }
     }
 }

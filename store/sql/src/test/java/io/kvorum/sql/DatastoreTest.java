@@ -53,9 +53,9 @@ class DatastoreTest {
     void anythingElseIsRefusedWithWhatThereIs() {
         assertThatThrownBy(() -> parse("postgre://k3s:secret@db/k3s"))
                 .isInstanceOf(OperatorError.class)
-                .hasMessageContaining("write postgres://")
+                .hasMessageContaining("use postgres://")
                 .hasMessageNotContaining("secret");
         assertThatThrownBy(() -> Datastore.parse(new DatastoreFlags("mysql://", "", "cert.pem", ""), SERVER))
-                .hasMessageContaining("belong together");
+                .hasMessageContaining("must be set together");
     }
 }

@@ -228,7 +228,7 @@ class K3sDatabaseTest implements StoreCalls {
 
             assertThatThrownBy(this::open)
                     .isInstanceOf(OperatorError.class)
-                    .hasMessageContaining("is in use by another program; stop it first");
+                    .hasMessageContaining("is in use by another process; stop it first");
         }
     }
 

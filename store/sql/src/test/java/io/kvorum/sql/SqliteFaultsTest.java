@@ -231,7 +231,7 @@ class SqliteFaultsTest implements StoreCalls {
         assertThatThrownBy(
                         () -> SqlStore.open(Datastore.defaultIn(folder), SqlSettings.DEFAULT, InstantSource.system()))
                 .isInstanceOf(OperatorError.class)
-                .hasMessageContaining("put a backup in its place");
+                .hasMessageContaining("restore it from a backup");
         assertThat(Files.readString(file)).startsWith("no database at all");
     }
 

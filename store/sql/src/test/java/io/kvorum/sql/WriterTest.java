@@ -248,7 +248,7 @@ class WriterTest implements StoreCalls {
 
         assertThatThrownBy(() -> put("a", "2"))
                 .isInstanceOf(StoreException.Stopped.class)
-                .hasMessageContaining("look after the disk");
+                .hasMessageContaining("check the disk");
         assertThatThrownBy(() -> get("a")).isInstanceOf(StoreException.Stopped.class);
     }
 }

@@ -8,9 +8,9 @@ public final class LogCorrupt extends RuntimeException {
     private final long offset;
 
     LogCorrupt(Path file, long offset, String found) {
-        super(("the log file %s is corrupt at byte %d: %s. Entries that were acknowledged are damaged, so this member"
-                        + " does not start. Check the disk; then either remove this member from the cluster and join it"
-                        + " again with an empty data folder, or restore a snapshot.")
+        super(("the Raft log file %s is corrupt at byte %d: %s. Acknowledged entries are damaged, so this "
+                        + "member cannot start. Check the disk; then either remove this member from the cluster and rejoin "
+                        + "it with an empty data directory, or restore a snapshot.")
                 .formatted(file, offset, found));
         this.file = file;
         this.offset = offset;

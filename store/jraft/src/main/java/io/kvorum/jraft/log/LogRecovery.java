@@ -47,7 +47,7 @@ final class LogRecovery {
                 throw new LogCorrupt(
                         file.path(),
                         0,
-                        "it begins with entry %d, but the segment before it ends with entry %d"
+                        "it starts with entry %d, but the previous segment ends with entry %d"
                                 .formatted(
                                         segment.firstIndex(), segments.getLast().lastIndex()));
             }
@@ -137,7 +137,7 @@ final class LogRecovery {
             throw new LogCorrupt(
                     segment.path(),
                     segment.end(),
-                    "entry %d of batch %d stands where entry %d was expected"
+                    "found entry %d of batch %d where entry %d was expected"
                             .formatted(record.entry().index(), record.batch(), expected));
         }
     }
@@ -153,14 +153,15 @@ final class LogRecovery {
             throw new LogCorrupt(
                     segment.path(),
                     at,
-                    "entry %d is damaged, but a batch written later (entries from %d) is whole"
+                    "entry %d is damaged, but a later batch (entries from %d) is intact"
                             .formatted(damaged, behind.batchBegin()));
         }
         LOG.atWarn()
                 .addKeyValue("file", segment.path())
                 .addKeyValue("offset", at)
                 .addKeyValue("last-entry", segment.lastIndex())
-                .log("cut a torn tail off the log: the last write before a crash did not complete");
+                .log(
+                        "truncated a torn write at the end of the Raft log: the last write before a crash did not complete");
         segment.cutTail();
     }
 

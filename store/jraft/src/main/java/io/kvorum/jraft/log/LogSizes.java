@@ -12,8 +12,8 @@ public record LogSizes(int segmentBytes, int preallocateBytes) {
 
     public LogSizes {
         if (segmentBytes < 64 || preallocateBytes < 0) {
-            throw new IllegalArgumentException(
-                    "segments of %d bytes grown by %d bytes make no log".formatted(segmentBytes, preallocateBytes));
+            throw new IllegalArgumentException("invalid segment size of %d bytes or growth step of %d bytes"
+                    .formatted(segmentBytes, preallocateBytes));
         }
     }
 }

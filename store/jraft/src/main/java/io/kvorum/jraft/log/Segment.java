@@ -162,7 +162,7 @@ final class Segment implements Closeable {
         }
         LogRecord record = LogRecord.read(bytes.flip(), 0);
         if (record == null) {
-            throw new LogCorrupt(path, place.offset(), "the record that was read well before is damaged now");
+            throw new LogCorrupt(path, place.offset(), "a record that was valid earlier is damaged");
         }
         return record;
     }

@@ -73,7 +73,7 @@ public final class SegmentedLog implements Closeable {
                 log.addSegment(1, false);
             }
         } catch (IOException e) {
-            throw new UncheckedIOException("could not open the log in " + folder, e);
+            throw new UncheckedIOException("could not open the Raft log in " + folder, e);
         }
         log.firstIndex = log.segments.firstKey();
         return log;
@@ -118,15 +118,15 @@ public final class SegmentedLog implements Closeable {
         }
         try {
             StoredEntry entry = place.segment().read(place).entry();
-            Invariant.check(entry.index() == index, "found entry %d where %d stands", entry.index(), index);
+            Invariant.check(entry.index() == index, "found entry %d where %d was expected", entry.index(), index);
             return entry;
         } catch (ClosedChannelException e) {
             if (place(index) == null) {
                 return null; // cut off since
             }
-            throw new UncheckedIOException("could not read entry %d of the log in %s".formatted(index, folder), e);
+            throw new UncheckedIOException("could not read entry %d of the Raft log in %s".formatted(index, folder), e);
         } catch (IOException e) {
-            throw new UncheckedIOException("could not read entry %d of the log in %s".formatted(index, folder), e);
+            throw new UncheckedIOException("could not read entry %d of the Raft log in %s".formatted(index, folder), e);
         }
     }
 
@@ -213,7 +213,7 @@ public final class SegmentedLog implements Closeable {
             reset(firstKept);
             return;
         }
-        changing("cut the beginning of", () -> dropBefore(firstKept));
+        changing("truncate the start of", () -> dropBefore(firstKept));
     }
 
     /** Like {@link #truncatePrefix} for an index that is in the log, but any thread may call it beside the writer. */
@@ -245,7 +245,7 @@ public final class SegmentedLog implements Closeable {
             reset(lastKept + 1);
             return;
         }
-        changing("cut the end of", () -> {
+        changing("truncate the end of", () -> {
             var gone = new ArrayList<Segment>();
             locked(() -> {
                 while (segments.lastEntry().getValue().firstIndex() > lastKept) {
@@ -261,7 +261,7 @@ public final class SegmentedLog implements Closeable {
 
     /** Drops everything; the next entry will be {@code nextIndex}. */
     public void reset(long nextIndex) {
-        Invariant.check(nextIndex > 0, "no log begins with entry %d", nextIndex);
+        Invariant.check(nextIndex > 0, "a log cannot start with entry %d", nextIndex);
         changing("reset", () -> {
             var gone = List.copyOf(segments.values());
             watch.retry(() -> addSegment(nextIndex, true));
@@ -295,14 +295,15 @@ public final class SegmentedLog implements Closeable {
     private void changing(String what, Change change) {
         if (broken != null) {
             throw new UncheckedIOException(
-                    "the log in %s failed before and takes no more until a restart".formatted(folder), broken);
+                    "the Raft log in %s failed earlier and rejects writes until the server restarts".formatted(folder),
+                    broken);
         }
         try {
             change.run();
         } catch (IOException e) {
             // After a failed sync nobody knows what is on the disk: only reading it again at a start can tell.
             broken = e;
-            throw new UncheckedIOException("could not %s the log in %s".formatted(what, folder), e);
+            throw new UncheckedIOException("could not %s the Raft log in %s".formatted(what, folder), e);
         }
     }
 

@@ -28,7 +28,7 @@ public record StoredEntry(long index, long term, Kind kind, Bytes payload) {
                 case 1 -> NO_OPERATION;
                 case 2 -> DATA;
                 case 3 -> CONFIGURATION;
-                default -> throw new IllegalArgumentException("no kind of entry has the code " + code);
+                default -> throw new IllegalArgumentException("unknown entry type " + code);
             };
         }
     }

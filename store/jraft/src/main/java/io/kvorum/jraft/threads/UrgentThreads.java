@@ -68,7 +68,7 @@ public final class UrgentThreads {
                 int _ = (int) calls.setPriority().invokeExact(BY_THREAD, SELF, NICENESS);
             }
         } catch (Throwable e) {
-            LOG.atDebug().setCause(e).log("a thread of the log could not be put first");
+            LOG.atDebug().setCause(e).log("failed to raise the priority of a Raft thread");
         }
     }
 }

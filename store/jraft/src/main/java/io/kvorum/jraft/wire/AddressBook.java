@@ -69,7 +69,7 @@ public final class AddressBook {
             LOG.atWarn()
                     .addKeyValue("file", file)
                     .setCause(e)
-                    .log("the book of members' addresses cannot be read in full; what is missing will be learnt again");
+                    .log("failed to read the whole member address file; missing addresses will be rediscovered");
         }
     }
 
@@ -216,7 +216,7 @@ public final class AddressBook {
             LOG.atWarn()
                     .addKeyValue("file", file)
                     .setCause(e)
-                    .log("the book of members' addresses could not be kept; a restart may have to learn them again");
+                    .log("failed to save the member address file; a restart may have to rediscover the addresses");
         }
     }
 }

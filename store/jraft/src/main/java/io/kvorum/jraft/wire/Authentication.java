@@ -58,7 +58,7 @@ final class Authentication {
                     .protocols(tls.rules().versions())
                     .build();
         } catch (SSLException e) {
-            throw new IllegalArgumentException("the peers' keys and certificates make no TLS context", e);
+            throw new IllegalArgumentException("failed to create a TLS context from the peer keys and certificates", e);
         }
     }
 

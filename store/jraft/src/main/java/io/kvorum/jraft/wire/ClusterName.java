@@ -37,7 +37,7 @@ public final class ClusterName {
                 LOG.atWarn()
                         .addKeyValue("cluster", "%016x".formatted(kept))
                         .addKeyValue("configured", "%016x".formatted(wanted))
-                        .log("this member's log belongs to another cluster than configured; the log's counts");
+                        .log("the stored cluster ID differs from the configured one; using the stored ID");
             }
         } else {
             long made = wanted == NONE && !initial.isEmpty() ? of(initial) : wanted;
@@ -54,9 +54,7 @@ public final class ClusterName {
                     : NONE;
         } catch (IOException | NumberFormatException e) {
             throw new IllegalStateException(
-                    "%s should name the cluster of this member in hexadecimal digits: %s"
-                            .formatted(file, e.getMessage()),
-                    e);
+                    "%s must contain this member's cluster ID in hexadecimal: %s".formatted(file, e.getMessage()), e);
         }
     }
 

@@ -28,7 +28,7 @@ final class FrameMarshaller implements MethodDescriptor.Marshaller<Frame> {
         try {
             message.writeTo(out);
         } catch (IOException e) {
-            throw new UncheckedIOException("a message outgrew the size it had announced", e);
+            throw new UncheckedIOException("a message exceeded its declared size", e);
         }
         out.checkNoSpaceLeft();
         return new Encoded(bytes);
@@ -56,7 +56,7 @@ final class FrameMarshaller implements MethodDescriptor.Marshaller<Frame> {
             byte[] bytes = new byte[stream.available()];
             int length = stream.readNBytes(bytes, 0, bytes.length);
             if (length < HEADER || stream.read() >= 0) {
-                throw new EOFException("its length is not the one it announced");
+                throw new EOFException("its length differs from the declared length");
             }
             ByteBuffer header = ByteBuffer.wrap(bytes);
             long id = header.getLong();
@@ -64,7 +64,7 @@ final class FrameMarshaller implements MethodDescriptor.Marshaller<Frame> {
             return new Frame(id, type.parse(UnsafeByteOperations.unsafeWrap(bytes, HEADER, length - HEADER)));
         } catch (IOException e) {
             throw Status.INTERNAL
-                    .withDescription("a peer sent a frame that cannot be read: " + e.getMessage())
+                    .withDescription("a peer sent a malformed frame: " + e.getMessage())
                     .withCause(e)
                     .asRuntimeException();
         }

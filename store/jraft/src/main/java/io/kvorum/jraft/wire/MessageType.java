@@ -69,7 +69,7 @@ enum MessageType {
     static MessageType of(Message message) {
         MessageType type = BY_CLASS.get(message.getClass());
         if (type == null) {
-            throw new IllegalArgumentException("members do not exchange " + message.getClass());
+            throw new IllegalArgumentException("unsupported peer message " + message.getClass());
         }
         return type;
     }

@@ -95,7 +95,7 @@ public final class PeerClient implements RpcClient {
 
     /** By which the library replicates; it says so while it starts. */
     public ReplicatorGroup replicators() {
-        return Objects.requireNonNull(replicators, "the library has not started");
+        return Objects.requireNonNull(replicators, "the Raft node has not started");
     }
 
     /** The library starts replicating to a peer it could not reach before; that takes its locks, so not on a network thread. */
@@ -133,7 +133,7 @@ public final class PeerClient implements RpcClient {
         } catch (ExecutionException e) {
             throw new RemotingException(e.getCause());
         } catch (TimeoutException _) {
-            throw new InvokeTimeoutException("no answer from %s within %d ms".formatted(endpoint, timeoutMs));
+            throw new InvokeTimeoutException("no response from %s within %d ms".formatted(endpoint, timeoutMs));
         }
     }
 

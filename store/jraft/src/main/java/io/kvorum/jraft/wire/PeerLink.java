@@ -193,7 +193,7 @@ final class PeerLink {
                 end("failed to open the streams: " + e.getMessage());
             }
             if (current.get() != this) {
-                hangUp("given up before it began");
+                hangUp("cancelled before the connection was established");
             } else if (isReady()) {
                 ready();
             } else {
@@ -204,7 +204,7 @@ final class PeerLink {
         /** Something may listen there that never answers. */
         private void giveUp() {
             if (!isReady()) {
-                end("the peer did not answer within " + patience);
+                end("the peer did not respond within " + patience);
             }
         }
 
@@ -226,7 +226,7 @@ final class PeerLink {
                 @Override
                 public @Nullable String refusal(Attributes connection, Metadata headers) {
                     if (!network.authentication().isProven(connection, peer)) {
-                        return "the peer's certificate does not speak for the member that was dialled";
+                        return "the peer's certificate is not valid for the member that was dialed";
                     }
                     return network.refusalOf(peer, headers);
                 }
@@ -269,7 +269,7 @@ final class PeerLink {
         PeerStream stream(Lane lane) {
             var both = streams;
             if (both == null) {
-                throw new IllegalStateException("asked before the streams were made");
+                throw new IllegalStateException("the streams are not open yet");
             }
             return Objects.requireNonNull(both.get(lane));
         }
@@ -284,7 +284,7 @@ final class PeerLink {
                 more |= stream.expire(nowNanos);
             }
             if (isSilent(nowNanos)) {
-                end("the peer gave no sign of life");
+                end("the peer stopped responding");
             }
             return more;
         }
@@ -311,7 +311,7 @@ final class PeerLink {
             LOG.atDebug()
                     .addKeyValue("peer", peer)
                     .addKeyValue("reason", reason)
-                    .log("connection to peer ended");
+                    .log("connection to peer closed");
             hangUp(reason);
         }
 

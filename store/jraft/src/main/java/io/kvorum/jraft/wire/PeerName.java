@@ -41,7 +41,7 @@ public final class PeerName {
         int at = peer.indexOf('@');
         if (at != 16) {
             throw new IllegalArgumentException(
-                    "'%s' does not name a member; '<16 hex digits>@<host>:<port>' does".formatted(peer));
+                    "'%s' is not a valid member name; use '<16 hex digits>@<host>:<port>'".formatted(peer));
         }
         return new MemberId(Long.parseUnsignedLong(peer.substring(0, at), 16));
     }

@@ -120,7 +120,7 @@ public final class PeerNetwork implements AutoCloseable {
                     : "member %s belongs to cluster %s, member %s to cluster %016x"
                             .formatted(peer, other, self, cluster.id());
         } catch (NumberFormatException e) {
-            return "member %s names no cluster but '%s'".formatted(peer, other);
+            return "member %s sent the invalid cluster ID '%s'".formatted(peer, other);
         }
     }
 

@@ -94,7 +94,7 @@ public final class PeerServer implements RpcServer {
             LOG.atWarn()
                     .addKeyValue("from", call.getAttributes().get(io.grpc.Grpc.TRANSPORT_ATTR_REMOTE_ADDR))
                     .addKeyValue("reason", refused)
-                    .log("refused a peer");
+                    .log("rejected a peer connection");
         }
     }
 
@@ -106,11 +106,11 @@ public final class PeerServer implements RpcServer {
             }
             MemberId peer = member(headers, PeerLink.MEMBER);
             if (!network.authentication().isProven(call.getAttributes(), peer)) {
-                return "the certificate does not speak for member " + peer;
+                return "the certificate is not valid for member " + peer;
             }
             return network.refusalOf(peer, headers);
         } catch (IllegalArgumentException e) {
-            return "the headers name no member: " + e.getMessage();
+            return "the headers do not identify a member: " + e.getMessage();
         }
     }
 

@@ -136,7 +136,7 @@ final class PeerStream {
             }
             int size = frame.message().getSerializedSize();
             if (waitingBytes + size > WAITING_BYTES) {
-                return "%d bytes wait for the peer to take them".formatted(waitingBytes);
+                return "%d bytes are queued for the peer".formatted(waitingBytes);
             }
             waitingBytes += size;
             waiting.add(detached(frame));
@@ -202,7 +202,7 @@ final class PeerStream {
             } else if (take(next.getKey()) != null) {
                 dropWaiting(next.getKey());
                 silentTimeouts.incrementAndGet();
-                request.answer().failed(new AskFailed(AskFailed.Reach.TIMED_OUT, "no answer in time"));
+                request.answer().failed(new AskFailed(AskFailed.Reach.TIMED_OUT, "no response in time"));
             }
         }
         return !pending.isEmpty();

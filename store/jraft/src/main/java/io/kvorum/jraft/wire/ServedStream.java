@@ -65,7 +65,9 @@ final class ServedStream extends ServerCall.Listener<Frame> implements Connectio
         call.request(1);
         Message request = frame.message();
         if (!isFromPeer(request)) {
-            LOG.atWarn().addKeyValue("peer", peer).log("refused a message that a peer sent in another member's name");
+            LOG.atWarn()
+                    .addKeyValue("peer", peer)
+                    .log("rejected a peer message that names another member as its sender");
             abort("the message names another member as its sender");
             return;
         }
@@ -93,7 +95,7 @@ final class ServedStream extends ServerCall.Listener<Frame> implements Connectio
         try {
             executorOf(request, processor).execute(() -> handle(id, request, processor));
         } catch (RejectedExecutionException _) {
-            answer(id, error(RaftError.EBUSY, "too many requests wait at this member"));
+            answer(id, error(RaftError.EBUSY, "too many requests are queued at this member"));
         }
     }
 
@@ -106,7 +108,7 @@ final class ServedStream extends ServerCall.Listener<Frame> implements Connectio
         try {
             processor.handleRequest(new Reply(id, request), request);
         } catch (RuntimeException e) {
-            LOG.atDebug().addKeyValue("peer", peer).setCause(e).log("a request failed");
+            LOG.atDebug().addKeyValue("peer", peer).setCause(e).log("a peer request failed");
             answer(id, error(RaftError.EINTERNAL, String.valueOf(e.getMessage())));
         }
     }
@@ -132,7 +134,7 @@ final class ServedStream extends ServerCall.Listener<Frame> implements Connectio
                 call.sendMessage(new Frame(id, answer));
             }
         } catch (IllegalStateException e) {
-            LOG.atDebug().addKeyValue("peer", peer).setCause(e).log("an answer came after the stream had ended");
+            LOG.atDebug().addKeyValue("peer", peer).setCause(e).log("dropped a response because the stream was closed");
         } finally {
             lock.unlock();
         }

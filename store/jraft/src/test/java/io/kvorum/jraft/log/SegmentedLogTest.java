@@ -256,7 +256,7 @@ class SegmentedLogTest {
                     assertThat(e.offset()).isEqualTo(begin);
                     assertThat(e.file()).hasFileName("00000000000000000001.log");
                 })
-                .hasMessageContaining("join it again")
+                .hasMessageContaining("rejoin it")
                 .hasMessageContaining("entry 2 is damaged");
     }
 
@@ -307,7 +307,7 @@ class SegmentedLogTest {
             Files.delete(files.sorted().toList().get(1));
         }
 
-        assertThatThrownBy(this::open).isInstanceOf(LogCorrupt.class).hasMessageContaining("the segment before it");
+        assertThatThrownBy(this::open).isInstanceOf(LogCorrupt.class).hasMessageContaining("the previous segment");
     }
 
     /** A reset first makes the new segment, then deletes the others: a crash may leave any of them behind. */

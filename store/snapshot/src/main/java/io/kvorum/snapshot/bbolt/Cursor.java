@@ -62,14 +62,14 @@ public final class Cursor {
         }
         Node child = pages.node(branch.node.child(branch.index), seen);
         if (child.count() == 0 || child.key(0).compareTo(least) < 0) {
-            throw child.damaged("the page is empty or starts before the key its branch gives for it");
+            throw child.damaged("the page is empty or starts before the key in its parent branch");
         }
         return new Place(child);
     }
 
     private Place here() {
         if (here == null) {
-            throw new IllegalStateException("the cursor stands at no entry");
+            throw new IllegalStateException("the cursor is not at an entry");
         }
         return here;
     }
@@ -85,7 +85,7 @@ public final class Cursor {
     /** @throws SnapshotDamaged when the entry is a bucket: etcd keeps none within a bucket */
     public void mustBePlain() {
         if (isBucket()) {
-            throw damaged("a bucket stands within a bucket, which etcd never writes");
+            throw damaged("found a nested bucket, which etcd never writes");
         }
     }
 

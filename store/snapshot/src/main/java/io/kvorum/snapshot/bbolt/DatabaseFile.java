@@ -114,7 +114,7 @@ public final class DatabaseFile implements AutoCloseable {
     private Cursor contentOf(Cursor bucket, BitSet seen) {
         Bytes value = bucket.value();
         if (!bucket.isBucket() || value.length() < Layout.BUCKET) {
-            throw bucket.damaged("an entry stands where a bucket must be");
+            throw bucket.damaged("found an entry where a bucket was expected");
         }
         ByteBuffer header = value.asReadOnlyBuffer().order(ByteOrder.LITTLE_ENDIAN);
         long root = header.getLong(0);
@@ -122,11 +122,11 @@ public final class DatabaseFile implements AutoCloseable {
             return new Cursor(pages, pages.node(root, seen), seen);
         }
         if (value.length() < Layout.BUCKET + Layout.HEADER) {
-            throw bucket.damaged("a bucket kept in its parent's page has no page");
+            throw bucket.damaged("an inline bucket has no page");
         }
         Node inline = new Node(file, bucket.valueAt() + Layout.BUCKET, value.slice(Layout.BUCKET, value.length()));
         if (!inline.isLeaf()) {
-            throw bucket.damaged("a bucket kept in its parent's page has branches");
+            throw bucket.damaged("an inline bucket has branches");
         }
         return new Cursor(pages, inline, seen);
     }

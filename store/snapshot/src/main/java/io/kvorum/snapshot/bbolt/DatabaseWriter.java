@@ -57,7 +57,7 @@ public final class DatabaseWriter implements AutoCloseable {
     public void bucket(Bytes name) {
         endBucket();
         if (buckets.containsKey(name)) {
-            throw new IllegalArgumentException("bucket %s is written already".formatted(name));
+            throw new IllegalArgumentException("bucket %s is already written".formatted(name));
         }
         this.name = name;
         bucket = new TreeWriter(sink);

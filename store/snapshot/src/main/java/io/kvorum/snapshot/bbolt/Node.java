@@ -28,12 +28,12 @@ final class Node {
         this.numbers = content.asReadOnlyBuffer().order(ByteOrder.LITTLE_ENDIAN);
         int flags = Short.toUnsignedInt(numbers.getShort(Layout.FLAGS_AT));
         if (flags != Layout.LEAF && flags != Layout.BRANCH) {
-            throw damaged("a page of flags 0x%x stands where a branch or a leaf must be".formatted(flags));
+            throw damaged("found a page with flags 0x%x where a branch or a leaf was expected".formatted(flags));
         }
         isLeaf = flags == Layout.LEAF;
         count = Short.toUnsignedInt(numbers.getShort(Layout.COUNT_AT));
         if (dataStart() > content.length()) {
-            throw damaged("a page of %d bytes promises %d elements".formatted(content.length(), count));
+            throw damaged("a page of %d bytes declares %d elements".formatted(content.length(), count));
         }
         if (!isLeaf && count == 0) {
             throw damaged("a branch has no child");
@@ -52,7 +52,7 @@ final class Node {
         long keyBytes = keyBytes(index);
         long end = start + keyBytes + (isLeaf ? word(index, 12) : 0);
         if (start < dataStart() || end > content.length()) {
-            throw damaged("element %d points to bytes %d to %d of a page that keeps data in %d to %d"
+            throw damaged("element %d points to bytes %d to %d of a page whose data is in bytes %d to %d"
                     .formatted(index, start, end, dataStart(), content.length()));
         }
         if (keyBytes > Layout.MOST_KEY_BYTES || (isLeaf && keyBytes == 0)) {

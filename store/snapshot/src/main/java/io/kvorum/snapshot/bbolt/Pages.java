@@ -28,7 +28,7 @@ final class Pages {
                     file,
                     0,
                     lengthBytes,
-                    "%d pages of %d bytes are promised and %d bytes are there"
+                    "the meta page declares %d pages of %d bytes, but the file has %d bytes"
                             .formatted(meta.pages(), meta.pageSize(), lengthBytes));
         }
     }
@@ -93,7 +93,8 @@ final class Pages {
         Extent extent = freelistExtent();
         see(extent, seen);
         if (extent.flags() != Layout.FREELIST) {
-            throw damaged(extent, "a page of flags 0x%x stands where the freelist must be".formatted(extent.flags()));
+            throw damaged(
+                    extent, "found a page with flags 0x%x where the freelist was expected".formatted(extent.flags()));
         }
         boolean isLong = extent.count() == Layout.LONG_COUNT;
         long start = extent.fromByte() + Layout.HEADER + (isLong ? Long.BYTES : 0);
@@ -101,7 +102,7 @@ final class Pages {
         try {
             long count = isLong ? longAt(start - Long.BYTES) : extent.count();
             if (count < 0 || count > room) {
-                throw damaged(extent, "the freelist promises %d pages and has room for %d".formatted(count, room));
+                throw damaged(extent, "the freelist declares %d pages but has space for %d".formatted(count, room));
             }
             for (long done = 0; done < count; done += 512) {
                 int some = (int) Math.min(512, count - done);
@@ -117,7 +118,7 @@ final class Pages {
 
     private void free(long id, Extent list, BitSet seen) {
         if (id < Layout.FIRST_DATA_PAGE || id >= meta.pages() || seen.get((int) id)) {
-            throw damaged(list, "page %d is called free; it is in use, free already or outside".formatted(id));
+            throw damaged(list, "page %d is in the freelist but is in use, listed twice or out of range".formatted(id));
         }
         seen.set((int) id);
     }
@@ -127,7 +128,7 @@ final class Pages {
         int to = (int) (extent.id() + extent.overflow() + 1);
         int known = seen.nextSetBit(from);
         if (known >= 0 && known < to) {
-            throw damaged(extent, "page %d is reached twice".formatted(known));
+            throw damaged(extent, "page %d is referenced twice".formatted(known));
         }
         seen.set(from, to);
     }
@@ -145,7 +146,10 @@ final class Pages {
         long pageSize = meta.pageSize();
         if (id < Layout.FIRST_DATA_PAGE || id >= meta.pages() || id >= Integer.MAX_VALUE) {
             throw new SnapshotDamaged(
-                    file, 0, meta.pages() * pageSize, "something points to page %d of %d".formatted(id, meta.pages()));
+                    file,
+                    0,
+                    meta.pages() * pageSize,
+                    "a reference to page %d of %d is out of range".formatted(id, meta.pages()));
         }
         return id * pageSize;
     }
@@ -164,14 +168,14 @@ final class Pages {
                     file,
                     id * pageSize,
                     (id + 1) * pageSize,
-                    "page %d calls itself %d".formatted(id, header.getLong(0)));
+                    "page %d has the ID %d in its header".formatted(id, header.getLong(0)));
         }
         if (extent.overflow() >= meta.pages() - id || extent.pages() * pageSize > Layout.MOST_NODE_BYTES) {
             throw new SnapshotDamaged(
                     file,
                     id * pageSize,
                     (id + 1) * pageSize,
-                    "page %d goes on over %d more pages".formatted(id, extent.overflow()));
+                    "page %d has an invalid overflow of %d pages".formatted(id, extent.overflow()));
         }
         return extent;
     }
@@ -198,7 +202,7 @@ final class Pages {
     private void read(long position, ByteBuffer target) throws IOException {
         while (target.hasRemaining()) {
             if (channel.read(target, position + target.position()) < 0) {
-                throw new SnapshotDamaged(file, position, position + target.limit(), "the file ends within");
+                throw new SnapshotDamaged(file, position, position + target.limit(), "the file is truncated");
             }
         }
     }

@@ -13,7 +13,7 @@ public final class SnapshotDamaged extends RuntimeException {
 
     /** @param toByte the first byte behind the damaged stretch */
     public SnapshotDamaged(Path file, long fromByte, long toByte, String what) {
-        super("snapshot %s is damaged in bytes %d to %d: %s; copy it again or pick another"
+        super("snapshot %s is damaged in bytes %d to %d: %s; copy it again or use another snapshot"
                 .formatted(file, fromByte, toByte, what));
         this.file = file;
         this.fromByte = fromByte;

@@ -12,7 +12,7 @@ public final class SnapshotInaccessible extends RuntimeException {
     /** @param attempt what was attempted, as a verb: "read", "write" */
     public SnapshotInaccessible(Path file, String attempt, IOException cause) {
         super(
-                "could not %s snapshot %s: %s; look at the file's permissions and the free space of its disk"
+                "could not %s snapshot %s: %s; check the file's permissions and the free disk space"
                         .formatted(attempt, file, cause),
                 cause);
         this.file = file;

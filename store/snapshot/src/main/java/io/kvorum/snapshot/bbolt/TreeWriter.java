@@ -33,11 +33,10 @@ final class TreeWriter {
     void put(Bytes key, Bytes value, int flags) throws IOException {
         if (key.isEmpty() || key.length() > Layout.MOST_KEY_BYTES) {
             throw new IllegalArgumentException(
-                    "a key has 1 to %d bytes, got %d".formatted(Layout.MOST_KEY_BYTES, key.length()));
+                    "a key must have 1 to %d bytes, got %d".formatted(Layout.MOST_KEY_BYTES, key.length()));
         }
         if (last != null && key.compareTo(last) <= 0) {
-            throw new IllegalArgumentException(
-                    "keys come in ascending order, got one that does not follow its predecessor");
+            throw new IllegalArgumentException("keys must be in ascending order");
         }
         Entry entry = new Entry(key, value, flags);
         if (!leaf.isEmpty() && isFullFor(entry)) {

@@ -5,6 +5,6 @@ public final class SaveBusy extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
     public SaveBusy() {
-        super("another snapshot is being saved; try again when it is there");
+        super("another snapshot is being saved; try again after it finishes");
     }
 }

@@ -105,7 +105,7 @@ public final class SnapshotCatalogue {
                     file,
                     0,
                     seen.status().totalBytes(),
-                    "written was %s, read is %s; is the disk failing?".formatted(written, seen.status()));
+                    "wrote %s but read back %s; check the disk for errors".formatted(written, seen.status()));
         }
         return seen;
     }
@@ -120,7 +120,7 @@ public final class SnapshotCatalogue {
             ZipArchive.unpack(zip, again, bytes);
             long differs = Files.mismatch(plain, again);
             if (differs >= 0) {
-                throw new SnapshotDamaged(zip, 0, Files.size(zip), "unpacked, it differs at byte " + differs);
+                throw new SnapshotDamaged(zip, 0, Files.size(zip), "the unpacked file differs at byte " + differs);
             }
         } finally {
             Files.deleteIfExists(again);

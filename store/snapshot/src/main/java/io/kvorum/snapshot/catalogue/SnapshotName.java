@@ -19,7 +19,7 @@ public record SnapshotName(String text) implements Comparable<SnapshotName> {
                 || text.length() > MOST_BYTES
                 || text.chars().anyMatch(each -> each == '/' || each < ' ')) {
             throw new IllegalArgumentException(
-                    "a snapshot is called by a file's name without folders, which does not begin with a dot; not \"%s\""
+                    "a snapshot name must be a file name without a directory and must not start with a dot, got \"%s\""
                             .formatted(text));
         }
     }

@@ -54,16 +54,16 @@ final class ZipArchive {
                 FileChannel channel = secretFile(plain);
                 OutputStream out = Channels.newOutputStream(channel)) {
             if (in.getNextEntry() == null) {
-                throw damaged(zip, "it is no zip file, or an empty one");
+                throw damaged(zip, "it is not a zip file, or it is empty");
             }
             copy(in, out, mostBytes, done -> {});
             if (in.read() >= 0) {
-                throw damaged(zip, "it holds more than %d bytes, which do not fit on the disk".formatted(mostBytes));
+                throw damaged(zip, "it contains more than %d bytes, which do not fit on the disk".formatted(mostBytes));
             }
         } catch (ZipException e) {
             throw damaged(zip, "it cannot be unpacked: " + e.getMessage());
         } catch (java.io.EOFException e) {
-            throw damaged(zip, "it ends too early");
+            throw damaged(zip, "it is truncated");
         } catch (IOException e) {
             throw new SnapshotInaccessible(zip, "unpack", e);
         }

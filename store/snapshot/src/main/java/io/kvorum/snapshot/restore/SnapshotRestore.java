@@ -69,7 +69,7 @@ public final class SnapshotRestore {
                 RecordCodec.decode(record);
             } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
                 throw new SnapshotDamaged(
-                        snapshot, 0, size, "the record of revision %d is senseless: %s".formatted(at.main(), e));
+                        snapshot, 0, size, "the record of revision %d is malformed: %s".formatted(at.main(), e));
             }
             newest[0] = at.main();
             // Byte for byte: the members of two clusters restored from one file compare their hashes.

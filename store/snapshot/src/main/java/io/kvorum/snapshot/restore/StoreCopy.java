@@ -77,8 +77,9 @@ public final class StoreCopy {
                 KeyRange.all(), at, 0, SortOrder.NONE, SortTarget.KEY, true, true, RevisionFilter.NONE);
         long present = source.range(all, Consistency.LINEARIZABLE).answer().count();
         if (present != copied) {
-            throw new OperatorError("the copy of the datastore holds %d of its %d keys; nothing was changed there"
-                    .formatted(copied, present));
+            throw new OperatorError(
+                    "the copy of the datastore contains only %d of its %d keys; the source datastore is unchanged"
+                            .formatted(copied, present));
         }
     }
 

@@ -60,7 +60,7 @@ final class Download implements ResponseTransformer<GetObjectResponse, Long> {
         try {
             return in.read(buffer);
         } catch (IOException e) {
-            throw RetryableException.create("the download broke off", e);
+            throw RetryableException.create("the download was interrupted", e);
         }
     }
 
@@ -72,7 +72,7 @@ final class Download implements ResponseTransformer<GetObjectResponse, Long> {
         String promised = response.metadata().getOrDefault(S3Bucket.SUM, sum);
         if (!promised.equals(sum)) {
             throw new SnapshotDamaged(
-                    target, 0, size, "its SHA-256 is %s, when it was uploaded it was %s".formatted(sum, promised));
+                    target, 0, size, "its SHA-256 is %s, but it was %s at upload".formatted(sum, promised));
         }
     }
 }

@@ -43,7 +43,7 @@ final class HttpConnections implements UrlConnectionFactory {
             context.init(null, new TrustManager[] {trusted}, null);
             return context.getSocketFactory();
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("every Java has TLS", e);
+            throw new IllegalStateException("TLS is not available in this JVM", e);
         }
     }
 

@@ -52,7 +52,7 @@ final class Leftovers {
             LOG.atWarn()
                     .addKeyValue("bucket", bucket)
                     .addKeyValue("reason", e.getMessage())
-                    .log("cannot tell whether parts of broken-off uploads are left in the bucket");
+                    .log("failed to clean up incomplete multipart uploads in the bucket");
         }
     }
 
@@ -71,6 +71,6 @@ final class Leftovers {
         LOG.atInfo()
                 .addKeyValue("bucket", bucket)
                 .addKeyValue("key", upload.key())
-                .log("parts of a broken-off upload deleted");
+                .log("deleted an incomplete multipart upload");
     }
 }

@@ -71,9 +71,9 @@ record ProxyAddress(Proxy.Type type, String host, int port, Optional<Credentials
     }
 
     private static IllegalArgumentException unusable(String source) {
-        return new IllegalArgumentException(source + " must be the address of a proxy, such as"
-                + " http://proxy.example:3128, http://USER:PASSWORD@proxy.example:3128 (a % in them written as %25)"
-                + " or socks5://proxy.example:1080");
+        return new IllegalArgumentException(
+                source + " must be the address of a proxy, such as http://proxy.example:3128, "
+                        + "http://USER:PASSWORD@proxy.example:3128 (encode % as %25) or socks5://proxy.example:1080");
     }
 
     /** The name is left for whoever connects to look up. */

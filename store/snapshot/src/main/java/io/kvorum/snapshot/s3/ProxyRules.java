@@ -61,6 +61,6 @@ public final class ProxyRules {
 
     @Override
     public String toString() {
-        return named.map(ProxyAddress::toString).orElse("as the environment says");
+        return named.map(ProxyAddress::toString).orElse("from the environment");
     }
 }

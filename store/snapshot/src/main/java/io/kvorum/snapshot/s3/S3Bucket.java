@@ -89,7 +89,8 @@ public final class S3Bucket implements AutoCloseable {
                 request -> request.bucket(bucket()).key(key(snapshot.name())).overrideConfiguration(deadline::limit));
         Long size = found.contentLength();
         if (size != null && size != snapshot.sizeBytes()) {
-            throw new BucketFailure("the bucket holds %d bytes of %d".formatted(size, snapshot.sizeBytes()));
+            throw new BucketFailure(
+                    "the object in the bucket has %d of %d bytes".formatted(size, snapshot.sizeBytes()));
         }
         String foundTag = found.eTag() == null ? "" : found.eTag().replace("\"", "");
         boolean isTelling = size != null
@@ -107,7 +108,7 @@ public final class S3Bucket implements AutoCloseable {
                 request -> request.bucket(bucket()).key(key(snapshot.name())).overrideConfiguration(deadline::limit),
                 (response, in) -> Sums.sha256(in));
         if (!found.equals(Sums.sha256(snapshot.file()))) {
-            throw new BucketFailure("the bucket gives back other bytes than were sent");
+            throw new BucketFailure("the object in the bucket differs from the uploaded file");
         }
     }
 

@@ -44,7 +44,7 @@ final class Trust {
             if (!named.isEmpty()) {
                 authorities.addAll(certificates(bytes(named)));
                 if (authorities.isEmpty()) {
-                    throw new BucketFailure("--etcd-s3-endpoint-ca holds no certificate");
+                    throw new BucketFailure("--etcd-s3-endpoint-ca contains no certificate");
                 }
             }
             authorities.addAll(ofMachine(machine));
@@ -57,7 +57,7 @@ final class Trust {
             return managerOf(trusted);
         } catch (GeneralSecurityException | IOException | IllegalArgumentException e) {
             throw new BucketFailure(
-                    "--etcd-s3-endpoint-ca must be a file of certificates in PEM form, or one in base64: " + e, e);
+                    "--etcd-s3-endpoint-ca must be a PEM certificate file or base64-encoded PEM: " + e, e);
         }
     }
 
@@ -70,7 +70,7 @@ final class Trust {
                     LOG.atWarn()
                             .addKeyValue("file", place)
                             .addKeyValue("found", e.toString())
-                            .log("the machine's authorities cannot be read; only Java's own are believed");
+                            .log("failed to read the host's CA certificates; trusting only those of the Java runtime");
                     return List.of();
                 }
             }

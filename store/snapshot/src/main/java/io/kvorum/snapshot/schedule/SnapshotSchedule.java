@@ -75,7 +75,7 @@ public final class SnapshotSchedule implements AutoCloseable {
                     .filter(taken -> due.isPresent() && taken.isBefore(due.get()))
                     .isPresent();
         } catch (RuntimeException e) {
-            LOG.atWarn().setCause(e).log("whether a scheduled snapshot was missed cannot be told");
+            LOG.atWarn().setCause(e).log("failed to check for a missed scheduled snapshot");
             return false;
         }
     }
@@ -102,7 +102,7 @@ public final class SnapshotSchedule implements AutoCloseable {
         closing.countDown();
         try {
             if (!thread.join(STOP_PATIENCE)) {
-                LOG.atWarn().log("a scheduled snapshot is still under way and is left to the next start's clean-up");
+                LOG.atWarn().log("a scheduled snapshot is still in progress at shutdown; the next start cleans it up");
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

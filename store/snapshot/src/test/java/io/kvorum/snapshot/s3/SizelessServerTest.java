@@ -102,6 +102,6 @@ class SizelessServerTest {
 
         assertThatThrownBy(() -> bucket.upload(saved, done -> {}))
                 .isInstanceOf(BucketFailure.class)
-                .hasMessageContaining("other bytes than were sent");
+                .hasMessageContaining("differs from the uploaded file");
     }
 }

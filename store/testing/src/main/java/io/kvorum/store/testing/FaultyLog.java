@@ -45,7 +45,7 @@ public final class FaultyLog extends SingleMemberLog {
     /** Waits until somebody has asked the silent leader for a read barrier. */
     public void awaitBarrier() throws InterruptedException {
         if (!barrierAsked.await(10, TimeUnit.SECONDS)) {
-            throw new AssertionError("nobody asked for a read barrier");
+            throw new AssertionError("no read barrier was requested");
         }
     }
 
@@ -55,7 +55,7 @@ public final class FaultyLog extends SingleMemberLog {
 
     @Override
     public Optional<String> trouble() {
-        return isDiskFull ? Optional.of("no room for the log") : Optional.empty();
+        return isDiskFull ? Optional.of("no disk space for the log") : Optional.empty();
     }
 
     @Override
@@ -73,7 +73,7 @@ public final class FaultyLog extends SingleMemberLog {
     @Override
     public void propose(Proposal proposal) {
         if (isDiskFull) {
-            proposal.refused(new Proposal.Refusal.DiskFull("no room for the log"));
+            proposal.refused(new Proposal.Refusal.DiskFull("no disk space for the log"));
         } else {
             super.propose(proposal);
         }
@@ -99,7 +99,7 @@ public final class FaultyLog extends SingleMemberLog {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
-        throw new LogUnavailable("no answer in time");
+        throw new LogUnavailable("no response in time");
     }
 
     @Override

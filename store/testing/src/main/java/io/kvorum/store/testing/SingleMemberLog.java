@@ -59,7 +59,7 @@ public class SingleMemberLog implements ReplicatedLog {
             Thread.currentThread().interrupt();
         } catch (RuntimeException | Error e) {
             isClosed = true;
-            machine.failed("applying an entry failed", e);
+            machine.failed("failed to apply an entry", e);
         }
         refuseWaiting();
     }
@@ -138,7 +138,7 @@ public class SingleMemberLog implements ReplicatedLog {
     }
 
     private static LogUnavailable onlyOne() {
-        return new LogUnavailable("a log of one member takes no others; nothing was changed");
+        return new LogUnavailable("a single-member log cannot add members; nothing was changed");
     }
 
     @Override
