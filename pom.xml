@@ -58,6 +58,7 @@
     <module>cluster/secrets-encryption</module>
     <module>cluster/certificates</module>
     <module>cluster/snapshots</module>
+    <module>cluster/datastore</module>
     <module>cluster/manifests</module>
     <module>app/control-plane</module>
     <module>app/server</module>
@@ -596,6 +597,11 @@
       <dependency>
         <groupId>io.kvorum</groupId>
         <artifactId>snapshots</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.kvorum</groupId>
+        <artifactId>datastore</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -1,8 +1,8 @@
 package io.kvorum.cli;
 
-import io.kvorum.server.ClusterReset;
 import io.kvorum.server.LocalMachine;
 import io.kvorum.server.Server;
+import io.kvorum.server.ServerReset;
 import io.kvorum.server.ServiceManager;
 import io.kvorum.server.config.OptionTable;
 import io.kvorum.server.config.ServerConfig;
@@ -55,7 +55,7 @@ final class ServerCommand implements Callable<Integer> {
         if (config.recovery().isReset()) {
             PrintWriter out = spec.commandLine().getOut();
             try (var _ = new HeapCollector(() -> {}).start()) {
-                out.println(ClusterReset.run(config, InstantSource.system(), note -> {
+                out.println(ServerReset.run(config, InstantSource.system(), note -> {
                     out.println(note);
                     out.flush();
                 }));

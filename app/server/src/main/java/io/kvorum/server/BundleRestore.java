@@ -62,7 +62,7 @@ public final class BundleRestore {
                         "--data-dir=" + dataFolder),
                 environment,
                 new ConfigurationFiles(configFile));
-        return ClusterReset.run(ServerConfigReader.read(settings, LocalMachine.read()), clock, notes);
+        return ServerReset.run(ServerConfigReader.read(settings, LocalMachine.read()), clock, notes);
     }
 
     /** Where a server's configuration and manifests are. */

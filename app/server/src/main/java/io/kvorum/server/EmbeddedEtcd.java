@@ -1,9 +1,11 @@
 package io.kvorum.server;
 
 import io.kvorum.controlplane.ControlPlane;
-import io.kvorum.controlplane.ControlPlaneSettings;
 import io.kvorum.controlplane.EtcdStart;
 import io.kvorum.controlplane.StoreStart;
+import io.kvorum.datastore.DatastoreMove;
+import io.kvorum.datastore.PortProbe;
+import io.kvorum.datastore.StoreFolders;
 import io.kvorum.engine.EmbeddedStore;
 import io.kvorum.membership.ClusterMembership;
 import io.kvorum.membership.EtcdMembership;
@@ -52,7 +54,11 @@ final class EmbeddedEtcd implements ServerStore {
 
     @Override
     public ServerFiles prepare() throws InterruptedException {
-        new DatastoreMove(config, clock, new StoreFolders(config.serverFolder(), config.agentFolder())).run();
+        new DatastoreMove(
+                        config.datastoreSettings(),
+                        clock,
+                        new StoreFolders(config.serverFolder(), config.agentFolder()))
+                .run();
         origin = StoreOrigin.of(config.serverFolder(), config.cluster().joins());
         join = origin == StoreOrigin.CLUSTER ? ServerJoin.prepare(config.joinSettings()) : null;
         MemberIdentity member =
@@ -63,7 +69,7 @@ final class EmbeddedEtcd implements ServerStore {
     @Override
     public ClusterMembership open(ControlPlane plane, ServerFiles files) throws InterruptedException {
         // a member that runs already and is stopped again complains of it
-        ServerPorts.refuseTaken(config.node().address(), ControlPlaneSettings.PEER_PORT);
+        PortProbe.requireFree(config.controlPlane().peer());
         StoreStart.Opened opened = plane.openStore(files.names(), files.member(), origin);
         store = opened.store();
         // a reset that was cut off may have reached the log alone

@@ -4,6 +4,12 @@ import io.kvorum.certificates.SharedBootstrapData;
 import io.kvorum.controlplane.ControlPlane;
 import io.kvorum.controlplane.ControlPlaneSettings;
 import io.kvorum.controlplane.EtcdStart;
+import io.kvorum.datastore.ChangeOver;
+import io.kvorum.datastore.ChosenDatastore;
+import io.kvorum.datastore.DatastoreNote;
+import io.kvorum.datastore.MigrationMark;
+import io.kvorum.datastore.PortProbe;
+import io.kvorum.datastore.SeenChangeNote;
 import io.kvorum.etcdserver.EtcdServerConfig;
 import io.kvorum.etcdserver.EtcdShim;
 import io.kvorum.files.Folders;
@@ -95,7 +101,7 @@ final class ExternalDatastore implements ServerStore {
 
     private Store verified(Store opened) {
         if (datastore.isShared()) {
-            new MigrationMark(opened, config).rejectIfMigrated();
+            new MigrationMark(opened, config.datastoreSettings()).rejectIfMigrated();
         }
         if (!new SharedBootstrapData(opened, config.serverFolder(), config.agentFolder()).exists()) {
             new DatastoreNote(config.serverFolder()).rejectEmpty(datastore);
@@ -184,7 +190,7 @@ final class ExternalDatastore implements ServerStore {
     private Optional<String> obstacle() {
         var peer = new InetSocketAddress(config.node().address(), ControlPlaneSettings.PEER_PORT);
         return Stream.concat(Stream.of(peer), missingPorts.stream())
-                .flatMap(address -> ServerPorts.obstacle(address).stream())
+                .flatMap(address -> PortProbe.obstacle(address).stream())
                 .findFirst()
                 .or(() -> changeOver.obstacle(
                         clock.instant(),

@@ -16,6 +16,9 @@ import io.kvorum.client.ObjectApi;
 import io.kvorum.controlplane.ControlPlane;
 import io.kvorum.controlplane.DataFolderLock;
 import io.kvorum.controlplane.LeaderTask;
+import io.kvorum.datastore.ChosenDatastore;
+import io.kvorum.datastore.StorageVersion;
+import io.kvorum.datastore.StoreFolders;
 import io.kvorum.helmcontroller.HelmCharts;
 import io.kvorum.http.BindFailed;
 import io.kvorum.http.Endpoint;
@@ -133,11 +136,12 @@ public final class Server implements AutoCloseable {
         var storageVersion = new StorageVersion(config.serverFolder());
         storageVersion.rejectNewer();
         StoreFolders folders = finishWhatWasCutOff();
-        boolean isUpgrade = !storageVersion.isOfThisRelease() && ChosenDatastore.hasLocalData(config);
+        boolean isUpgrade =
+                !storageVersion.isOfThisRelease() && ChosenDatastore.hasLocalData(config.datastoreSettings());
         if (meanwhile == null) {
             ServerPorts.refuseTaken(config.listener());
         }
-        ServerStore store = ChosenDatastore.of(config)
+        ServerStore store = ChosenDatastore.of(config.datastoreSettings())
                 .<ServerStore>map(datastore -> new ExternalDatastore(config, datastore, parts, clock))
                 .orElseGet(() -> new EmbeddedEtcd(config, parts, clock));
         this.store = store;

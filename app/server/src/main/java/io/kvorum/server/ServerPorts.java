@@ -1,14 +1,13 @@
 package io.kvorum.server;
 
+import io.kvorum.datastore.PortProbe;
 import io.kvorum.model.OperatorError;
 import io.kvorum.server.config.ServerConfig;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -22,36 +21,18 @@ final class ServerPorts {
 
     /** Says so before anything is made or changed; the door's own binding comes last, when there is something to serve. */
     static void refuseTaken(ServerConfig.Listener listener) {
-        refuseTaken(listener.bindAddress(), listener.port());
-    }
-
-    static void refuseTaken(String address, int port) {
-        obstacle(new InetSocketAddress(address, port)).ifPresent(reason -> {
-            throw new OperatorError(reason);
-        });
+        PortProbe.requireFree(new InetSocketAddress(listener.bindAddress(), listener.port()));
     }
 
     /** Others would look for this server's ports there in vain. */
     static void refuseForeign(String nodeAddress) {
         try {
-            probe(new InetSocketAddress(nodeAddress, 0));
+            PortProbe.bind(new InetSocketAddress(nodeAddress, 0));
         } catch (IOException e) {
             throw new OperatorError(
                     "node IP %s is not assigned to this host (%s); set --node-ip to a local address"
                             .formatted(nodeAddress, e.getMessage()),
                     e);
-        }
-    }
-
-    /** Why this server could not listen there; empty when it could. */
-    static Optional<String> obstacle(InetSocketAddress address) {
-        try {
-            probe(address);
-            return Optional.empty();
-        } catch (IOException e) {
-            return Optional.of(
-                    "port %d on %s is in use by another process, or the address is not assigned to this host (%s)"
-                            .formatted(address.getPort(), address.getHostString(), e.getMessage()));
         }
     }
 
@@ -69,20 +50,13 @@ final class ServerPorts {
             return;
         }
         try {
-            probe(address);
+            PortProbe.bind(address);
             addresses.add(address);
         } catch (IOException e) {
             LOG.atWarn()
                     .addKeyValue("address", address)
                     .addKeyValue("reason", e.getMessage())
                     .log("address is in use, serving the API on the remaining addresses");
-        }
-    }
-
-    private static void probe(InetSocketAddress address) throws IOException {
-        try (var socket = new ServerSocket()) {
-            socket.setReuseAddress(true);
-            socket.bind(address);
         }
     }
 }

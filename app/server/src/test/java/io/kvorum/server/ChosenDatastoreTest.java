@@ -3,6 +3,8 @@ package io.kvorum.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.kvorum.datastore.ChangeOver;
+import io.kvorum.datastore.ChosenDatastore;
 import io.kvorum.model.OperatorError;
 import io.kvorum.server.config.ConfigurationFiles;
 import io.kvorum.server.config.ConfigurationProblems;
@@ -68,7 +70,8 @@ class ChosenDatastoreTest {
         assertThat(chosen("--server=https://10.0.0.1:6443")).contains("SQLite");
         new ChangeOver(folder.resolve("server")).order();
         assertThat(chosen("--server=https://10.0.0.1:6443")).isEmpty();
-        assertThat(ChosenDatastore.toMove(config("--server=https://10.0.0.1:6443")))
+        assertThat(ChosenDatastore.toMove(
+                        config("--server=https://10.0.0.1:6443").datastoreSettings()))
                 .isPresent();
     }
 
@@ -124,7 +127,7 @@ class ChosenDatastoreTest {
     }
 
     private Optional<String> chosen(String... flags) {
-        return ChosenDatastore.of(config(flags)).map(ChosenDatastore::name);
+        return ChosenDatastore.of(config(flags).datastoreSettings()).map(ChosenDatastore::name);
     }
 
     private ServerConfig config(String... flags) {

@@ -43,6 +43,6 @@ class ClusterResetTest {
         var config = ServerConfigReader.read(
                 Settings.merge(OptionTable.server(), all, Map.of(), new ConfigurationFiles(folder.resolve("none"))),
                 new Machine("box", () -> "127.0.0.1", () -> "0123abcd"));
-        return ClusterReset.run(config, InstantSource.system(), _ -> {});
+        return ServerReset.run(config, InstantSource.system(), _ -> {});
     }
 }

@@ -4,6 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.kvorum.controlplane.StoreStart;
+import io.kvorum.datastore.ChangeOver;
+import io.kvorum.datastore.ChosenDatastore;
+import io.kvorum.datastore.DatastoreMove;
+import io.kvorum.datastore.StoreFolders;
 import io.kvorum.engine.EmbeddedStore;
 import io.kvorum.files.Folders;
 import io.kvorum.membership.MemberIdentity;
@@ -145,9 +149,9 @@ class DatastoreMoveTest {
     private void reset(String... flags) {
         ServerCertificates.open(folder.resolve("server/tls"), CLOCK);
         begin = Stream.concat(Stream.of("--cluster-reset"), Stream.of(flags)).toList();
-        ClusterReset.run(config(), CLOCK, note -> {});
+        ServerReset.run(config(), CLOCK, note -> {});
         begin = List.of();
-        assertThat(ChosenDatastore.of(config())).isEmpty();
+        assertThat(ChosenDatastore.of(config().datastoreSettings())).isEmpty();
         move(() -> {});
     }
 
@@ -160,7 +164,8 @@ class DatastoreMoveTest {
             assertThatThrownBy(() -> move(() -> {})).hasMessageContaining("port 2380 on " + ADDRESS + " is in use");
         }
 
-        assertThat(ChosenDatastore.of(config()).map(ChosenDatastore::name)).contains("SQLite");
+        assertThat(ChosenDatastore.of(config().datastoreSettings()).map(ChosenDatastore::name))
+                .contains("SQLite");
     }
 
     /** Stands for the end of the process. */
@@ -203,7 +208,8 @@ class DatastoreMoveTest {
         assertThatThrownBy(() -> move(() -> {})).hasMessageContaining("cannot complete");
 
         folders(() -> {}).finish(CLOCK.instant()); // what a start does first
-        assertThat(ChosenDatastore.of(config()).map(ChosenDatastore::name)).contains("SQLite");
+        assertThat(ChosenDatastore.of(config().datastoreSettings()).map(ChosenDatastore::name))
+                .contains("SQLite");
         assertThat(folder.resolve("server/db/etcd-restoring")).doesNotExist();
     }
 
@@ -213,7 +219,9 @@ class DatastoreMoveTest {
         first.run();
         while (isKilledAtStep(step)) {
             folders(() -> {}).finish(CLOCK.instant()); // what a start does first
-            assertThat(ChosenDatastore.of(config())).as("step %d", step).isEmpty();
+            assertThat(ChosenDatastore.of(config().datastoreSettings()))
+                    .as("step %d", step)
+                    .isEmpty();
             move(() -> {});
             assertThat(file).as("step %d", step).doesNotExist();
             try (EmbeddedStore store = embedded()) {
@@ -237,7 +245,7 @@ class DatastoreMoveTest {
     }
 
     private void move(Runnable afterStep) {
-        new DatastoreMove(config(), CLOCK, folders(afterStep)).run();
+        new DatastoreMove(config().datastoreSettings(), CLOCK, folders(afterStep)).run();
     }
 
     private EmbeddedStore embedded() throws InterruptedException {

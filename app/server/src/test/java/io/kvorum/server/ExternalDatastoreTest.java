@@ -3,6 +3,8 @@ package io.kvorum.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.kvorum.datastore.ChosenDatastore;
+import io.kvorum.datastore.MigrationMark;
 import io.kvorum.model.OperatorError;
 import io.kvorum.model.Parts;
 import io.kvorum.pki.ServerCertificates;
@@ -93,7 +95,7 @@ class ExternalDatastoreTest {
     void aServerThatIsStartedWithoutItsEndpointLaterIsRefused() throws InterruptedException {
         ServerFiles ignored = start("first", _ -> store);
 
-        assertThatThrownBy(() -> ChosenDatastore.of(config("first")))
+        assertThatThrownBy(() -> ChosenDatastore.of(config("first").datastoreSettings()))
                 .isInstanceOf(OperatorError.class)
                 .hasMessageContaining("(the database)");
     }
@@ -123,12 +125,13 @@ class ExternalDatastoreTest {
 
     @Test
     void migratedDatastoreIsRejectedExceptToRepeatTheMigration() {
-        var mark = new MigrationMark(store, config("first"));
+        var mark = new MigrationMark(store, config("first").datastoreSettings());
         mark.write(mark.awaitSoleUse(Duration.ofSeconds(20)));
 
         assertThat(mark.awaitSoleUse(Duration.ofSeconds(20))).isNotNull();
         assertThatThrownBy(() -> start("second", _ -> store)).hasMessageContaining("server first has migrated");
-        assertThatThrownBy(() -> new MigrationMark(store, config("second")).awaitSoleUse(Duration.ofSeconds(20)))
+        assertThatThrownBy(() -> new MigrationMark(store, config("second").datastoreSettings())
+                        .awaitSoleUse(Duration.ofSeconds(20)))
                 .hasMessageContaining("Join that server with --server");
     }
 
@@ -140,7 +143,8 @@ class ExternalDatastoreTest {
                 (_, method, arguments) ->
                         method.getName().equals("onLeadership") ? null : method.invoke(store, arguments));
 
-        assertThatThrownBy(() -> new MigrationMark(followed, config("second")).awaitSoleUse(Duration.ofMillis(50)))
+        assertThatThrownBy(() -> new MigrationMark(followed, config("second").datastoreSettings())
+                        .awaitSoleUse(Duration.ofMillis(50)))
                 .hasMessageContaining("another server is using the datastore");
     }
 

@@ -132,6 +132,23 @@ class DirectionsTest {
                         "snapshot",
                         "supervisor",
                         "secretsencryption"));
+        modules.put(
+                "datastore",
+                Set.of(
+                        "model",
+                        "files",
+                        "pki",
+                        "mvcc",
+                        "raft",
+                        "jraft",
+                        "store",
+                        "snapshot",
+                        "sql",
+                        "externaletcd",
+                        "membership",
+                        "secretsencryption",
+                        "certificates",
+                        "snapshots"));
         modules.put("manifests", Set.of("model", "apimachinery", "client", "supervisor"));
         modules.put(
                 "controlplane",

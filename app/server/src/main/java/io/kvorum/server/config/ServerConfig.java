@@ -4,6 +4,7 @@ import io.kvorum.certificates.Certificates;
 import io.kvorum.controlplane.ClusterNetwork;
 import io.kvorum.controlplane.ControlPlaneSettings;
 import io.kvorum.controlplane.FailOverProfile;
+import io.kvorum.datastore.DatastoreSettings;
 import io.kvorum.kubelet.containerd.ContainerDefaults;
 import io.kvorum.membership.JoinSettings;
 import io.kvorum.servicelb.AddressPool;
@@ -233,6 +234,20 @@ public record ServerConfig(
                 network,
                 failOver(),
                 new ControlPlaneSettings.Arguments(apiserverArguments, etcdArguments, controllerArguments));
+    }
+
+    public DatastoreSettings datastoreSettings() {
+        ControlPlaneSettings plane = controlPlane();
+        return new DatastoreSettings(
+                serverFolder(),
+                agentFolder(),
+                node.name(),
+                plane.peer(),
+                datastore,
+                cluster.isInit(),
+                cluster.joins(),
+                admission.token(),
+                plane::quotaBytes);
     }
 
     /** What it needs to join a cluster. */

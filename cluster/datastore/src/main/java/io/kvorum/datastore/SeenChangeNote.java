@@ -1,4 +1,4 @@
-package io.kvorum.server;
+package io.kvorum.datastore;
 
 import io.kvorum.files.AtomicFile;
 import io.kvorum.sql.SeenChange;
@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
  * Keeps the newest change that this server has seen beside the database, so that the next start knows an older copy of it.
  * A thread of its own writes; {@link #start} and {@link #close} once each.
  */
-final class SeenChangeNote implements AutoCloseable {
+public final class SeenChangeNote implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SeenChangeNote.class);
     /** A restored copy is older than that, and the disk is spared. */
     private static final Duration EVERY = Duration.ofMinutes(1);
@@ -30,13 +30,13 @@ final class SeenChangeNote implements AutoCloseable {
     private final CountDownLatch closed = new CountDownLatch(1);
     private @Nullable SeenChange written;
 
-    SeenChangeNote(Path file, SqlStore store) {
+    public SeenChangeNote(Path file, SqlStore store) {
         this.file = file;
         this.store = store;
     }
 
     /** @throws io.kvorum.store.StoreException while the database does not answer; it may be tried again */
-    void confirm() {
+    public void confirm() {
         try {
             // a damaged file must not keep the server from starting: as Latin-1 any bytes are a text
             Optional<SeenChange> seen = Files.exists(file)
@@ -49,7 +49,7 @@ final class SeenChangeNote implements AutoCloseable {
         }
     }
 
-    SeenChangeNote start() {
+    public SeenChangeNote start() {
         Thread.ofVirtual().name("seen-change").start(this::run);
         return this;
     }

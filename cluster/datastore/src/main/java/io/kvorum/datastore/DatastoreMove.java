@@ -1,12 +1,10 @@
-package io.kvorum.server;
+package io.kvorum.datastore;
 
 import io.kvorum.certificates.SharedBootstrapData;
-import io.kvorum.controlplane.ControlPlaneSettings;
 import io.kvorum.files.AtomicFile;
 import io.kvorum.files.Folders;
 import io.kvorum.membership.StoreOrigin;
 import io.kvorum.model.OperatorError;
-import io.kvorum.server.config.ServerConfig;
 import io.kvorum.snapshot.restore.StoreCopy;
 import io.kvorum.sql.SqlStore;
 import io.kvorum.store.Fence;
@@ -36,25 +34,25 @@ import org.slf4j.LoggerFactory;
  *  db/state.db.migrated   the old data, for who wants to go back
  * </pre>
  */
-final class DatastoreMove {
+public final class DatastoreMove {
     private static final Logger LOG = LoggerFactory.getLogger(DatastoreMove.class);
     private static final String MARK = "moved";
 
     /** Longer than a shared datastore waits for a leader that was killed. */
     private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(30);
 
-    private final ServerConfig config;
+    private final DatastoreSettings config;
     private final InstantSource clock;
     private final StoreFolders folders;
 
-    DatastoreMove(ServerConfig config, InstantSource clock, StoreFolders folders) {
+    public DatastoreMove(DatastoreSettings config, InstantSource clock, StoreFolders folders) {
         this.config = config;
         this.clock = clock;
         this.folders = folders;
     }
 
     /** Does it where it is due; afterwards this server has an embedded etcd with the data on its disk. */
-    void run() {
+    public void run() {
         var changeOver = new ChangeOver(config.serverFolder());
         Optional<ChosenDatastore> source = ChosenDatastore.toMove(config);
         changeOver.begin(clock.instant());
@@ -70,11 +68,11 @@ final class DatastoreMove {
 
     private void move(ChosenDatastore source) {
         // afterwards there is no way back
-        ServerPorts.refuseTaken(config.node().address(), ControlPlaneSettings.PEER_PORT);
+        PortProbe.requireFree(config.peer());
         LOG.atInfo().addKeyValue("from", source.name()).log("migrating the cluster to embedded etcd");
         try (Store store = source.opening().open(clock)) {
             new SharedBootstrapData(store, config.serverFolder(), config.agentFolder())
-                    .take(config.admission().token(), clock.instant());
+                    .take(config.token(), clock.instant());
             var mark = new MigrationMark(store, config);
             Optional<Fence> soleUse =
                     source.isShared() ? Optional.of(mark.awaitSoleUse(ELECTION_TIMEOUT)) : Optional.empty();

@@ -1,7 +1,6 @@
-package io.kvorum.server;
+package io.kvorum.datastore;
 
 import io.kvorum.certificates.NumericTokenCorrection;
-import io.kvorum.controlplane.DataFolderLock;
 import io.kvorum.files.AtomicFile;
 import io.kvorum.jraft.RestoredLog;
 import io.kvorum.membership.MemberIdentity;
@@ -10,7 +9,6 @@ import io.kvorum.model.OperatorError;
 import io.kvorum.model.Revision;
 import io.kvorum.pki.BootstrapCipher;
 import io.kvorum.raft.Member;
-import io.kvorum.server.config.ServerConfig;
 import io.kvorum.snapshot.bbolt.SnapshotDamaged;
 import io.kvorum.snapshot.bbolt.SnapshotInaccessible;
 import io.kvorum.snapshot.catalogue.Inspection;
@@ -20,14 +18,15 @@ import io.kvorum.snapshots.BucketDownload;
 import io.kvorum.snapshots.LocalSnapshots;
 import io.kvorum.snapshots.SealedAuthorities;
 import io.kvorum.snapshots.ServerPassword;
+import io.kvorum.snapshots.SnapshotSettings;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.Optional;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * {@code server --cluster-reset}: makes this server the only member of a new cluster, with the data it has or with that of
@@ -39,30 +38,38 @@ public final class ClusterReset {
             "Managed etcd cluster membership has been reset, restart without --cluster-reset flag now. "
                     + "Backup and delete ${datadir}/server/db on each peer etcd server and rejoin the nodes";
 
-    private static final int PEER_PORT = 2380;
+    /**
+     * The data that the new cluster starts with.
+     *
+     * @param snapshot the snapshot to restore: a file, name, name prefix or date; null to keep the server's data
+     * @param resetMembership opens the existing embedded etcd and makes this server its only member
+     */
+    public record Request(@Nullable String snapshot, SnapshotSettings snapshots, Runnable resetMembership) {}
 
-    private final ServerConfig config;
+    private final DatastoreSettings config;
+    private final Request request;
     private final InstantSource clock;
     private final Consumer<String> notes;
     private final StoreFolders folders;
 
-    private ClusterReset(ServerConfig config, InstantSource clock, Consumer<String> notes) {
+    private ClusterReset(DatastoreSettings config, Request request, InstantSource clock, Consumer<String> notes) {
         this.config = config;
+        this.request = request;
         this.clock = clock;
         this.notes = notes;
         this.folders = new StoreFolders(config.serverFolder(), config.agentFolder());
     }
 
     /**
-     * Does it.
+     * Resets the cluster. The caller holds the lock of the data directory.
      *
      * @param notes hears what is being done, for people
      * @return what to tell at the end
      * @throws OperatorError when it cannot be done; the old data is as it was then
      */
-    public static String run(ServerConfig config, InstantSource clock, Consumer<String> notes) {
-        try (var _ = DataFolderLock.take(config.dataDir())) {
-            new ClusterReset(config, clock, notes).run();
+    public static String run(DatastoreSettings config, Request request, InstantSource clock, Consumer<String> notes) {
+        try {
+            new ClusterReset(config, request, clock, notes).run();
             return DONE;
         } catch (SnapshotDamaged | SnapshotInaccessible e) {
             throw new OperatorError(String.valueOf(e.getMessage()), e);
@@ -82,7 +89,7 @@ public final class ClusterReset {
                                     + "reset it again")
                             .formatted(folders.resetFlag()));
         }
-        String wanted = config.recovery().snapshot();
+        String wanted = request.snapshot();
         var storageVersion = new StorageVersion(config.serverFolder());
         if (wanted == null) {
             storageVersion.rejectNewer();
@@ -92,7 +99,7 @@ public final class ClusterReset {
                 new DatastoreMove(config, clock, folders).run();
             } else {
                 refuseWithoutMembers();
-                StoreReset.run(config, clock);
+                request.resetMembership().run();
             }
             AtomicFile.write(folders.resetFlag(), "", "rw-------");
         } else {
@@ -112,11 +119,11 @@ public final class ClusterReset {
 
     /** With a bucket set, a name means what is there; a file that is here is taken as it is. */
     private Path found(String wanted) {
-        Path folder = config.snapshots().folder();
+        Path folder = request.snapshots().folder();
         boolean isInBucket = BucketDownload.isAddress(wanted)
-                || (config.snapshots().isForS3() && !Files.isRegularFile(Path.of(wanted)));
+                || (request.snapshots().isForS3() && !Files.isRegularFile(Path.of(wanted)));
         return isInBucket
-                ? new BucketDownload(config.snapshots().s3(), notes)
+                ? new BucketDownload(request.snapshots().s3(), notes)
                         .fetch(wanted, folder)
                         .file()
                 : new LocalSnapshots(folder, notes).find(wanted);
@@ -131,8 +138,7 @@ public final class ClusterReset {
                             seen.status().revision().value(),
                             seen.objectCount(),
                             seen.nodes().size()));
-            Optional<String> password = ServerPassword.fitting(
-                    seen, config.serverFolder(), config.admission().token());
+            Optional<String> password = ServerPassword.fitting(seen, config.serverFolder(), config.token());
             Optional<String> authorities = authorities(seen, password);
             Path restoring = folders.begin();
             authorities.ifPresent(
@@ -154,11 +160,12 @@ public final class ClusterReset {
     }
 
     /** Makes the folder, which has a state already, that of the only member of a new cluster. */
-    static MemberIdentity makeMember(ServerConfig config, Path restoring) {
-        MemberIdentity member = MemberIdentity.ensure(restoring, config.node().name(), null);
-        var address = new InetSocketAddress(config.node().address(), PEER_PORT);
+    static MemberIdentity makeMember(DatastoreSettings config, Path restoring) {
+        MemberIdentity member = MemberIdentity.ensure(restoring, config.nodeName(), null);
         RestoredLog.create(
-                restoring.resolve("member/wal"), new Member(member.id(), address, false), SnapshotRestore.LOG_BEGIN);
+                restoring.resolve("member/wal"),
+                new Member(member.id(), config.peer(), false),
+                SnapshotRestore.LOG_BEGIN);
         StoreOrigin.markVoted(restoring);
         return member;
     }

@@ -1,4 +1,4 @@
-package io.kvorum.server;
+package io.kvorum.datastore;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

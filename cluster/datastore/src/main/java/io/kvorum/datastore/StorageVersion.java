@@ -1,4 +1,4 @@
-package io.kvorum.server;
+package io.kvorum.datastore;
 
 import io.kvorum.files.AtomicFile;
 import io.kvorum.model.OperatorError;
@@ -20,13 +20,13 @@ import org.slf4j.LoggerFactory;
  *
  * @param serverFolder {@code <data-dir>/server}
  */
-record StorageVersion(Path serverFolder) {
+public record StorageVersion(Path serverFolder) {
     private static final Logger LOG = LoggerFactory.getLogger(StorageVersion.class);
     private static final int SUPPORTED = 3;
     private static final Pattern LINE = Pattern.compile("(\\d{1,9}) (.*)");
 
     /** @throws OperatorError if a newer release has changed the format */
-    void rejectNewer() {
+    public void rejectNewer() {
         String line = read();
         if (line.isEmpty()) {
             return;
@@ -44,12 +44,12 @@ record StorageVersion(Path serverFolder) {
         }
     }
 
-    boolean isOfThisRelease() {
+    public boolean isOfThisRelease() {
         return read().equals(ownLine());
     }
 
     /** A full disk must not keep the server from starting, and the next start writes it again. */
-    void write() {
+    public void write() {
         try {
             if (!isOfThisRelease()) {
                 AtomicFile.write(file(), ownLine() + "\n", "rw-------");

@@ -1,4 +1,4 @@
-package io.kvorum.server;
+package io.kvorum.datastore;
 
 import io.kvorum.files.AtomicFile;
 import io.kvorum.model.Bytes;
@@ -6,7 +6,6 @@ import io.kvorum.model.Key;
 import io.kvorum.model.KeyRange;
 import io.kvorum.model.OperatorError;
 import io.kvorum.mvcc.Operation;
-import io.kvorum.server.config.ServerConfig;
 import io.kvorum.store.Consistency;
 import io.kvorum.store.Fence;
 import io.kvorum.store.Store;
@@ -27,13 +26,13 @@ import java.util.concurrent.TimeoutException;
  * Keeps a migration from a shared datastore to embedded etcd from splitting the cluster. The migration needs the datastore to itself,
  * and leaves a key in it that stops other servers from using it. Used by the starting thread.
  */
-final class MigrationMark {
+public final class MigrationMark {
     private static final Key KEY = Key.of("/kvorum/migrated");
 
     private final Store store;
-    private final ServerConfig config;
+    private final DatastoreSettings config;
 
-    MigrationMark(Store store, ServerConfig config) {
+    public MigrationMark(Store store, DatastoreSettings config) {
         this.store = store;
         this.config = config;
     }
@@ -43,7 +42,7 @@ final class MigrationMark {
      *
      * @throws OperatorError if it does not, or if another server has migrated the datastore
      */
-    Fence awaitSoleUse(Duration timeout) {
+    public Fence awaitSoleUse(Duration timeout) {
         Optional<String> mark = read();
         if (mark.isPresent() && !mark.equals(ownMark())) {
             throw migrated(mark.get());
@@ -68,15 +67,15 @@ final class MigrationMark {
     }
 
     /** The local copy comes first: it lets this server repeat a migration that was interrupted. */
-    void write(Fence fence) {
-        String mark = ownMark().orElseGet(() -> config.node().name() + " " + UUID.randomUUID());
+    public void write(Fence fence) {
+        String mark = ownMark().orElseGet(() -> config.nodeName() + " " + UUID.randomUUID());
         AtomicFile.write(file(), mark, "rw-------");
         var put = new Operation.Put(KEY, Bytes.utf8(mark));
         store.txn(new Operation.Txn(List.of(), List.of(put), List.of()), fence);
     }
 
     /** @throws OperatorError if the cluster has left this datastore */
-    void rejectIfMigrated() {
+    public void rejectIfMigrated() {
         Optional<String> mark = read();
         if (mark.isPresent()) {
             throw migrated(mark.get());

@@ -1,4 +1,4 @@
-package io.kvorum.server;
+package io.kvorum.datastore;
 
 import io.kvorum.certificates.ServerAuthorities;
 import io.kvorum.files.AtomicFile;
@@ -23,7 +23,7 @@ import java.time.Instant;
  *  db/etcd-old-1770638400   what was there before
  * </pre>
  */
-final class StoreFolders {
+public final class StoreFolders {
     /** In a restored store: the cluster's authorities, and the token that goes with them. */
     static final String AUTHORITIES = "authorities.json";
 
@@ -34,12 +34,12 @@ final class StoreFolders {
     private final Path db;
     private final Runnable afterStep;
 
-    StoreFolders(Path serverFolder, Path agentFolder) {
+    public StoreFolders(Path serverFolder, Path agentFolder) {
         this(serverFolder, agentFolder, () -> {});
     }
 
     /** @param afterStep hears of every change on the disk; a failure of it is as good as a power cut there */
-    StoreFolders(Path serverFolder, Path agentFolder, Runnable afterStep) {
+    public StoreFolders(Path serverFolder, Path agentFolder, Runnable afterStep) {
         this.afterStep = afterStep;
         this.serverFolder = serverFolder;
         this.agentFolder = agentFolder;
@@ -88,7 +88,7 @@ final class StoreFolders {
      *
      * @return whether there was
      */
-    boolean finish(Instant now) {
+    public boolean finish(Instant now) {
         discard(); // a copy of the data that was cut off may take half the disk
         Path restored = db.resolve("etcd-restored");
         if (!Files.isDirectory(restored)) {
@@ -140,7 +140,7 @@ final class StoreFolders {
     }
 
     /** A server that serves may be reset again. */
-    void allowReset() {
+    public void allowReset() {
         try {
             Files.deleteIfExists(resetFlag());
         } catch (IOException e) {

@@ -1,4 +1,4 @@
-package io.kvorum.server;
+package io.kvorum.datastore;
 
 import io.kvorum.files.AtomicFile;
 import java.io.IOException;
@@ -23,7 +23,7 @@ import java.util.Optional;
  *  change-over-failed   so lately that there is a pause
  * </pre>
  */
-final class ChangeOver {
+public final class ChangeOver {
     /** Each attempt stops the API for a while. */
     static final Duration PAUSE = Duration.ofMinutes(10);
 
@@ -35,7 +35,7 @@ final class ChangeOver {
     private volatile boolean isOrdered;
 
     /** @param serverFolder {@code <data-dir>/server} */
-    ChangeOver(Path serverFolder) {
+    public ChangeOver(Path serverFolder) {
         Path folder = serverFolder.resolve("db/server");
         this.order = folder.resolve("change-over");
         this.attempt = folder.resolve("change-over-begun");
@@ -48,7 +48,7 @@ final class ChangeOver {
      *
      * @param dataBytes what the SQLite file takes; pages of etcd's may be half full
      */
-    Optional<String> obstacle(Instant now, long roomBytes, long dataBytes) {
+    public Optional<String> obstacle(Instant now, long roomBytes, long dataBytes) {
         if (hasFailedLately(now)) {
             return Optional.of(
                     "a recent attempt failed (see the server's log); the next attempt is allowed %d minutes after it"
@@ -73,14 +73,14 @@ final class ChangeOver {
     }
 
     /** The server sees to it soon; asked again it does nothing. */
-    synchronized void order() {
+    public synchronized void order() {
         if (!isOrdered) {
             AtomicFile.write(order, "to embedded etcd\n", "rw-------");
             isOrdered = true;
         }
     }
 
-    boolean isOrdered() {
+    public boolean isOrdered() {
         return isOrdered;
     }
 

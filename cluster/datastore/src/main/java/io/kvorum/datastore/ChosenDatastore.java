@@ -1,10 +1,9 @@
-package io.kvorum.server;
+package io.kvorum.datastore;
 
 import io.kvorum.externaletcd.OutsideEtcd;
 import io.kvorum.externaletcd.OutsideEtcdConfig;
 import io.kvorum.membership.StoreOrigin;
 import io.kvorum.model.OperatorError;
-import io.kvorum.server.config.ServerConfig;
 import io.kvorum.sql.Datastore;
 import io.kvorum.sql.DatastoreFlags;
 import io.kvorum.sql.SqlSettings;
@@ -26,7 +25,7 @@ import org.slf4j.LoggerFactory;
  * @param backup how it is saved
  * @param file that it is; null for a server elsewhere
  */
-record ChosenDatastore(
+public record ChosenDatastore(
         String name,
         boolean isShared,
         String backup,
@@ -35,7 +34,7 @@ record ChosenDatastore(
     private static final Logger LOG = LoggerFactory.getLogger(ChosenDatastore.class);
 
     /** Opens it, or throws a {@link io.kvorum.store.StoreException} while it does not answer. */
-    interface Opening {
+    public interface Opening {
         Store open(InstantSource clock);
     }
 
@@ -47,13 +46,13 @@ record ChosenDatastore(
      * @return empty for the embedded etcd
      * @throws io.kvorum.model.OperatorError when the data is in a datastore that no flag names any more
      */
-    static Optional<ChosenDatastore> of(ServerConfig config) {
+    public static Optional<ChosenDatastore> of(DatastoreSettings config) {
         return otherThanEtcd(config).filter(datastore -> !datastore.isLeft(config));
     }
 
-    private static Optional<ChosenDatastore> otherThanEtcd(ServerConfig config) {
+    private static Optional<ChosenDatastore> otherThanEtcd(DatastoreSettings config) {
         Path server = config.serverFolder();
-        boolean isNamed = !config.datastore().endpoint().isEmpty();
+        boolean isNamed = !config.flags().endpoint().isEmpty();
         if (hasEtcd(server)) {
             rejectSecondCluster(server);
             if (isNamed) {
@@ -69,7 +68,7 @@ record ChosenDatastore(
         if (!isNamed) {
             new DatastoreNote(server).refuseNewCluster();
         }
-        if (config.cluster().isInit()) {
+        if (config.isInit()) {
             return Optional.empty();
         }
         return Optional.of(isNamed ? named(config) : of(Datastore.defaultIn(server), config));
@@ -79,8 +78,8 @@ record ChosenDatastore(
      * Whether the server is to become one of another cluster's. One that began a cluster of its own in SQLite goes on with that, as it
      * does with an embedded etcd: else an address that leads to itself, such as a load balancer's, would keep it from starting.
      */
-    private static boolean joins(ServerConfig config) {
-        if (!config.cluster().joins()) {
+    private static boolean joins(DatastoreSettings config) {
+        if (!config.joins()) {
             return false;
         }
         Optional<Path> own = presentFile(config)
@@ -106,7 +105,7 @@ record ChosenDatastore(
     }
 
     /** True if the cluster's data is on this host, in embedded etcd or SQLite. */
-    static boolean hasLocalData(ServerConfig config) {
+    public static boolean hasLocalData(DatastoreSettings config) {
         return StoreOrigin.hasLog(config.serverFolder()) || (presentFile(config).isPresent() && !joins(config));
     }
 
@@ -115,46 +114,44 @@ record ChosenDatastore(
     }
 
     /** Whether the data is to go from this file into an embedded etcd, so that other servers can join. */
-    private boolean isLeft(ServerConfig config) {
+    private boolean isLeft(DatastoreSettings config) {
         return file != null && Files.exists(file) && new ChangeOver(config.serverFolder()).isOrdered();
     }
 
     /** Where K3s has it. */
-    private static Optional<ChosenDatastore> fileOf(ServerConfig config) {
+    private static Optional<ChosenDatastore> fileOf(DatastoreSettings config) {
         Datastore.Sqlite present = Datastore.defaultIn(config.serverFolder());
         return Files.exists(present.file()) ? Optional.of(of(present, config)) : Optional.empty();
     }
 
     /** The SQLite file that holds the cluster; empty where an embedded etcd or a server elsewhere does. */
-    static Optional<Path> presentFile(ServerConfig config) {
+    static Optional<Path> presentFile(DatastoreSettings config) {
         return hasEtcd(config.serverFolder())
                 ? Optional.empty()
-                : (config.datastore().endpoint().isEmpty() ? fileOf(config) : Optional.of(named(config)))
+                : (config.flags().endpoint().isEmpty() ? fileOf(config) : Optional.of(named(config)))
                         .map(ChosenDatastore::file)
                         .filter(Files::exists);
     }
 
     /** What is to be moved into the embedded etcd that begins here; empty for nothing. */
-    static Optional<ChosenDatastore> toMove(ServerConfig config) {
+    public static Optional<ChosenDatastore> toMove(DatastoreSettings config) {
         if (hasEtcd(config.serverFolder()) || joins(config)) {
             return Optional.empty();
         }
-        if (!config.cluster().isInit()) {
+        if (!config.isInit()) {
             return otherThanEtcd(config).filter(datastore -> datastore.isLeft(config));
         }
-        return config.datastore().endpoint().isEmpty()
+        return config.flags().endpoint().isEmpty()
                 ? fileOf(config)
                 : Optional.of(named(config)).filter(source -> source.file() == null || Files.exists(source.file()));
     }
 
-    private static ChosenDatastore named(ServerConfig config) {
-        return Datastore.parse(config.datastore(), config.serverFolder())
+    private static ChosenDatastore named(DatastoreSettings config) {
+        return Datastore.parse(config.flags(), config.serverFolder())
                 .map(datastore -> of(datastore, config))
                 .orElseGet(() -> {
-                    OutsideEtcdConfig etcd = outsideEtcdConfig(
-                            config.datastore(),
-                            config.serverFolder(),
-                            config.node().name());
+                    OutsideEtcdConfig etcd =
+                            outsideEtcdConfig(config.flags(), config.serverFolder(), config.nodeName());
                     return new ChosenDatastore(
                             "external etcd",
                             true,
@@ -175,16 +172,15 @@ record ChosenDatastore(
     }
 
     /** A database server has a limit of its own, if any. */
-    private static SqlSettings fileSettings(ServerConfig config) {
-        return SqlSettings.DEFAULT.withQuotaBytes(
-                config.controlPlane().quotaBytes().orElse(SqlSettings.NO_QUOTA));
+    private static SqlSettings fileSettings(DatastoreSettings config) {
+        return SqlSettings.DEFAULT.withQuotaBytes(config.quotaBytes().get().orElse(SqlSettings.NO_QUOTA));
     }
 
     private static @Nullable Path path(String text, Path serverFolder) {
         return text.isEmpty() ? null : serverFolder.resolve(text);
     }
 
-    private static ChosenDatastore of(Datastore datastore, ServerConfig config) {
+    private static ChosenDatastore of(Datastore datastore, DatastoreSettings config) {
         Opening opening = clock -> SqlStore.open(datastore, SqlSettings.DEFAULT, clock);
         return switch (datastore) {
             case Datastore.Sqlite sqlite ->

@@ -1,4 +1,4 @@
-package io.kvorum.server;
+package io.kvorum.datastore;
 
 import io.kvorum.files.AtomicFile;
 import io.kvorum.model.OperatorError;
@@ -14,13 +14,13 @@ import java.nio.file.Path;
  *
  * @param serverFolder {@code <data-dir>/server}
  */
-record DatastoreNote(Path serverFolder) {
+public record DatastoreNote(Path serverFolder) {
     private Path file() {
         return serverFolder.resolve("db/server/datastore");
     }
 
     /** K3s's {@code state.db} is found without a note. */
-    void write(ChosenDatastore datastore) {
+    public void write(ChosenDatastore datastore) {
         if (Datastore.defaultIn(serverFolder).file().equals(datastore.file())) {
             delete();
         } else {
@@ -37,7 +37,7 @@ record DatastoreNote(Path serverFolder) {
     }
 
     /** @throws OperatorError if this disk shows that the server belonged to a cluster, which the empty datastore then is not */
-    void rejectEmpty(ChosenDatastore datastore) {
+    public void rejectEmpty(ChosenDatastore datastore) {
         Path tls = serverFolder.resolve("tls");
         // Kvorum creates db/server before the CAs.
         boolean ranK3s = datastore.isShared()
