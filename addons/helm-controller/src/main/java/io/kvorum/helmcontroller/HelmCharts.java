@@ -256,7 +256,7 @@ public final class HelmCharts implements AutoCloseable {
             failed.put("reason", "Job failed")
                     .put(
                             "message",
-                            "Helm failed; kubectl logs -n %s job/%s says why"
+                            "Helm failed; see kubectl logs -n %s job/%s"
                                     .formatted(chart.key().namespace(), ChartJob.name(chart)));
         }
         if (!status.equals(chart.object().path("status"))) {

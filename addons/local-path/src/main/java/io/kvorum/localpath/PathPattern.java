@@ -55,12 +55,13 @@ record PathPattern(String text, boolean mayBeginOtherwise) {
                 .filter(name -> !name.isEmpty() && !name.equals("."))
                 .toList();
         if (written.startsWith("/") || names.isEmpty() || names.contains("..")) {
-            throw refused("\"%s\" is no folder below the one for volumes".formatted(written));
+            throw refused("\"%s\" is not a subdirectory of the storage path".formatted(written));
         }
         List<String> own = List.of(metadata.getNamespace(), metadata.getName());
         if (!mayBeginOtherwise && (names.size() < 2 || !names.subList(0, 2).equals(own))) {
-            throw refused(("\"%s\" may be another claim's folder, too; begin with {{ .PVC.Namespace }}/{{ .PVC.Name }},"
-                            + " or set %s to \"true\" in a class whose pattern never names a folder twice")
+            throw refused(("\"%s\" could collide with the directory of another claim; start the pattern with {{ "
+                            + ".PVC.Namespace }}/{{ .PVC.Name }}, or set %s to \"true\" if the pattern always yields a unique "
+                            + "directory")
                     .formatted(written, UNSAFE));
         }
         return names.stream().collect(Collectors.joining("/"));
@@ -81,7 +82,7 @@ record PathPattern(String text, boolean mayBeginOtherwise) {
         Matcher entry = ENTRY.matcher(action);
         if (!entry.matches()) {
             throw refused(
-                    "\"%s\" is not known; there are .PVName, .PVC.Namespace, .PVC.Name, .PVC.Labels and .PVC.Annotations"
+                    "unknown field \"%s\"; use .PVName, .PVC.Namespace, .PVC.Name, .PVC.Labels or .PVC.Annotations"
                             .formatted(action));
         }
         boolean isField = entry.group(1) != null;
@@ -92,6 +93,6 @@ record PathPattern(String text, boolean mayBeginOtherwise) {
     }
 
     private IllegalStateException refused(String why) {
-        return new IllegalStateException("the class's pathPattern %s cannot be used: %s".formatted(text, why));
+        return new IllegalStateException("invalid pathPattern %s in the StorageClass: %s".formatted(text, why));
     }
 }

@@ -61,14 +61,15 @@ final class StoragePaths {
                 .toList();
         if (folders.isEmpty()) {
             throw new IllegalStateException(
-                    "node \"%s\" is to have no volumes, as the ConfigMap %s says".formatted(node, CONFIG));
+                    "node \"%s\" has no storage paths in the ConfigMap %s".formatted(node, CONFIG));
         }
         Optional<String> wanted = Optional.ofNullable(storageClass.getParameters())
                 .flatMap(parameters -> Optional.ofNullable(parameters.get("nodePath")))
                 .map(StoragePaths::absolute);
         if (wanted.isPresent() && !folders.contains(wanted.get())) {
-            throw new IllegalStateException("the class wants %s, and the ConfigMap %s has %s for node \"%s\""
-                    .formatted(wanted.get(), CONFIG, folders, node));
+            throw new IllegalStateException(
+                    "the StorageClass requires the path %s, but the ConfigMap %s lists %s for node \"%s\""
+                            .formatted(wanted.get(), CONFIG, folders, node));
         }
         return wanted.orElse(folders.get(Math.floorMod(volume.hashCode(), folders.size())));
     }
@@ -88,7 +89,7 @@ final class StoragePaths {
                         .max(Comparator.comparingInt(String::length))
                         .map(root -> new Place(root, path.substring(root.length() + 1)))
                         .orElseThrow(() -> new IllegalStateException(
-                                "%s is in no folder for volumes; name that in the ConfigMap %s again, or remove it by hand"
+                                "%s is outside the storage paths; add its path to the ConfigMap %s again, or delete it manually"
                                         .formatted(path, CONFIG)));
     }
 
@@ -138,8 +139,7 @@ final class StoragePaths {
     private static String absolute(String path) {
         if (!path.startsWith("/") || path.equals("/")) {
             throw new IllegalStateException(
-                    "\"%s\" is no folder for volumes; write an absolute path in the ConfigMap %s"
-                            .formatted(path, CONFIG));
+                    "invalid storage path \"%s\"; use an absolute path in the ConfigMap %s".formatted(path, CONFIG));
         }
         return path.endsWith("/") ? path.substring(0, path.length() - 1) : path;
     }

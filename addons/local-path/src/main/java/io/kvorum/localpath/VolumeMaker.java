@@ -83,14 +83,15 @@ final class VolumeMaker {
         }
         StorageClass storageClass = classOf(claim)
                 .orElseThrow(() ->
-                        new IllegalStateException("there is no such class, which would say what becomes of the data"));
+                        new IllegalStateException("the StorageClass does not exist, so the reclaim policy is unknown"));
         Optional<String> shared = paths.shared(storageClass);
         refuseWhatNoFolderCanGive(claim, shared.isPresent());
         Node node = VolumeAnnotations.of(claim, VolumeAnnotations.SELECTED_NODE)
                 .flatMap(selected -> api.find(Node.class, ObjectKey.ofCluster(selected)))
                 .or(() -> shared.isPresent() ? folders.anyNode() : Optional.empty())
-                .orElseThrow(() -> new IllegalStateException(
-                        "there is no node to make it on; use a class whose volumeBindingMode is WaitForFirstConsumer"));
+                .orElseThrow(
+                        () -> new IllegalStateException(
+                                "no node is selected for the claim; use a StorageClass whose volumeBindingMode is WaitForFirstConsumer"));
         String on = node.getMetadata().getName();
         Optional<PathPattern> named = PathPattern.of(storageClass);
         String folder = named.map(pattern -> pattern.folder(name, claim))
@@ -132,7 +133,7 @@ final class VolumeMaker {
                 .findFirst()
                 .ifPresent(volume -> {
                     throw new IllegalStateException(
-                            "the folder %s is removed with the volume %s first; then it is made anew"
+                            "waiting for the directory %s to be deleted with the volume %s before creating it again"
                                     .formatted(
                                             place.path(), volume.getMetadata().getName()));
                 });
@@ -146,7 +147,7 @@ final class VolumeMaker {
 
     /** For people who take the size for a limit, which it is on some file systems only. */
     static String aboutSize(boolean isLimited) {
-        return isLimited ? "it can hold no more than its size" : "its size is no limit: it shares the disk of its node";
+        return isLimited ? "its capacity is enforced" : "its capacity is not enforced: it shares the disk of its node";
     }
 
     private Optional<StorageClass> classOf(PersistentVolumeClaim claim) {
@@ -155,15 +156,15 @@ final class VolumeMaker {
 
     private static void refuseWhatNoFolderCanGive(PersistentVolumeClaim claim, boolean isShared) {
         if (!isShared && !MODES.containsAll(claim.getSpec().getAccessModes())) {
-            throw new IllegalStateException(
-                    "a folder of one node can only be had as ReadWriteOnce or ReadWriteOncePod, not as "
-                            + claim.getSpec().getAccessModes());
+            throw new IllegalStateException("a node-local volume supports only ReadWriteOnce and ReadWriteOncePod, not "
+                    + claim.getSpec().getAccessModes());
         }
         if ("Block".equals(claim.getSpec().getVolumeMode())) {
-            throw new IllegalStateException("a folder is no block device; leave volumeMode out");
+            throw new IllegalStateException("block volumes are not supported; omit volumeMode");
         }
         if (claim.getSpec().getSelector() != null) {
-            throw new IllegalStateException("claim.spec.selector is not supported: volumes are made anew");
+            throw new IllegalStateException(
+                    "claim.spec.selector is not supported: volumes are provisioned dynamically");
         }
     }
 

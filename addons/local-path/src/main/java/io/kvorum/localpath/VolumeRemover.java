@@ -140,7 +140,7 @@ final class VolumeRemover {
      * as it is, should somebody have taken it back.
      */
     private Optional<PersistentVolume> announce(PersistentVolume seen) {
-        String message = "its folder is being removed since " + clock.instant();
+        String message = "deletion of its directory started at " + clock.instant();
         return api.changeStatus(
                         PersistentVolume.class,
                         ObjectKey.of(seen),
@@ -186,7 +186,7 @@ final class VolumeRemover {
         boolean isShared = VolumeMatch.requiredNodes(volume).isEmpty();
         Optional<Node> node = isShared ? folders.anyNode() : folders.nodeOf(volume);
         if (isShared && node.isEmpty()) {
-            throw new IllegalStateException("no node is Ready to remove the folder of "
+            throw new IllegalStateException("no node is Ready to delete the directory of "
                     + volume.getMetadata().getName());
         }
         if (path.isPresent() && node.isPresent() && !isNamedByAnother(volume, path.get())) {

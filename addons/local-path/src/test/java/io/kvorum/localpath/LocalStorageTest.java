@@ -205,7 +205,7 @@ class LocalStorageTest {
     void aClaimThatAFolderCannotServeIsToldSoAndItsPodIsScheduledAnew() {
         api.create(claim("shared", "ReadWriteMany"));
 
-        cluster.awaitEvent("ProvisioningFailed", "not as [ReadWriteMany]");
+        cluster.awaitEvent("ProvisioningFailed", "not [ReadWriteMany]");
         cluster.awaitNoNode(new ObjectKey("default", "shared"));
         assertThat(cluster.asked).isEmpty();
     }

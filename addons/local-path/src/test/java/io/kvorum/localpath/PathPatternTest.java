@@ -26,10 +26,10 @@ class PathPatternTest {
         "{{.PVC.Namespace}}/{{.PVC.Name}}/{{.PVName}}/, shop/db/pvc-1",
         "{{ .PVC.Namespace }}/{{ .PVC.Name }}/{{ .PVC.Labels.tier }}, shop/db/gold",
         "{{ .PVC.Namespace }}/{{ .PVC.Name }}/{{ index .PVC.Labels \"tier\" }}-{{ .PVC.Labels.none }}, shop/db/gold-",
-        "{{ .PVC.Namespace }} {{- \"\" }}, is not known",
+        "{{ .PVC.Namespace }} {{- \"\" }}, unknown field",
         "{{ .PVC.Namespace }}/{{ .PVC.Name, its braces do not match",
-        "{{ .PVC.Namespace }}_{{ .PVC.Name }}, may be another claim's folder",
-        "{{ .PVC.Namespace }}/{{ .PVC.Name }}2, may be another claim's folder",
+        "{{ .PVC.Namespace }}_{{ .PVC.Name }}, could collide with the directory of another claim",
+        "{{ .PVC.Namespace }}/{{ .PVC.Name }}2, could collide with the directory of another claim",
     })
     void aFolderIsNamedAsGosTemplateSays(String pattern, String answer) {
         String said;
@@ -60,6 +60,6 @@ class PathPatternTest {
     void noPatternLeavesTheFolderForVolumes(String pattern) {
         assertThatThrownBy(() -> new PathPattern(pattern, true).folder("pvc-1", CLAIM))
                 .isInstanceOf(IllegalStateException.class)
-                .hasMessageContaining("is no folder below the one for volumes");
+                .hasMessageContaining("is not a subdirectory of the storage path");
     }
 }

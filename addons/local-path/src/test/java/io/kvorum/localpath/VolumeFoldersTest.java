@@ -82,7 +82,7 @@ class VolumeFoldersTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"/ssd, /ssd", "/hdd/, /hdd", "/other, wants /other"})
+    @CsvSource({"/ssd, /ssd", "/hdd/, /hdd", "/other, requires the path /other"})
     void aClassMayNameOneOfTheFoldersOfANode(String wanted, String answer) {
         cluster.configure(
                 "{'nodePathMap':[],'storageClassConfigs':{'disks':{'nodePathMap':[{'node':'a','paths':['/ssd','/hdd/']}]}}}");
@@ -131,7 +131,7 @@ class VolumeFoldersTest {
 
         PersistentVolumeClaim anew = api.create(claimOf("named"));
 
-        cluster.awaitEvent("ProvisioningFailed", "is removed with the volume " + volumeBefore.name() + " first");
+        cluster.awaitEvent("ProvisioningFailed", "to be deleted with the volume " + volumeBefore.name() + " before");
         cluster.awaitNoNode(ObjectKey.of(anew));
         cluster.release(volumeBefore);
         eventually(
@@ -155,7 +155,7 @@ class VolumeFoldersTest {
 
         api.create(claimOf("named"));
 
-        cluster.awaitEvent("ProvisioningFailed", "is no folder below the one for volumes");
+        cluster.awaitEvent("ProvisioningFailed", "is not a subdirectory of the storage path");
         assertThat(cluster.asked).isEmpty();
     }
 

@@ -170,7 +170,7 @@ public final class MetricsApi implements Endpoint {
                 if (answer.state() == Future.State.SUCCESS) {
                     measured.put(nodes.get(i), answer.resultNow());
                 } else {
-                    LOG.atDebug().addKeyValue("node", nodes.get(i)).log("a node does not say what it uses");
+                    LOG.atDebug().addKeyValue("node", nodes.get(i)).log("failed to fetch resource metrics from a node");
                 }
             }
         } catch (InterruptedException e) {

@@ -72,7 +72,7 @@ final class HostPorts {
                     taken.add(new Taken(
                             node.getMetadata().getName(),
                             NodePort.of(port.substring(0, slash), Integer.parseInt(port.substring(slash + 1))),
-                            "a program of the node"));
+                            "a process on the node"));
                 }
             }
         }

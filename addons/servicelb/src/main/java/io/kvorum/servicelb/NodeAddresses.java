@@ -64,8 +64,8 @@ public final class NodeAddresses {
             LOG.atError()
                     .addKeyValue("address", text)
                     .addKeyValue("node", owner.get())
-                    .log("the virtual address is a node's own, so no server takes it; start the servers with a"
-                            + " --virtual-ip and a --virtual-ip-pool that no machine has");
+                    .log("the virtual IP is a node's address, so no server claims it; start the servers with unused "
+                            + "addresses in --virtual-ip and --virtual-ip-pool");
         }
         return owner.isEmpty();
     }

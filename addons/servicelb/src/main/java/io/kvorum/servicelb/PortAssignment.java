@@ -132,7 +132,7 @@ final class PortAssignment {
         if (ofNodes.isPresent()) {
             return new Outcome(
                     List.of(),
-                    Optional.of("port %s is what the nodes themselves are reached by; give the Service another port"
+                    Optional.of("port %s is reserved for access to the nodes; use another port for the Service"
                             .formatted(ofNodes.get())));
         }
         Set<String> addresses = new TreeSet<>(Comparator.comparing(PortAssignment::sortable));
@@ -145,7 +145,7 @@ final class PortAssignment {
                         .filter(port -> !held.getOrDefault(port, self).equals(self))
                         .findFirst();
                 if (busy.isPresent()) {
-                    obstacles.add("%s has port %s of node %s".formatted(held.get(busy.get()), busy.get(), name(node)));
+                    obstacles.add("%s uses port %s of node %s".formatted(held.get(busy.get()), busy.get(), name(node)));
                 } else {
                     ports.forEach(port -> held.put(port, self));
                     served.computeIfAbsent(name(node), _ -> new ArrayList<>()).addAll(ports);
@@ -158,7 +158,9 @@ final class PortAssignment {
                     .filter(address -> isOpenAtServers(address, service) && areFree(ports, address, self))
                     .ifPresent(addresses::add);
         }
-        String why = obstacles.isEmpty() ? "no node may serve it, or has its pods" : String.join("; ", obstacles);
+        String why = obstacles.isEmpty()
+                ? "no node is eligible for the Service or runs its pods"
+                : String.join("; ", obstacles);
         return new Outcome(
                 List.copyOf(addresses),
                 addresses.isEmpty() ? Optional.of("no load balancer: " + why) : Optional.empty());

@@ -180,7 +180,7 @@ public final class ServiceLoadBalancer implements AutoCloseable {
             return;
         }
         if (isOverruled(service, before, outcome)) {
-            String message = "another load balancer gives it %s; start the servers with --disable servicelb"
+            String message = "another load balancer assigned %s; start the servers with --disable servicelb"
                     .formatted(String.join(", ", before));
             tell(service, new PortAssignment.Outcome(before, Optional.of(message)));
             return;

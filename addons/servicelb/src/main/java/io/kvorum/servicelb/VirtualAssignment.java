@@ -68,20 +68,20 @@ final class VirtualAssignment {
 
     Outcome serve(Service service) {
         if ("Local".equals(service.getSpec().getExternalTrafficPolicy())) {
-            return refusal("a virtual address is at one server, whichever runs the pods; set externalTrafficPolicy to"
-                    + " Cluster");
+            return refusal(
+                    "a virtual IP is held by one server, which may not run the pods; set externalTrafficPolicy to Cluster");
         }
         Optional<String> named = named(pool, service);
         if (named.filter(ofNodes::contains).isPresent()) {
-            return refusal("%s is a node's own address; start the servers with a --virtual-ip-pool without it"
-                    .formatted(named.get()));
+            return refusal(
+                    "%s is a node's address; remove it from --virtual-ip-pool on the servers".formatted(named.get()));
         }
         Optional<String> address = named.or(() -> present(service)).or(this::free);
         if (address.isEmpty()) {
             return refusal(
                     pool.isEmpty()
-                            ? "there are no virtual addresses; start the servers with --virtual-ip-pool"
-                            : "all addresses of --virtual-ip-pool are taken");
+                            ? "no virtual IPs are configured; start the servers with --virtual-ip-pool"
+                            : "all addresses of --virtual-ip-pool are in use");
         }
         Map<NodePort, String> ports = taken.computeIfAbsent(address.get(), each -> new HashMap<>());
         List<NodePort> wanted = service.getSpec().getPorts().stream()
@@ -89,7 +89,7 @@ final class VirtualAssignment {
                 .toList();
         Optional<NodePort> busy = wanted.stream().filter(ports::containsKey).findFirst();
         if (busy.isPresent()) {
-            return refusal("%s has port %s of %s".formatted(ports.get(busy.get()), busy.get(), address.get()));
+            return refusal("%s uses port %s of %s".formatted(ports.get(busy.get()), busy.get(), address.get()));
         }
         wanted.forEach(port -> ports.put(port, HostPorts.holder(service)));
         return new Outcome(List.of(address.get()), Optional.empty());

@@ -111,7 +111,7 @@ class PortAssignmentTest {
 
         assertThat(served(on(List.of(TILL)), younger, older))
                 .containsEntry("older", "10.0.0.9")
-                .containsEntry("younger", "no load balancer: Service shop/older has port 80/TCP of node till");
+                .containsEntry("younger", "no load balancer: Service shop/older uses port 80/TCP of node till");
 
         Service holding = new ServiceBuilder(younger)
                 .withNewStatus()
@@ -144,7 +144,7 @@ class PortAssignmentTest {
         HostPorts.ofNodes(List.of(busy)).forEach(assignment::take);
 
         assertThat(served(assignment, Site.service("web", 80), Site.service("time", 123)))
-                .containsEntry("web", "no load balancer: a program of the node has port 80/TCP of node till")
+                .containsEntry("web", "no load balancer: a process on the node uses port 80/TCP of node till")
                 .containsEntry("time", "10.0.0.9");
     }
 
@@ -182,8 +182,8 @@ class PortAssignmentTest {
         assertThat(served(assignment, Site.service("web", 80), Site.service("secure", 443)))
                 .containsEntry(
                         "web",
-                        "no load balancer: Service shop/shop has port 80/TCP of node store;"
-                                + " Service shop/shop has port 80/TCP of node till")
+                        "no load balancer: Service shop/shop uses port 80/TCP of node store;"
+                                + " Service shop/shop uses port 80/TCP of node till")
                 .containsEntry("secure", "10.0.0.9");
     }
 
@@ -206,8 +206,7 @@ class PortAssignmentTest {
     void noServiceTakesThePortOfTheApi() {
         assertThat(served(on(List.of(TILL)), Site.service("web", 6443)))
                 .containsEntry(
-                        "web",
-                        "port 6443/TCP is what the nodes themselves are reached by; give the Service another port");
+                        "web", "port 6443/TCP is reserved for access to the nodes; use another port for the Service");
     }
 
     @Test
@@ -259,8 +258,8 @@ class PortAssignmentTest {
                 .build();
 
         assertThat(served(on(List.of(TILL)), local, younger))
-                .containsEntry("proxy", "no load balancer: no node may serve it, or has its pods")
-                .containsEntry("web", "no load balancer: Service shop/proxy has port 80/TCP of node till");
+                .containsEntry("proxy", "no load balancer: no node is eligible for the Service or runs its pods")
+                .containsEntry("web", "no load balancer: Service shop/proxy uses port 80/TCP of node till");
     }
 
     @Test

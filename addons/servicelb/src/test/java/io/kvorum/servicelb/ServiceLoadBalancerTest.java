@@ -111,7 +111,7 @@ class ServiceLoadBalancerTest {
         eventually(
                 () -> assertThat(client.v1().events().inNamespace("shop").list().getItems())
                         .extracting(Event::getMessage)
-                        .contains("another load balancer gives it 192.0.2.50; start the servers with --disable"
+                        .contains("another load balancer assigned 192.0.2.50; start the servers with --disable"
                                 + " servicelb"));
         assertThat(addresses()).containsExactly("192.0.2.50");
     }
@@ -126,7 +126,7 @@ class ServiceLoadBalancerTest {
         eventually(
                 () -> assertThat(client.v1().events().inNamespace("shop").list().getItems())
                         .extracting(Event::getMessage)
-                        .contains("no load balancer: pod shop/proxy has port 80/TCP of node till"));
+                        .contains("no load balancer: pod shop/proxy uses port 80/TCP of node till"));
         assertThat(addresses()).isEmpty();
     }
 

@@ -90,13 +90,13 @@ class VirtualAssignmentTest {
                 .isEqualTo(Map.of(
                         "any", "10.0.0.201",
                         "named", "10.0.0.200",
-                        "late", "no load balancer: all addresses of --virtual-ip-pool are taken"));
+                        "late", "no load balancer: all addresses of --virtual-ip-pool are in use"));
         assertThat(served(Site.POOL, having(ofClass(Site.service("any", 80)), "10.0.0.201")))
                 .containsEntry("any", "10.0.0.201");
         assertThat(served(AddressPool.NONE, ofClass(Site.service("any", 80))))
                 .containsEntry(
                         "any",
-                        "no load balancer: there are no virtual addresses; start the servers with --virtual-ip-pool");
+                        "no load balancer: no virtual IPs are configured; start the servers with --virtual-ip-pool");
     }
 
     /** The servers would take it from the node, and nobody would reach that any more. */
@@ -110,11 +110,11 @@ class VirtualAssignmentTest {
                         having(ofClass(Site.service("before", 443)), "10.0.0.9"),
                         naming(Site.service("named", 81), "10.0.0.9")))
                 .isEqualTo(Map.of(
-                        "any", "no load balancer: all addresses of --virtual-ip-pool are taken",
+                        "any", "no load balancer: all addresses of --virtual-ip-pool are in use",
                         "before", "10.0.0.10",
                         "named",
-                                "no load balancer: 10.0.0.9 is a node's own address; start the servers with a"
-                                        + " --virtual-ip-pool without it"));
+                                "no load balancer: 10.0.0.9 is a node's address; remove it from"
+                                        + " --virtual-ip-pool on the servers"));
     }
 
     @Test
@@ -124,7 +124,7 @@ class VirtualAssignmentTest {
                         naming(Site.service("a", 80), "10.0.0.200"),
                         naming(Site.service("b", 80), "10.0.0.200")))
                 .containsEntry("a", "10.0.0.200")
-                .containsEntry("b", "no load balancer: Service shop/a has port 80/TCP of 10.0.0.200");
+                .containsEntry("b", "no load balancer: Service shop/a uses port 80/TCP of 10.0.0.200");
     }
 
     @Test

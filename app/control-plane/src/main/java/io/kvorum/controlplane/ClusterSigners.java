@@ -43,7 +43,7 @@ public final class ClusterSigners implements CertificateSigners {
         try {
             return CertificateRequest.parse(Base64.getDecoder().decode(request.getRequest()));
         } catch (IllegalArgumentException e) {
-            throw new PkiException("spec.request is not in base64", e);
+            throw new PkiException("spec.request is not valid base64", e);
         }
     }
 

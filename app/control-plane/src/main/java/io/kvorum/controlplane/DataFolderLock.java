@@ -23,7 +23,7 @@ public final class DataFolderLock implements AutoCloseable {
             Files.createDirectories(dataDir);
             channel = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
         } catch (IOException e) {
-            throw new OperatorError("cannot use the data folder %s: %s".formatted(dataDir, e), e);
+            throw new OperatorError("cannot use the data directory %s: %s".formatted(dataDir, e), e);
         }
         try {
             FileLock lock = channel.tryLock();
@@ -34,7 +34,7 @@ public final class DataFolderLock implements AutoCloseable {
         } catch (IOException e) {
             throw new OperatorError("cannot lock %s: %s".formatted(file, e), e);
         }
-        throw new OperatorError("another process runs on the data folder %s; stop it first".formatted(dataDir));
+        throw new OperatorError("another process is using the data directory %s; stop it first".formatted(dataDir));
     }
 
     @Override

@@ -49,11 +49,13 @@ public record EtcdArguments(Map<String, String> values) {
             case "", "TLS1.2" -> false;
             case "TLS1.3" -> true;
             default ->
-                throw new OperatorError("--etcd-arg tls-min-version is TLS1.2 or TLS1.3, not \"%s\"".formatted(lowest));
+                throw new OperatorError(
+                        "--etcd-arg tls-min-version must be TLS1.2 or TLS1.3, not \"%s\"".formatted(lowest));
         };
         if (isTls13Alone && !suites.isBlank()) {
             throw new OperatorError(
-                    "--etcd-arg cipher-suites are those of TLS 1.2, which --etcd-arg tls-min-version=TLS1.3 refuses");
+                    "--etcd-arg cipher-suites applies only to TLS 1.2 and cannot be combined with --etcd-arg "
+                            + "tls-min-version=TLS1.3");
         }
         try {
             return TlsRules.of(isTls13Alone, suites);
@@ -110,11 +112,12 @@ public record EtcdArguments(Map<String, String> values) {
                 case "revision" -> new AutoCompaction.Revisions(Long.parseLong(retention));
                 default ->
                     throw new OperatorError(
-                            "--etcd-arg auto-compaction-mode is periodic or revision, not \"%s\"".formatted(mode));
+                            "--etcd-arg auto-compaction-mode must be periodic or revision, not \"%s\"".formatted(mode));
             };
         } catch (IllegalArgumentException e) {
             throw new OperatorError(
-                    "--etcd-arg auto-compaction-retention \"%s\" does not fit mode %s".formatted(retention, mode), e);
+                    "--etcd-arg auto-compaction-retention \"%s\" is not valid for mode %s".formatted(retention, mode),
+                    e);
         }
     }
 }

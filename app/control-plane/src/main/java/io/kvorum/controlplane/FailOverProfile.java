@@ -52,8 +52,8 @@ public record FailOverProfile(Duration leaseRenewal, Duration nodeGrace, Duratio
                     .addKeyValue("itsPodsAreReplacedAfter", nodeGrace.plus(podsStay))
                     .addKeyValue("replacementsRunWithin", expected())
                     .addKeyValue("eachNodeWritesEvery", leaseRenewal)
-                    .addKeyValue("appliesTo", "pods made from now on that set no tolerationSeconds")
-                    .log("quick fail-over of pods: a network that fails for so long moves pods too");
+                    .addKeyValue("appliesTo", "new pods that set no tolerationSeconds")
+                    .log("fast pod failover is enabled: a network outage of this length also evicts pods");
         }
     }
 }

@@ -146,7 +146,7 @@ final class LeaderTasks implements AutoCloseable {
         } catch (InterruptedException | RuntimeException e) {
             end();
             if (changes.isEmpty()) {
-                LOG.atError().setCause(e).log("controllers and scheduler could not be started, trying again");
+                LOG.atError().setCause(e).log("failed to start the controllers and the scheduler, retrying");
                 Thread.sleep(RETRY);
                 retryUnlessChanged(latest);
             }
@@ -198,7 +198,7 @@ final class LeaderTasks implements AutoCloseable {
         running = new Parts();
         if (isLeading) {
             isLeading = false;
-            LOG.atInfo().log("this server does not lead any more");
+            LOG.atInfo().log("this server is no longer the leader");
         }
     }
 

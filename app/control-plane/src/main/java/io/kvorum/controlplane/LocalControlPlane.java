@@ -66,12 +66,12 @@ public final class LocalControlPlane implements AutoCloseable {
             throw e;
         } catch (IOException e) {
             parts.close();
-            throw new OperatorError("the control plane cannot listen on the loopback: " + e.getMessage(), e);
+            throw new OperatorError("the control plane cannot listen on the loopback interface: " + e.getMessage(), e);
         }
     }
 
     private static LocalControlPlane start(Path folder, Parts parts) throws InterruptedException, IOException {
-        parts.started("data folder lock", DataFolderLock.take(folder));
+        parts.started("data directory lock", DataFolderLock.take(folder));
         InstantSource clock = InstantSource.system();
         var certificates = ServerCertificates.open(folder.resolve("tls"), clock);
         var api = new InetSocketAddress(InetAddress.getLoopbackAddress(), freePort());
@@ -110,7 +110,7 @@ public final class LocalControlPlane implements AutoCloseable {
                         apiServer));
         listener.start();
         if (!apiServer.awaitBootstrap(START_LIMIT)) {
-            throw new OperatorError("the cluster's first objects could not be made within %d s; see the log"
+            throw new OperatorError("failed to create the cluster's initial objects within %d s; see the log"
                     .formatted(START_LIMIT.toSeconds()));
         }
         plane.startLeaderTasks(apiServer, store, (_, _, _) -> {});

@@ -56,7 +56,7 @@ public final class StoreStart {
         } catch (MemberRemoved e) {
             throw removed(settings, e);
         } catch (LogUnusable | LogCorrupt | BackendException e) {
-            throw new OperatorError("the store cannot be opened: " + e.getMessage(), e);
+            throw new OperatorError("failed to open the datastore: " + e.getMessage(), e);
         }
     }
 
@@ -123,8 +123,9 @@ public final class StoreStart {
 
     private static OperatorError removed(ControlPlaneSettings settings, Exception cause) {
         return new OperatorError(
-                "this server was removed from its cluster and serves no more. To let it join again as a new member: "
-                        + "rm -rf %s and start it".formatted(settings.storeFolder()),
+                ("this server was removed from its cluster and has stopped serving. To rejoin as a new member, "
+                                + "run rm -rf %s and start the server")
+                        .formatted(settings.storeFolder()),
                 cause);
     }
 
@@ -136,10 +137,10 @@ public final class StoreStart {
             if (String.valueOf(e.getMessage()).contains("removed")) {
                 throw removed(settings, e);
             }
-            throw new OperatorError("the store has stopped: " + e.getMessage(), e);
+            throw new OperatorError("the datastore has stopped: " + e.getMessage(), e);
         } catch (StoreException e) {
             // it serves, if not this time
-            LOG.atDebug().addKeyValue("reason", e.getMessage()).log("the store did not answer a check");
+            LOG.atDebug().addKeyValue("reason", e.getMessage()).log("the datastore did not respond to a health check");
         }
     }
 

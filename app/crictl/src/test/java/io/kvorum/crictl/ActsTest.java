@@ -182,7 +182,8 @@ class ActsTest {
         player.out("config", "--set", "debug=true,timeout=5");
         assertThat(player.out("config", "--list")).contains("timeout                5\n");
         assertThat(player.run("config", "--set", "nothing=1").err()).contains("no configuration option named nothing");
-        assertThat(player.run("version").err()).contains("DEBU[0000] the runtime is asked at unix://" + runtime.socket);
+        assertThat(player.run("version").err())
+                .contains("DEBU[0000] connecting to the runtime at unix://" + runtime.socket);
     }
 
     @Test

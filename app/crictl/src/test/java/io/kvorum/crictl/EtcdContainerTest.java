@@ -106,7 +106,7 @@ class EtcdContainerTest {
                 .build());
 
         assertThat(player.run("exec", prefix, "etcdctl", "version").err())
-                .isEqualTo("ERRO[0000] several containers have ids that begin with %s\n".formatted(prefix));
+                .isEqualTo("ERRO[0000] more than one container has an ID that starts with %s\n".formatted(prefix));
     }
 
     @Test

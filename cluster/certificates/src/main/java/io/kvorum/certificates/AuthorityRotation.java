@@ -78,11 +78,11 @@ public final class AuthorityRotation implements Endpoint, AutoCloseable {
                 return;
             }
             put(given);
-            answer(exchange, 200, "the authorities are in the store");
+            answer(exchange, 200, "saved the CA certificates to the datastore");
         } catch (JacksonException e) {
             answer(exchange, 400, "the body is not JSON");
         } catch (StoreException e) {
-            answer(exchange, 503, "the authorities could not be written: " + e.getMessage());
+            answer(exchange, 503, "failed to save the CA certificates: " + e.getMessage());
         }
     }
 
@@ -97,7 +97,7 @@ public final class AuthorityRotation implements Endpoint, AutoCloseable {
             }
             found++;
             if (certificates.isEmpty() || key.isEmpty()) {
-                return Optional.of("%s: certificate and key must be given both".formatted(files.file()));
+                return Optional.of("%s: both the certificate and the key are required".formatted(files.file()));
             }
             try {
                 List<X509Certificate> trusted =
@@ -113,7 +113,7 @@ public final class AuthorityRotation implements Endpoint, AutoCloseable {
         }
         String serviceKey = content(given, AuthorityFiles.SERVICE_KEY);
         if (serviceKey.isEmpty()) {
-            return found == 0 ? Optional.of("there is no authority in it") : Optional.empty();
+            return found == 0 ? Optional.of("the request contains no CA certificate") : Optional.empty();
         }
         return serviceKeyProblem(serviceKey, isForced);
     }
@@ -127,8 +127,9 @@ public final class AuthorityRotation implements Endpoint, AutoCloseable {
                             || Pem.keyPairsIn(serviceKey).stream()
                                     .anyMatch(each -> each.getPublic().equals(present))
                     ? Optional.empty()
-                    : Optional.of("service.key: it must hold the present key behind the new one, so that tokens go on;"
-                            + " append it, or use --force");
+                    : Optional.of(
+                            "service.key must contain the current key after the new one, so that existing tokens stay valid; "
+                                    + "append it, or use --force");
         } catch (PkiException e) {
             return Optional.of("service.key: " + e.getMessage());
         }
@@ -168,9 +169,9 @@ public final class AuthorityRotation implements Endpoint, AutoCloseable {
                 List.of(new Operation.Put(key, Bytes.utf8(BootstrapCipher.encrypt(secret, document)))),
                 List.of()));
         if (!answered.answer().succeeded()) {
-            throw new IOException("the cluster's keys were changed meanwhile; try again");
+            throw new IOException("the bootstrap data was modified concurrently; try again");
         }
-        LOG.atWarn().log("other authorities are in the store; every server takes them over when it starts again");
+        LOG.atWarn().log("saved new CA certificates to the datastore; each server applies them at its next start");
         look();
     }
 
@@ -188,7 +189,7 @@ public final class AuthorityRotation implements Endpoint, AutoCloseable {
         try {
             look();
         } catch (StoreException | IOException e) {
-            LOG.atDebug().addKeyValue("reason", e.getMessage()).log("could not look for other authorities");
+            LOG.atDebug().addKeyValue("reason", e.getMessage()).log("failed to check for new CA certificates");
         }
     }
 
@@ -205,7 +206,7 @@ public final class AuthorityRotation implements Endpoint, AutoCloseable {
         Optional<byte[]> document =
                 BootstrapCipher.decrypt(secret, found.getFirst().value().utf8());
         if (document.isPresent() && StagedAuthorities.keep(serverFolder, document.get())) {
-            LOG.atWarn().log("this cluster has other authorities: restart this server to take them over");
+            LOG.atWarn().log("the cluster has new CA certificates; restart this server to apply them");
         }
         lookedAt = found.getFirst().modified().value();
     }

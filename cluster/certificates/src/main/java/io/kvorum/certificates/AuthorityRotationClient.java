@@ -46,11 +46,11 @@ public final class AuthorityRotationClient {
             }
             put(document, AuthorityFiles.SERVICE_KEY, folder.resolve("tls/" + AuthorityFiles.SERVICE_KEY_FILE));
         } catch (IOException e) {
-            throw new OperatorError("cannot read the authorities in " + folder, e);
+            throw new OperatorError("cannot read the CA files in " + folder, e);
         }
         if (document.isEmpty()) {
             throw new OperatorError(
-                    "there are no authorities in %s, such as server-ca.crt and server-ca.key, or service.key"
+                    "no CA files found in %s; expected files such as server-ca.crt and server-ca.key, or service.key"
                             .formatted(folder.resolve("tls")));
         }
         send(document, isForced);
@@ -74,7 +74,8 @@ public final class AuthorityRotationClient {
             Path certificates = serverFolder.resolve("tls/" + files.file() + ".crt");
             if (!Files.isReadable(certificates)) {
                 throw new OperatorError(
-                        "%s cannot be read: run this as root on a server, and give --data-dir if it is elsewhere"
+                        ("cannot read %s: run this command as root on a server, with --data-dir if the data directory is "
+                                        + "not the default")
                                 .formatted(certificates));
             }
             CertificateAuthority.Successor successor = CertificateAuthority.openOrCreate(
@@ -93,7 +94,7 @@ public final class AuthorityRotationClient {
                     document.toString().getBytes(StandardCharsets.UTF_8),
                     LIMIT);
         } catch (IOException | SupervisorRefused e) {
-            throw new OperatorError("the authorities were not rotated: " + e.getMessage(), e);
+            throw new OperatorError("failed to rotate the CA certificates: " + e.getMessage(), e);
         }
     }
 

@@ -50,7 +50,7 @@ public final class BootstrapDataWriter implements AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (IOException e) {
-            LOG.atError().setCause(e).log("the cluster's keys cannot be read, so snapshots will lack them");
+            LOG.atError().setCause(e).log("failed to read the bootstrap data; snapshots will not contain the CA keys");
         }
     }
 
@@ -64,7 +64,7 @@ public final class BootstrapDataWriter implements AutoCloseable {
             }
             return putFirst(store, secret, files.read());
         } catch (StoreException e) {
-            LOG.atDebug().addKeyValue("reason", e.getMessage()).log("bootstrap data not written, trying again");
+            LOG.atDebug().addKeyValue("reason", e.getMessage()).log("failed to write the bootstrap data, retrying");
             return false;
         }
     }
@@ -93,8 +93,9 @@ public final class BootstrapDataWriter implements AutoCloseable {
     private static void warnUnless(boolean isOurs) {
         if (!isOurs) {
             LOG.atWarn()
-                    .log("the server token was rotated while this server was off; "
-                            + "copy server/token from another server and restart");
+                    .log(
+                            "the server token was rotated while this server was down; copy server/token from another server "
+                                    + "and restart");
         }
     }
 

@@ -82,7 +82,7 @@ public final class CertificateRenewal implements AutoCloseable {
             show(lines);
             listener.seen(lines);
         } catch (RuntimeException e) {
-            LOG.atError().setCause(e).log("certificates could not be looked after; trying again");
+            LOG.atError().setCause(e).log("failed to check or renew certificates, retrying");
         }
     }
 

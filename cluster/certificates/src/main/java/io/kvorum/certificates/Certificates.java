@@ -66,7 +66,7 @@ public final class Certificates implements ServerPart {
         this.token = token;
         this.authorities = new AuthorityRotation(settings.serverFolder(), store, token::password, clock);
         this.serving = new ServingCertificate(environment.certificates(), names, settings.isStrictAboutNames());
-        this.names = parts.started("names of the API", new SharedServingNames(store, serving));
+        this.names = parts.started("API server SANs", new SharedServingNames(store, serving));
         this.renewal = new CertificateRenewal(
                 environment.certificates(), settings.dataFolder(), clock, environment.metrics(), listener);
     }
@@ -99,8 +99,8 @@ public final class Certificates implements ServerPart {
                 "bootstrap data",
                 new BootstrapDataWriter(store, new BootstrapFiles(settings.serverFolder()), token::password));
         parts.started("correction of a numeric token", NumericTokenCorrection.start(token, settings.token()));
-        parts.started("rotation of authorities", authorities).start();
-        parts.started("renewal of certificates", renewal).start();
+        parts.started("CA rotation", authorities).start();
+        parts.started("certificate renewal", renewal).start();
     }
 
     @Override

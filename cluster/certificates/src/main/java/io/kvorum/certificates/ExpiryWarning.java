@@ -43,17 +43,17 @@ public final class ExpiryWarning {
         lastTold = now;
         String authorities = ending(lines, true, now.plus(AUTHORITY));
         if (!authorities.isEmpty()) {
-            warn("Authorities of this cluster end soon; plan their rotation with `k3s certificate rotate-ca`: "
+            warn("CA certificates of this cluster expire soon; plan their rotation with `k3s certificate rotate-ca`: "
                     + authorities);
         }
         String leaves = ending(lines, false, now.plus(LEAF));
         if (!leaves.isEmpty()) {
-            warn("Certificates of this node end soon and could not be renewed; see the log of its server: " + leaves);
+            warn("Certificates of this node expire soon and could not be renewed; see the server's log: " + leaves);
         }
     }
 
     private void warn(String message) {
-        LOG.atWarn().addKeyValue("detail", message).log("certificates end soon");
+        LOG.atWarn().addKeyValue("detail", message).log("certificates expire soon");
         warning.accept(message);
     }
 
@@ -61,7 +61,7 @@ public final class ExpiryWarning {
         return lines.stream()
                 .filter(line -> line.usages().contains("CertSign") == isOfAuthorities
                         && line.ends().isBefore(before))
-                .map(line -> "%s (%s) ends %s".formatted(line.subject(), line.file(), line.ends()))
+                .map(line -> "%s (%s) expires %s".formatted(line.subject(), line.file(), line.ends()))
                 .distinct()
                 .collect(Collectors.joining(", "));
     }

@@ -69,11 +69,12 @@ public final class NumericTokenCorrection implements AutoCloseable {
             List<String> unreached = rotation.rotate(typed);
             LOG.atWarn()
                     .addKeyValue("serversNotReached", unreached)
-                    .log("the server token was a number that can be guessed; now it is the text in the configuration."
-                            + " Nodes that have joined go on, others need the new one from server/token");
+                    .log(
+                            "replaced a guessable numeric server token with the text in the configuration; joined nodes keep "
+                                    + "working, new nodes need the token in server/token");
             return true;
         } catch (StoreException | IOException e) {
-            LOG.atDebug().setCause(e).log("the server token cannot be rotated yet, trying again");
+            LOG.atDebug().setCause(e).log("failed to rotate the server token, retrying");
             return false;
         }
     }

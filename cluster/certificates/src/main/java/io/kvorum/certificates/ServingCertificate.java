@@ -53,7 +53,7 @@ public final class ServingCertificate {
         all.addAll(learned);
         keys.replace(certificates.apiServing(
                 new ServerCertificates.Names(given.nodeName(), all, given.etcdNames(), given.memberUri())));
-        LOG.atInfo().addKeyValue("name", host).log("the API's certificate speaks for a further name");
+        LOG.atInfo().addKeyValue("name", host).log("added a SAN to the API server certificate");
         return true;
     }
 }

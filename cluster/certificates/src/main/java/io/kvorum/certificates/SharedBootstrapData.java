@@ -72,10 +72,10 @@ public final class SharedBootstrapData {
         }
         throw new OperatorError(
                 passwords.isEmpty()
-                        ? "the datastore holds a cluster already: start this server with that cluster's token"
-                                + " (--token or K3S_TOKEN; it stands in server/token of its servers)"
-                        : "the datastore holds a cluster of another token: start this server with that one"
-                                + " (--token or K3S_TOKEN; it stands in server/token of its servers)");
+                        ? "the datastore already contains a cluster: start this server with that cluster's token (--token "
+                                + "or K3S_TOKEN; see server/token on its servers)"
+                        : "the datastore contains a cluster with a different token: start this server with that token "
+                                + "(--token or K3S_TOKEN; see server/token on its servers)");
     }
 
     private Optional<String> passwordOnDisk() {
@@ -105,13 +105,14 @@ public final class SharedBootstrapData {
                 new BootstrapFiles(serverFolder).write(document);
             } else if (!StagedAuthorities.isPresent(serverFolder, document)) {
                 LOG.atWarn()
-                        .log("this server takes over the authorities in the datastore; its own are kept beside them");
+                        .log(
+                                "using the CA certificates from the datastore; this server's previous ones are kept as a backup");
                 ServerAuthorities.replace(serverFolder, agentFolder, document, now, () -> {});
                 new EncryptionFiles(serverFolder).keepOnlyIfIn(document);
             }
             StagedAuthorities.keep(serverFolder, document); // notes that these are here
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot write the cluster's keys to " + serverFolder, e);
+            throw new UncheckedIOException("cannot write the bootstrap data to " + serverFolder, e);
         }
     }
 
@@ -124,7 +125,7 @@ public final class SharedBootstrapData {
         try {
             return BootstrapDataWriter.putFirst(store, password, new BootstrapFiles(serverFolder).read());
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot read the cluster's keys in " + serverFolder, e);
+            throw new UncheckedIOException("cannot read the bootstrap data in " + serverFolder, e);
         }
     }
 }

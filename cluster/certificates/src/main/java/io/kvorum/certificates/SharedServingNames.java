@@ -52,7 +52,7 @@ public final class SharedServingNames implements AutoCloseable {
                     .items()
                     .forEach(item -> certificate.learn(item.key().bytes().utf8().substring(PREFIX.length())));
         } catch (StoreException e) {
-            LOG.atDebug().addKeyValue("reason", e.getMessage()).log("further names of the API are not known now");
+            LOG.atDebug().addKeyValue("reason", e.getMessage()).log("failed to read the shared API server SANs");
         }
     }
 
@@ -66,7 +66,7 @@ public final class SharedServingNames implements AutoCloseable {
             store.txn(new Operation.Txn(
                     List.of(Compare.isMissing(key)), List.of(new Operation.Put(key, Bytes.EMPTY)), List.of()));
         } catch (StoreException e) {
-            LOG.atDebug().addKeyValue("reason", e.getMessage()).log("the other servers do not hear of a name now");
+            LOG.atDebug().addKeyValue("reason", e.getMessage()).log("failed to share a SAN with the other servers");
         }
     }
 

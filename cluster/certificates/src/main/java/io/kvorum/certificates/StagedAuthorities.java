@@ -109,9 +109,9 @@ public final class StagedAuthorities {
                     serverFolder, agentFolder, BootstrapData.withoutEncryption(document), now, () -> {});
             AtomicFile.write(taken(serverFolder), rotationOf(document) + "\n", "rw-------");
             Files.delete(staged);
-            LOG.atWarn().log("took over the cluster's other authorities");
+            LOG.atWarn().log("applied the cluster's new CA certificates");
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot take over the cluster's other authorities", e);
+            throw new UncheckedIOException("cannot apply the cluster's new CA certificates", e);
         }
     }
 }

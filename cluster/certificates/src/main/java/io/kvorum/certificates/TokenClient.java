@@ -76,7 +76,8 @@ public final class TokenClient implements AutoCloseable {
         Path folder = serverFolder.resolve("tls");
         if (!Files.isReadable(folder.resolve("client-admin.key"))) {
             throw new OperatorError(
-                    "%s cannot be read: run this as root on a server, and give --data-dir if it is elsewhere"
+                    ("cannot read %s: run this command as root on a server, with --data-dir if the data directory is "
+                                    + "not the default")
                             .formatted(folder));
         }
         var admin = new Identity(
@@ -106,7 +107,8 @@ public final class TokenClient implements AutoCloseable {
             this.trust = Trust.in(Pem.certificatesIn(authority));
         } catch (IOException | IllegalArgumentException | PkiException | KubernetesClientException e) {
             throw new OperatorError(
-                    "%s cannot be used (%s); give a kubeconfig with a server and a client certificate, or none on a server"
+                    ("cannot use %s (%s); specify a kubeconfig with a server and a client certificate, or run on a "
+                                    + "server without one")
                             .formatted(kubeconfig, e.getMessage()),
                     e);
         }
@@ -124,7 +126,7 @@ public final class TokenClient implements AutoCloseable {
             return new String(Base64.getMimeDecoder().decode(inBase64), StandardCharsets.UTF_8);
         }
         if (file == null) {
-            throw new IOException("certificates are missing in it");
+            throw new IOException("it lacks certificates");
         }
         return Files.readString(Path.of(file));
     }
@@ -145,8 +147,7 @@ public final class TokenClient implements AutoCloseable {
         String token = given == null ? generate() : given;
         var parts = FORMAT.matcher(token);
         if (!parts.matches()) {
-            throw new OperatorError(
-                    "a bootstrap token is 6 letters or digits, a dot and 16 of them, all in lower case");
+            throw new OperatorError("a bootstrap token must be 6 lower-case letters or digits, a dot, and 16 more");
         }
         Map<String, String> data = new TreeMap<>();
         data.put("token-id", parts.group(1));
@@ -224,7 +225,7 @@ public final class TokenClient implements AutoCloseable {
                 return answer;
             }
         } catch (IOException | JacksonException e) {
-            throw new OperatorError("%s did not answer: %s".formatted(server, e.getMessage()), e);
+            throw new OperatorError("no response from %s: %s".formatted(server, e.getMessage()), e);
         }
     }
 
@@ -237,7 +238,7 @@ public final class TokenClient implements AutoCloseable {
         String id = token.length() > 6 ? token.substring(0, 6) : token;
         var secret = client().secrets().inNamespace(NAMESPACE).withName(PREFIX + id);
         if (asking(secret::get) == null) {
-            throw new OperatorError("there is no bootstrap token \"%s\"".formatted(id));
+            throw new OperatorError("bootstrap token \"%s\" not found".formatted(id));
         }
         asking(secret::delete);
     }
@@ -259,7 +260,7 @@ public final class TokenClient implements AutoCloseable {
                     supervisor.post("/v1-k3s/token", Map.of("Content-Type", "application/json"), body, ROTATION_LIMIT);
             return JsonMapper.shared().readTree(answer).path("message").asString(ROTATED);
         } catch (IOException | JacksonException | SupervisorRefused e) {
-            throw new OperatorError("the token was not rotated: " + e.getMessage(), e);
+            throw new OperatorError("failed to rotate the token: " + e.getMessage(), e);
         }
     }
 
@@ -276,7 +277,7 @@ public final class TokenClient implements AutoCloseable {
         try {
             return Files.readString(file);
         } catch (IOException e) {
-            throw new OperatorError("cannot read the cluster's authority, " + file, e);
+            throw new OperatorError("cannot read the cluster CA, " + file, e);
         }
     }
 
@@ -284,7 +285,7 @@ public final class TokenClient implements AutoCloseable {
         try {
             return question.get();
         } catch (KubernetesClientException e) {
-            throw new OperatorError("the server on this machine did not do it: " + e.getMessage(), e);
+            throw new OperatorError("the request to the local server failed: " + e.getMessage(), e);
         }
     }
 

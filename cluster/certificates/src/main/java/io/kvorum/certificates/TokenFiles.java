@@ -31,19 +31,18 @@ public final class TokenFiles {
         ServerToken wanted = given == null ? null : ServerToken.parse(given);
         String hash = ServerToken.hash(serverCaPem);
         if (wanted != null && wanted.caHash() != null && !isPinned(wanted.caHash(), serverCaPem)) {
-            throw new OperatorError("the given token pins another cluster's authority; this server's is " + hash);
+            throw new OperatorError("the token's CA hash belongs to another cluster; this server's CA hash is " + hash);
         }
         ServerToken present = present(file, wanted != null);
         if (present != null && wanted != null && !isSame(present, wanted)) {
             if (!new FormerTokens(serverFolder).contains(wanted.password())) {
                 throw new OperatorError(
-                        "this cluster was made with another token, which stands in %s; start with that one"
-                                .formatted(file));
+                        "this cluster was created with a different token; start with the token in %s".formatted(file));
             }
             LOG.atWarn()
-                    .addKeyValue("remedy", "put the one in %s there".formatted(file))
-                    .log("the flags, the environment or the configuration file have a server token from before it was"
-                            + " rotated; the present one counts");
+                    .addKeyValue("remedy", "replace it with the token in %s".formatted(file))
+                    .log("ignoring an outdated server token in the flags, the environment or the configuration file; "
+                            + "using the rotated token");
         }
         String password =
                 present != null ? present.password() : wanted != null ? wanted.password() : ServerToken.newPassword();

@@ -68,7 +68,7 @@ public final class TokenRotation implements Endpoint {
         }
         String wanted = request.path("newToken").asString("");
         if (wanted.isEmpty() || wanted.contains(":")) {
-            answer(exchange, 400, "newToken must hold the new token's password");
+            answer(exchange, 400, "newToken must contain the password of the new token");
             return;
         }
         if (request.path("isPassedOn").asBoolean(false)) {
@@ -83,10 +83,11 @@ public final class TokenRotation implements Endpoint {
                     200,
                     untold.isEmpty()
                             ? TokenClient.ROTATED
-                            : "rotated, but these servers were not reached: %s. Write the new token into server/token there, and wherever their settings have the old one; then restart them"
+                            : ("rotated the token, but could not reach these servers: %s. On each of them, write the new token "
+                                            + "to server/token and to any configuration that has the old one, then restart")
                                     .formatted(String.join(", ", untold)));
         } catch (StoreException | IOException e) {
-            answer(exchange, 503, "the cluster's keys could not be encrypted anew: " + e.getMessage());
+            answer(exchange, 503, "failed to re-encrypt the bootstrap data: " + e.getMessage());
         }
     }
 
@@ -130,7 +131,7 @@ public final class TokenRotation implements Endpoint {
         var answered = store.txn(
                 new Operation.Txn(found.map(BootstrapData::isUnchanged).stream().toList(), acts, List.of()));
         if (!answered.answer().succeeded()) {
-            throw new IOException("the cluster's keys were changed meanwhile; try again");
+            throw new IOException("the bootstrap data was modified concurrently; try again");
         }
     }
 
@@ -146,7 +147,7 @@ public final class TokenRotation implements Endpoint {
             try (SupervisorClient other = SupervisorClient.connect(URI.create(server), old)) {
                 other.post("/v1-k3s/token", Map.of("Content-Type", "application/json"), body, LIMIT);
             } catch (IOException | SupervisorRefused e) {
-                LOG.atWarn().addKeyValue("server", server).setCause(e).log("a server was not told the new token");
+                LOG.atWarn().addKeyValue("server", server).setCause(e).log("failed to send the new token to a server");
                 untold.add(server);
             }
         }

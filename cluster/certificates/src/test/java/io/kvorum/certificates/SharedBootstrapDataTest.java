@@ -71,10 +71,10 @@ class SharedBootstrapDataTest {
 
         assertThatThrownBy(() -> keysAt(second).take("wrong", NOW))
                 .isInstanceOf(OperatorError.class)
-                .hasMessageContaining("another token");
+                .hasMessageContaining("a different token");
         assertThatThrownBy(() -> keysAt(second).take(null, NOW))
                 .isInstanceOf(OperatorError.class)
-                .hasMessageContaining("holds a cluster already");
+                .hasMessageContaining("already contains a cluster");
         assertThat(second).doesNotExist();
     }
 
@@ -100,7 +100,7 @@ class SharedBootstrapDataTest {
         assertThat(keysAt(second).put("another")).isFalse();
         assertThatThrownBy(() -> keysAt(second).take("another", NOW))
                 .isInstanceOf(OperatorError.class)
-                .hasMessageContaining("another token");
+                .hasMessageContaining("a different token");
     }
 
     @Test

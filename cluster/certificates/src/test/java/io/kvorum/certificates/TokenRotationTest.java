@@ -39,7 +39,7 @@ class TokenRotationTest {
 
         assertThatThrownBy(() -> server.startWith("another"))
                 .isInstanceOf(OperatorError.class)
-                .hasMessageContaining("another token");
+                .hasMessageContaining("a different token");
     }
 
     @Test

@@ -11,7 +11,8 @@ record AddonObjects(ManifestApi cluster) {
 
     /** By name. */
     Map<String, Addon> all() throws IOException {
-        ObjectNode list = cluster.find(ALL).orElseThrow(() -> new IOException("the cluster does not know Addons yet"));
+        ObjectNode list =
+                cluster.find(ALL).orElseThrow(() -> new IOException("the Addon resource is not available yet"));
         Map<String, Addon> addons = new TreeMap<>();
         list.path("items").forEach(item -> {
             Addon addon = Addon.of(item);

@@ -137,7 +137,7 @@ final class FileApplication {
         LOG.atWarn()
                 .addKeyValue("file", file)
                 .addKeyValue("reason", reason)
-                .log("manifest was not applied as a whole, trying again");
+                .log("failed to apply all objects of a manifest, retrying");
         try {
             listener.failed(
                     addon == null ? first(name, file) : addon,
@@ -159,7 +159,7 @@ final class FileApplication {
                 return false;
             }
             addons.delete(addon.name());
-            LOG.atInfo().addKeyValue("addon", addon.name()).log("what this manifest brought was removed");
+            LOG.atInfo().addKeyValue("addon", addon.name()).log("deleted the objects of a manifest");
             return true;
         } catch (IOException | RuntimeException e) {
             String reason = String.valueOf(e.getMessage());
@@ -167,7 +167,7 @@ final class FileApplication {
                 LOG.atWarn()
                         .addKeyValue("addon", addon.name())
                         .addKeyValue("reason", reason)
-                        .log("what this manifest brought cannot be removed yet, trying again");
+                        .log("failed to delete the objects of a manifest, retrying");
             }
             return false;
         }

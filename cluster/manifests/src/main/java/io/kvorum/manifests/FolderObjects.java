@@ -49,7 +49,7 @@ record FolderObjects(ManifestFolder folder, ManifestApi cluster, InstantSource c
             return documents.stream().anyMatch(FolderObjects::isManifest) ? ManifestObjects.of(documents) : List.of();
         } catch (RuntimeException e) {
             throw new IOException(
-                    "what was taken out is not deleted yet: it may be in %s, which cannot be read: %s"
+                    "removed objects are not pruned yet: they may have moved to %s, which cannot be read: %s"
                             .formatted(file.path(), e.getMessage()),
                     e);
         }

@@ -95,7 +95,7 @@ final class Manifests implements AutoCloseable {
         } catch (IOException | RuntimeException e) {
             String reason = String.valueOf(e.getMessage());
             if (!reason.equals(folderFailure)) {
-                LOG.atWarn().addKeyValue("reason", reason).log("the manifests cannot be compared with the cluster");
+                LOG.atWarn().addKeyValue("reason", reason).log("failed to reconcile the manifests");
             }
             folderFailure = reason;
             return false;
@@ -131,7 +131,7 @@ final class Manifests implements AutoCloseable {
         }
         if (addon == null && K3sManifests.contain(file)) {
             if (!settled.containsKey(path)) {
-                LOG.atInfo().addKeyValue("file", path).log("this server does what the manifest of K3s is for");
+                LOG.atInfo().addKeyValue("file", path).log("skipping a K3s manifest for a built-in component");
             }
         } else if (isToBeApplied(file, addon) && !application.apply(file, name, addon)) {
             return false;
@@ -160,7 +160,7 @@ final class Manifests implements AutoCloseable {
             LOG.atWarn()
                     .addKeyValue("file", file.path())
                     .addKeyValue("newerSince", applied)
-                    .log("another server has a newer version of this manifest, which stays; copy it to this one");
+                    .log("keeping a newer version of this manifest from another server; copy it to this server");
         }
         return false;
     }

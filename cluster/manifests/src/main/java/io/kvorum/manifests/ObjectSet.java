@@ -39,7 +39,7 @@ record ObjectSet(String owner, ManifestApi cluster) {
                 .put(PREFIX + "owner-namespace", Addon.NAMESPACE);
         new K3sFields(cluster).takeOver(resource.path(object));
         if (cluster.apply(resource.path(object), marked).path("metadata").has("deletionTimestamp")) {
-            throw new IOException("it is being deleted, and is made anew once it is gone");
+            throw new IOException("it is being deleted and will be recreated afterwards");
         }
     }
 
@@ -54,7 +54,7 @@ record ObjectSet(String owner, ManifestApi cluster) {
             return HexFormat.of()
                     .formatHex(MessageDigest.getInstance("SHA-1").digest(text.getBytes(StandardCharsets.UTF_8)));
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("this Java has no SHA-1", e);
+            throw new IllegalStateException("this JVM does not support SHA-1", e);
         }
     }
 

@@ -68,7 +68,7 @@ final class ApiServerLeases implements ApiServerAddresses {
                 isAnnounced = true;
             }
         } catch (StoreException e) {
-            LOG.atDebug().addKeyValue("reason", e.getMessage()).log("this API server's lease is not renewed now");
+            LOG.atDebug().addKeyValue("reason", e.getMessage()).log("failed to renew the API server identity lease");
         }
     }
 
@@ -102,7 +102,9 @@ final class ApiServerLeases implements ApiServerAddresses {
         try {
             store.leases().revoke(lease, Allowance.ANYONE);
         } catch (StoreException e) {
-            LOG.atDebug().addKeyValue("reason", e.getMessage()).log("this API server's lease runs out by itself");
+            LOG.atDebug()
+                    .addKeyValue("reason", e.getMessage())
+                    .log("failed to delete the API server identity lease; it will expire");
         }
     }
 }

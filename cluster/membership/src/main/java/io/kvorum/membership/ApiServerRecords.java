@@ -76,7 +76,7 @@ final class ApiServerRecords implements ApiServerAddresses {
             store.txn(new Operation.Txn(List.of(), List.of(put), List.of()));
             look();
         } catch (StoreException e) {
-            LOG.atDebug().addKeyValue("reason", e.getMessage()).log("this API server's record is not renewed now");
+            LOG.atDebug().addKeyValue("reason", e.getMessage()).log("failed to renew the API server endpoint record");
         }
     }
 
@@ -169,7 +169,9 @@ final class ApiServerRecords implements ApiServerAddresses {
             var delete = new Operation.DeleteRange(KeyRange.single(Key.of(PREFIX + address)), false);
             store.txn(new Operation.Txn(List.of(), List.of(delete), List.of()));
         } catch (StoreException e) {
-            LOG.atDebug().addKeyValue("reason", e.getMessage()).log("the others find out that this API server is gone");
+            LOG.atDebug()
+                    .addKeyValue("reason", e.getMessage())
+                    .log("failed to delete the API server endpoint record; it will expire");
         }
     }
 }

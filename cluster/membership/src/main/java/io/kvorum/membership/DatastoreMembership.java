@@ -53,8 +53,8 @@ public final class DatastoreMembership implements ClusterMembership {
                 ? Route.refusing(
                         path,
                         Access.SERVERS,
-                        "this cluster keeps its data in an external datastore: start the server with the same"
-                                + " --datastore-endpoint and --token, and without --server")
+                        "this cluster uses an external datastore: start the server with the same --datastore-endpoint "
+                                + "and --token, and without --server")
                 : Route.postponing(path, Access.SERVERS, sole.letOthersJoin());
     }
 

@@ -58,7 +58,7 @@ public final class EngineMembers implements StoreMembers {
     public List<StoreMember> join(String nodeName, StoreMember newcomer) {
         try {
             if (!turn.tryAcquire(ENTRY_LIMIT.toMillis(), TimeUnit.MILLISECONDS)) {
-                throw new JoinRefused("other servers are joining; ask again", false);
+                throw new JoinRefused("other servers are joining; try again", false);
             }
             try {
                 takeIn(nodeName, newcomer);
@@ -68,9 +68,9 @@ public final class EngineMembers implements StoreMembers {
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new JoinRefused("this server stops; ask another one", false);
+            throw new JoinRefused("this server is shutting down; try another server", false);
         } catch (StoreException e) {
-            throw new JoinRefused("the members cannot change now: " + e.getMessage(), false);
+            throw new JoinRefused("cannot change the membership now: " + e.getMessage(), false);
         }
     }
 
@@ -83,7 +83,7 @@ public final class EngineMembers implements StoreMembers {
                     .addKeyValue("node", nodeName)
                     .addKeyValue("member", id)
                     .addKeyValue("peer-urls", newcomer.peerUrls())
-                    .log("a server joins");
+                    .log("a server is joining");
         }
         if (find(id).map(ClusterMember::isLearner).orElse(false)) {
             members.awaitCaughtUp(id, ENTRY_LIMIT);
@@ -108,9 +108,9 @@ public final class EngineMembers implements StoreMembers {
             boolean isSameNode = nodeOf(member.name()).equals(nodeName);
             if (isSameNode && !isSameAddress && answers(member)) {
                 throw new JoinRefused(
-                        "a server named %s runs already as member %s at %s: start this one with another --node-name, "
+                        "a server named %s is already running as member %s at %s: start this one with another --node-name, "
                                         .formatted(nodeName, member.id(), member.peerUrls())
-                                + "or stop that one if this machine replaces it",
+                                + "or stop that one if this host replaces it",
                         true);
             }
             if (isSameNode || isSameAddress) {
@@ -119,7 +119,7 @@ public final class EngineMembers implements StoreMembers {
                         .addKeyValue("node", nodeName)
                         .addKeyValue("removed", member.id())
                         .addKeyValue("replaced-by", newcomer.id())
-                        .log("a member is replaced by a server of the same name or address");
+                        .log("replacing a member with a server of the same name or address");
             }
         }
     }
@@ -139,7 +139,7 @@ public final class EngineMembers implements StoreMembers {
                     socket.connect(new InetSocketAddress(peer.getHost(), peer.getPort()), (int) CALL_LIMIT.toMillis());
                     return true;
                 } catch (IOException e) {
-                    LOG.atDebug().addKeyValue("peer", url).log("a member does not answer");
+                    LOG.atDebug().addKeyValue("peer", url).log("a member is not responding");
                 }
             }
         }

@@ -24,7 +24,10 @@ record EtcdMemberDeparture(EmbeddedStore store) implements MemberRemoval.Departu
             return !isHandedOn(id);
         }
         store.members().remove(id);
-        LOG.atWarn().addKeyValue("node", node).addKeyValue("member", id).log("a server left the cluster with its node");
+        LOG.atWarn()
+                .addKeyValue("node", node)
+                .addKeyValue("member", id)
+                .log("removed the etcd member of a deleted node");
         return true;
     }
 
@@ -34,9 +37,7 @@ record EtcdMemberDeparture(EmbeddedStore store) implements MemberRemoval.Departu
                 .filter(one -> !one.id().equals(self) && !one.isLearner())
                 .findFirst();
         if (next.isEmpty()) {
-            LOG.atWarn()
-                    .addKeyValue("member", self)
-                    .log("the only server stays a member, whatever happens to its node");
+            LOG.atWarn().addKeyValue("member", self).log("not removing the only etcd member");
             return false;
         }
         store.upkeep().moveLeader(next.get().id());

@@ -72,7 +72,7 @@ public final class KnownServersFile implements AutoCloseable {
                 AtomicFile.write(file, text, "rw-------");
             }
         } catch (IOException | UncheckedIOException e) {
-            LOG.atWarn().setCause(e).log("could not note which servers belong to this cluster");
+            LOG.atWarn().setCause(e).log("failed to save the list of known servers");
         }
     }
 

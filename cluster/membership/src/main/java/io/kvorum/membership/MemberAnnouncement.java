@@ -59,7 +59,7 @@ public record MemberAnnouncement(long clusterId, MemberId member, InetSocketAddr
             mac.init(new SecretKeySpec(secret, ALGORITHM));
             return mac.doFinal(text.getBytes(StandardCharsets.US_ASCII));
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("this JVM has no " + ALGORITHM, e);
+            throw new IllegalStateException("this JVM does not support " + ALGORITHM, e);
         }
     }
 }

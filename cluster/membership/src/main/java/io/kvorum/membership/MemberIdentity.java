@@ -36,7 +36,8 @@ public record MemberIdentity(MemberId id, String name, long clusterId) {
             throw new UncheckedIOException("cannot read " + idFile, e);
         } catch (IllegalArgumentException e) {
             throw new OperatorError(
-                    "%s is damaged: it must hold 16 hex digits; restore it, or restore the store from a snapshot"
+                    ("%s is damaged: it must contain 16 hex digits; restore the file, or restore the datastore from a "
+                                    + "snapshot")
                             .formatted(idFile),
                     e);
         }

@@ -105,7 +105,7 @@ public final class MemberRemoval implements AutoCloseable {
                     LOG.atWarn()
                             .addKeyValue("node", change.node())
                             .addKeyValue("reason", e.getMessage())
-                            .log("a server's member cannot follow its node yet, trying again");
+                            .log("failed to reconcile an etcd member with its node, retrying");
                     TimeUnit.MILLISECONDS.sleep(RETRY.toMillis());
                     changes.offer(change);
                 }

@@ -56,14 +56,17 @@ public final class MemberSearch implements AutoCloseable {
         try {
             Optional<InetAddress> broadcast = broadcast(own.address().getAddress());
             if (broadcast.isEmpty()) {
-                LOG.atDebug().addKeyValue("address", own.address()).log("this address has no network to call into");
+                LOG.atDebug()
+                        .addKeyValue("address", own.address())
+                        .log("member discovery is disabled: this address has no broadcast address");
                 return this;
             }
             callInto(new InetSocketAddress(broadcast.get(), own.address().getPort()));
         } catch (IOException e) {
             LOG.atWarn()
                     .addKeyValue("reason", e.getMessage())
-                    .log("members that were renumbered together would not find each other by themselves");
+                    .log(
+                            "failed to start member discovery; members will not find each other if all their addresses change");
         }
         return this;
     }
@@ -123,7 +126,7 @@ public final class MemberSearch implements AutoCloseable {
         try {
             via.send(packet);
         } catch (IOException e) {
-            LOG.atDebug().addKeyValue("reason", e.getMessage()).log("could not call the other members");
+            LOG.atDebug().addKeyValue("reason", e.getMessage()).log("failed to broadcast the member announcement");
         }
     }
 
@@ -135,7 +138,7 @@ public final class MemberSearch implements AutoCloseable {
                 from.receive(packet);
             } catch (IOException e) {
                 if (closing.getCount() > 0) {
-                    LOG.atWarn().addKeyValue("reason", e.getMessage()).log("does not hear other members any more");
+                    LOG.atWarn().addKeyValue("reason", e.getMessage()).log("stopped receiving member announcements");
                 }
                 return;
             }
@@ -151,7 +154,7 @@ public final class MemberSearch implements AutoCloseable {
             LOG.atDebug()
                     .addKeyValue("member", announcement.get().member())
                     .addKeyValue("address", announcement.get().address())
-                    .log("heard another member");
+                    .log("received a member announcement");
             heard.accept(announcement.get().member(), announcement.get().address());
         }
     }

@@ -52,7 +52,7 @@ public final class NodeRoles implements AutoCloseable {
             Node node = client.nodes().withName(nodeName).get();
             return node != null && hasRoles(node.getMetadata());
         } catch (KubernetesClientException e) {
-            LOG.atDebug().setCause(e).log("node cannot be read yet");
+            LOG.atDebug().setCause(e).log("cannot read the node yet");
             return false;
         }
     }
@@ -72,7 +72,7 @@ public final class NodeRoles implements AutoCloseable {
                 client.nodes().withName(nodeName).edit(this::withRoles);
             }
         } catch (KubernetesClientException e) {
-            LOG.atDebug().setCause(e).log("node cannot be labelled yet");
+            LOG.atDebug().setCause(e).log("cannot label the node yet");
         }
     }
 

@@ -72,13 +72,13 @@ public final class RepeatedRequest {
                 LOG.atWarn()
                         .addKeyValue("aim", what)
                         .addKeyValue("reason", reason)
-                        .log("no server helps yet, trying again");
+                        .log("the request failed on all servers, retrying");
             }
             last = reason;
             if (limit != null && System.nanoTime() - begun > limit.toNanos()) {
                 throw new Unanswered(reason);
             }
         } while (!closing.await(PAUSE.toMillis(), TimeUnit.MILLISECONDS));
-        throw new Unanswered("stopped before a server answered");
+        throw new Unanswered("stopped before a server responded");
     }
 }

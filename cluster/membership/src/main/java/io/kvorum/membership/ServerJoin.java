@@ -58,10 +58,10 @@ public final class ServerJoin {
         if (settings.server() != null) {
             return retrying(CONTACT_LIMIT, "reach the cluster at " + servers, () -> contactAnyOf(settings, tokens));
         }
-        String otherwise = "to begin a new cluster instead, delete " + KnownServersFile.in(settings.folder());
+        String otherwise = "to create a new cluster instead, delete " + KnownServersFile.in(settings.folder());
         LOG.atWarn()
                 .addKeyValue("servers", servers)
-                .log("this server's store is gone: it joins its cluster again; " + otherwise);
+                .log("this server's datastore is missing, rejoining its cluster; " + otherwise);
         return retrying(
                 CONTACT_LIMIT,
                 "reach this server's cluster at %s (%s)".formatted(servers, otherwise),
@@ -86,7 +86,7 @@ public final class ServerJoin {
             KnownServersFile.lastKnownServers(settings.folder()).forEach(server -> tokens.putIfAbsent(server, pinning));
         }
         if (tokens.isEmpty()) {
-            throw new OperatorError("the given token is not this server's, which stands in %s; start with that one"
+            throw new OperatorError("the token does not match this server's token in %s; start with that token"
                     .formatted(settings.folder().resolve("token")));
         }
         return tokens;
@@ -131,12 +131,12 @@ public final class ServerJoin {
             ServerToken token = given == null
                     ? tokenOnDisk(settings)
                             .orElseThrow(() -> new OperatorError(
-                                    "to join %s, give --token (or K3S_TOKEN): what stands in server/token there"
+                                    "to join %s, set --token (or K3S_TOKEN) to the content of server/token on that server"
                                             .formatted(settings.server())))
                     : ServerToken.parse(given);
             return token.isBootstrap() ? token : token.as("server");
         } catch (PkiException e) {
-            throw new OperatorError("the token cannot be used: " + e.getMessage(), e);
+            throw new OperatorError("invalid token: " + e.getMessage(), e);
         }
     }
 
@@ -146,7 +146,7 @@ public final class ServerJoin {
             String text = Files.exists(file) ? Files.readString(file) : "";
             return text.isBlank() ? Optional.empty() : Optional.of(ServerToken.parse(text));
         } catch (IOException e) {
-            throw new OperatorError("the token cannot be used: " + e.getMessage(), e);
+            throw new OperatorError("invalid token: " + e.getMessage(), e);
         }
     }
 
@@ -155,7 +155,7 @@ public final class ServerJoin {
         List<String> differing = new ArrayList<>();
         if (isOtherAgentToken(settings, token, told)) {
             differing.add("--agent-token in the cluster is "
-                    + (settings.agentToken() == null ? "set, and none is given here" : "not the one given here"));
+                    + (settings.agentToken() == null ? "set, but not on this server" : "different from this server's"));
         }
         settings.critical().forEach((flag, ours) -> {
             String other = theirs.path(flag).asString(ours);
@@ -164,8 +164,9 @@ public final class ServerJoin {
             }
         });
         if (!differing.isEmpty()) {
-            throw new OperatorError("critical configuration value mismatch: %s; start this server with the cluster's"
-                    .formatted(String.join("; ", differing)));
+            throw new OperatorError(
+                    "critical configuration value mismatch: %s; start this server with the cluster's values"
+                            .formatted(String.join("; ", differing)));
         }
     }
 
@@ -180,7 +181,7 @@ public final class ServerJoin {
                     ours == null ? token.password() : ServerToken.parse(ours).password();
             return !AgentTokenMark.of(token.password(), password).equals(mark);
         } catch (PkiException e) {
-            throw new OperatorError("--agent-token cannot be used: " + e.getMessage(), e);
+            throw new OperatorError("invalid --agent-token: " + e.getMessage(), e);
         }
     }
 
@@ -203,11 +204,11 @@ public final class ServerJoin {
         byte[] body = request.toString().getBytes(StandardCharsets.UTF_8);
         Set<URI> servers = new LinkedHashSet<>();
         servers.add(cluster.server());
-        retrying(ENTRY_LIMIT, "be taken into the cluster", () -> {
+        retrying(ENTRY_LIMIT, "join the cluster", () -> {
             servers.addAll(otherServers());
             return enterByAnyOf(servers, body);
         });
-        LOG.atInfo().addKeyValue("member", member.name()).log("this server has a vote");
+        LOG.atInfo().addKeyValue("member", member.name()).log("this server is a voting member");
     }
 
     private Set<URI> otherServers() {

@@ -44,7 +44,7 @@ public final class ServerListFeed implements AutoCloseable {
     private void run() {
         try {
             while (closing.getCount() > 0 && !informers.start(FIRST_LIST)) {
-                LOG.atDebug().log("the list of servers cannot be read yet");
+                LOG.atDebug().log("cannot read the list of servers yet");
             }
             tell();
         } catch (InterruptedException ended) {

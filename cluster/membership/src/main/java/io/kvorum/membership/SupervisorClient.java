@@ -88,7 +88,7 @@ public final class SupervisorClient implements AutoCloseable {
 
     private byte[] ask(String method, String path, Map<String, String> headers, BodyPublisher body, Duration limit)
             throws IOException {
-        IOException last = new IOException("there is no server to ask");
+        IOException last = new IOException("no server address is known");
         for (URI server : servers) {
             HttpRequest.Builder request =
                     HttpRequest.newBuilder(server.resolve(path)).timeout(limit).method(method, body);
@@ -97,12 +97,12 @@ public final class SupervisorClient implements AutoCloseable {
             try {
                 return answer(server.resolve(path), http.send(request.build(), BodyHandlers.ofInputStream()));
             } catch (HttpTimeoutException e) {
-                last = new HttpTimeoutException("no answer from %s: %s".formatted(server.getAuthority(), reason(e)));
+                last = new HttpTimeoutException("no response from %s: %s".formatted(server.getAuthority(), reason(e)));
             } catch (IOException e) {
-                last = new IOException("no answer from %s: %s".formatted(server.getAuthority(), reason(e)), e);
+                last = new IOException("no response from %s: %s".formatted(server.getAuthority(), reason(e)), e);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
-                throw new InterruptedIOException("interrupted while asking " + server.getAuthority());
+                throw new InterruptedIOException("interrupted during a request to " + server.getAuthority());
             }
         }
         throw last;

@@ -33,10 +33,9 @@ record TrustedCluster(URI server, ServerToken token, String authorityPem) {
         if (token.caHash() != null && !token.caHash().equalsIgnoreCase(hash)) {
             throw new SupervisorRefused(
                     403,
-                    "the token is of another cluster than %s: it pins the authority %s, that server shows %s. "
+                    "the token is not for the cluster at %s: the token's CA hash is %s, but the server's is %s. "
                                     .formatted(server, token.caHash(), hash)
-                            + "Copy the token anew from server/token of a server of the right cluster, "
-                            + "or give the right address");
+                            + "Copy the token again from server/token on a server of the intended cluster, or correct the address");
         }
         return new TrustedCluster(server, new ServerToken(hash, token.user(), token.password()), authorityPem);
     }

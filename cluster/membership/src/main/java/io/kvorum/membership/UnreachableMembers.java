@@ -111,7 +111,7 @@ public final class UnreachableMembers implements AutoCloseable {
                 }
             }
         } catch (StoreException e) {
-            LOG.atDebug().addKeyValue("reason", e.getMessage()).log("members could not be looked at");
+            LOG.atDebug().addKeyValue("reason", e.getMessage()).log("failed to check for unreachable members");
         }
     }
 
@@ -122,14 +122,15 @@ public final class UnreachableMembers implements AutoCloseable {
                 && suspicion.told().isBefore(now.minus(REPEAT));
         if (isDue) {
             suspicions.put(member.id(), new Suspicion(suspicion.since(), now));
-            String message = ("member %s (%s) at %s does not answer and has no Node; it counts in every vote. If its"
-                            + " server will not come back: etcdctl member remove %s")
-                    .formatted(
-                            member.id(),
-                            member.name().isEmpty() ? "never started" : member.name(),
-                            String.join(",", member.peerUrls()),
-                            member.id());
-            LOG.atWarn().addKeyValue("detail", message).log("a member of the store cannot be reached and has no node");
+            String message =
+                    ("member %s (%s) at %s is unreachable and has no Node, but still counts towards quorum. If its "
+                                    + "server will not return, run: etcdctl member remove %s")
+                            .formatted(
+                                    member.id(),
+                                    member.name().isEmpty() ? "never started" : member.name(),
+                                    String.join(",", member.peerUrls()),
+                                    member.id());
+            LOG.atWarn().addKeyValue("detail", message).log("an etcd member is unreachable and has no node");
             sight.warning().accept(message);
         }
     }

@@ -38,14 +38,14 @@ class SupervisorClientTest {
 
         assertThatThrownBy(() -> client.get("/ping", Map.of()))
                 .isInstanceOf(IOException.class)
-                .hasMessageContaining("no answer from " + authority());
+                .hasMessageContaining("no response from " + authority());
     }
 
     @Test
     void aServerThatDoesNotAnswerInTimeIsNamed() {
         assertThatThrownBy(() -> client.post("/db/join", Map.of(), new byte[0], Duration.ofMillis(200)))
                 .isInstanceOf(HttpTimeoutException.class)
-                .hasMessageContaining("no answer from " + authority());
+                .hasMessageContaining("no response from " + authority());
     }
 
     private String authority() {

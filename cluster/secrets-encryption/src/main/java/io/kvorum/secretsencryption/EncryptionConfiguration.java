@@ -125,7 +125,7 @@ public record EncryptionConfiguration(boolean writesPlain, List<NamedKey> keys) 
                 }
             }
         } catch (JacksonException | PkiException e) {
-            throw new IllegalArgumentException("the configuration of encryption cannot be read: " + e.getMessage(), e);
+            throw new IllegalArgumentException("cannot read the encryption configuration: " + e.getMessage(), e);
         }
         return new EncryptionConfiguration(writesPlain || keys.isEmpty(), keys);
     }
@@ -142,8 +142,9 @@ public record EncryptionConfiguration(boolean writesPlain, List<NamedKey> keys) 
                 return;
             }
         }
-        throw new IllegalArgumentException("Secrets are encrypted by %s, and this version knows aescbc and secretbox"
-                .formatted(String.join(", ", written.propertyNames())));
+        throw new IllegalArgumentException(
+                "unsupported encryption provider %s: this version supports aescbc and secretbox"
+                        .formatted(String.join(", ", written.propertyNames())));
     }
 
     /** One that encrypts by a new key, under the name that K3s gives a cluster's first. */

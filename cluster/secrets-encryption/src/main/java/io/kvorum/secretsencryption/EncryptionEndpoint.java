@@ -78,9 +78,9 @@ final class EncryptionEndpoint {
                     .addKeyValue("asked", asked)
                     .addKeyValue("force", request.path("force").asBoolean(false))
                     .addKeyValue("by", exchange.remoteAddress())
-                    .log("a change of the keys of Secrets begins");
+                    .log("starting a secrets encryption change");
             change(request);
-            LOG.atInfo().addKeyValue("asked", asked).log("the change of the keys of Secrets is made");
+            LOG.atInfo().addKeyValue("asked", asked).log("finished a secrets encryption change");
             answer(exchange, 200, "done");
         } catch (JacksonException e) {
             answer(exchange, 400, "the body is not JSON");
@@ -89,10 +89,10 @@ final class EncryptionEndpoint {
                     .addKeyValue("asked", asked)
                     .addKeyValue("by", exchange.remoteAddress())
                     .addKeyValue("reason", e.getMessage())
-                    .log("the keys of Secrets were not changed as asked");
+                    .log("failed to change the secrets encryption configuration");
             answer(exchange, 400, String.valueOf(e.getMessage()));
         } catch (StoreException e) {
-            answer(exchange, 503, "the store cannot be written now; run this again: " + e.getMessage());
+            answer(exchange, 503, "cannot write to the datastore now; run the command again: " + e.getMessage());
         }
     }
 
@@ -107,7 +107,7 @@ final class EncryptionEndpoint {
         boolean isForced = request.path("force").asBoolean(false);
         if (!request.hasNonNull("stage")) {
             if (!request.hasNonNull("enable")) {
-                throw new KeyChangeRefused("neither stage nor enable is given");
+                throw new KeyChangeRefused("the request must set stage or enable");
             }
             if (request.path("enable").asBoolean(false)) {
                 changes.enable();

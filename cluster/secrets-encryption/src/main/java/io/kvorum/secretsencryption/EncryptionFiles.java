@@ -43,8 +43,8 @@ public final class EncryptionFiles {
                 EncryptionConfiguration.Provider provider = provider(wanted);
                 if (!isNewCluster) {
                     throw new OperatorError(
-                            ("this cluster has Secrets that are not encrypted, and no key in %s. Leave --secrets-encryption"
-                                            + " out, or start without it and have them encrypted by k3s secrets-encrypt enable")
+                            ("this cluster has unencrypted Secrets and no key in %s. Start without --secrets-encryption; to "
+                                            + "encrypt the Secrets, then run k3s secrets-encrypt enable")
                                     .formatted(configuration));
                 }
                 write(EncryptionState.of(
@@ -58,7 +58,7 @@ public final class EncryptionFiles {
             LOG.atInfo()
                     .addKeyValue("encrypted", state.configuration().isOn())
                     .addKeyValue("keys", state.configuration().keys().size())
-                    .log("Secrets in the store have keys");
+                    .log("loaded the secrets encryption keys");
             return state;
         } catch (IOException e) {
             throw new UncheckedIOException("cannot read or write " + configuration, e);
@@ -70,7 +70,7 @@ public final class EncryptionFiles {
     static EncryptionConfiguration.Provider provider(String word) {
         return EncryptionConfiguration.Provider.ofWord(word)
                 .orElseThrow(() -> new OperatorError(
-                        "--secrets-encryption-provider is aescbc or secretbox, not \"%s\"".formatted(word)));
+                        "--secrets-encryption-provider must be aescbc or secretbox, not \"%s\"".formatted(word)));
     }
 
     /** A cluster that came from K3s may be in the middle of a change. */

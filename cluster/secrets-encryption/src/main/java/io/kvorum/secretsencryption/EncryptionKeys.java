@@ -81,7 +81,7 @@ final class EncryptionKeys {
             LOG.atError()
                     .addKeyValue("key", by.get())
                     .addKeyValue("why", e.getMessage())
-                    .log("a Secret cannot be decrypted");
+                    .log("failed to decrypt a Secret");
             return Optional.empty();
         }
     }

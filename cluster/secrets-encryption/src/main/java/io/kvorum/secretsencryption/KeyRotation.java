@@ -114,7 +114,7 @@ final class KeyRotation implements AutoCloseable {
         } catch (KeyChangeRefused | StoreException e) {
             LOG.atError()
                     .addKeyValue("reason", e.getMessage())
-                    .log("Secrets were not all written anew; run secrets-encrypt reencrypt again");
+                    .log("not all Secrets were re-encrypted; run secrets-encrypt reencrypt again");
         } finally {
             turn.release();
         }
@@ -202,8 +202,9 @@ final class KeyRotation implements AutoCloseable {
 
     private EncryptionState current() {
         if (secrets.look(Consistency.LINEARIZABLE) == SecretsAtRest.Look.SEALED) {
-            throw new KeyChangeRefused("this server has not got the cluster's keys, since its token does not open them;"
-                    + " copy server/token from another server and restart this one");
+            throw new KeyChangeRefused(
+                    "this server's token cannot decrypt the cluster's encryption keys; copy server/token from "
+                            + "another server and restart this one");
         }
         return secrets.state();
     }
@@ -212,7 +213,7 @@ final class KeyRotation implements AutoCloseable {
         EncryptionState now = current();
         requireKeys(now);
         if (!now.configuration().isOn()) {
-            throw new KeyChangeRefused("Secrets are not encrypted now; run secrets-encrypt enable first");
+            throw new KeyChangeRefused("secrets encryption is disabled; run secrets-encrypt enable first");
         }
         return now;
     }
@@ -221,7 +222,8 @@ final class KeyRotation implements AutoCloseable {
         EncryptionState now = current();
         if (!now.before().isAtRest()) {
             throw new KeyChangeRefused(
-                    "keys are being rotated (stage %s); finish it by secrets-encrypt rotate-keys, then run this again"
+                    ("a key rotation is in progress (stage %s); finish it with secrets-encrypt rotate-keys, then run "
+                                    + "the command again")
                             .formatted(now.stage().word()));
         }
         return now;
@@ -229,7 +231,7 @@ final class KeyRotation implements AutoCloseable {
 
     private static void requireKeys(EncryptionState now) {
         if (now.configuration().keys().isEmpty()) {
-            throw new KeyChangeRefused("this cluster has no key for Secrets; run secrets-encrypt enable first");
+            throw new KeyChangeRefused("this cluster has no secrets encryption key; run secrets-encrypt enable first");
         }
     }
 
@@ -252,7 +254,7 @@ final class KeyRotation implements AutoCloseable {
     private void takeTurn() {
         if (isClosed || !turn.tryAcquire()) {
             throw new KeyChangeRefused(
-                    "another change of the keys of Secrets is under way on this server; look at the status");
+                    "another secrets encryption change is in progress on this server; see secrets-encrypt status");
         }
     }
 

@@ -109,7 +109,9 @@ public final class SecretsAtRest implements ValueSeal {
             try {
                 look(Consistency.SERIALIZABLE); // it came from this replica, which holds the key's agreement then
             } catch (StoreException e) {
-                LOG.atWarn().addKeyValue("reason", e.getMessage()).log("cannot look for the key of a Secret");
+                LOG.atWarn()
+                        .addKeyValue("reason", e.getMessage())
+                        .log("failed to look up the encryption key of a Secret");
             }
         }
         return keys.open(stored).orElse(stored);
@@ -129,8 +131,8 @@ public final class SecretsAtRest implements ValueSeal {
         }
         if (found == Look.SEALED) {
             throw new OperatorError(
-                    "the keys of Secrets were changed while this server was off, and the server token as"
-                            + " well; copy server/token from another server, and start again");
+                    "the encryption keys and the server token changed while this server was down; copy server/token "
+                            + "from another server and restart");
         }
     }
 
@@ -161,7 +163,7 @@ public final class SecretsAtRest implements ValueSeal {
                 return Look.SEALED;
             }
         }
-        throw new KeyChangeRefused("the keys of Secrets change all the time; try again");
+        throw new KeyChangeRefused("the encryption keys keep changing; try again");
     }
 
     private Optional<KeyValue> agreement(Consistency consistency) {
@@ -200,7 +202,7 @@ public final class SecretsAtRest implements ValueSeal {
                         .addKeyValue("stage", news.stage().word())
                         .addKeyValue("writes", news.configuration().writer())
                         .addKeyValue("keys", news.configuration().keys())
-                        .log("this server goes by the cluster's changed keys of Secrets");
+                        .log("applied the cluster's new secrets encryption keys");
             }
             write(news);
         } finally {
@@ -227,7 +229,7 @@ public final class SecretsAtRest implements ValueSeal {
             }
             onDisk = state;
         } catch (UncheckedIOException e) {
-            LOG.atError().setCause(e).log("the keys of Secrets cannot be written to this server's disk, trying again");
+            LOG.atError().setCause(e).log("failed to write the secrets encryption keys to disk, retrying");
         }
     }
 
@@ -243,8 +245,9 @@ public final class SecretsAtRest implements ValueSeal {
         var next = new EncryptionState(configuration, text, stage, before, Revision.ZERO);
         String secret = password.get();
         BootstrapData record = BootstrapData.read(store, secret, Consistency.LINEARIZABLE)
-                .orElseThrow(() -> new KeyChangeRefused(
-                        "the cluster's keys are not in the store yet, or not under this server's token; try again"));
+                .orElseThrow(
+                        () -> new KeyChangeRefused(
+                                "the bootstrap data is not in the datastore yet, or is encrypted with a different token; try again"));
         record.setEncryption(next, clock.instant().toString());
         String agreed = JsonMapper.shared()
                 .createObjectNode()
@@ -257,8 +260,7 @@ public final class SecretsAtRest implements ValueSeal {
         var answered = store.txn(new Operation.Txn(List.of(isInForce(from), record.isUnchanged()), acts, List.of()));
         look(Consistency.LINEARIZABLE);
         if (!answered.answer().succeeded() || !state().revision().equals(answered.revision())) {
-            throw new KeyChangeRefused(
-                    "the keys of Secrets were changed by somebody else meanwhile; look at the status");
+            throw new KeyChangeRefused("the encryption keys were modified concurrently; see secrets-encrypt status");
         }
         return state();
     }

@@ -94,7 +94,7 @@ public final class SecretsEncryption implements ServerPart {
 
     @Override
     public String name() {
-        return "encryption of Secrets";
+        return "secrets encryption";
     }
 
     @Override

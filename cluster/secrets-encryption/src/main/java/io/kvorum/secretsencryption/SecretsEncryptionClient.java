@@ -55,7 +55,7 @@ public final class SecretsEncryptionClient {
         try (SupervisorClient supervisor = connect()) {
             return JsonMapper.shared().readTree(supervisor.get(SecretsEncryption.STATUS, Map.of()));
         } catch (IOException | SupervisorRefused e) {
-            throw new OperatorError("the server did not answer: " + e.getMessage(), e);
+            throw new OperatorError("no response from the server: " + e.getMessage(), e);
         }
     }
 
@@ -83,11 +83,11 @@ public final class SecretsEncryptionClient {
             supervisor.put(SecretsEncryption.CONFIG, request.toString().getBytes(StandardCharsets.UTF_8), LIMIT);
         } catch (HttpTimeoutException e) {
             throw new OperatorError(
-                    "the server has not finished within %d minutes, and goes on; see secrets-encrypt status"
+                    "the operation is still running on the server after %d minutes; see secrets-encrypt status"
                             .formatted(LIMIT.toMinutes()),
                     e);
         } catch (IOException | SupervisorRefused e) {
-            throw new OperatorError("the keys were not changed as asked: " + e.getMessage(), e);
+            throw new OperatorError("failed to change the encryption configuration: " + e.getMessage(), e);
         }
     }
 
@@ -95,14 +95,15 @@ public final class SecretsEncryptionClient {
         Path file = serverFolder.resolve("token");
         if (token == null && !Files.isReadable(file)) {
             throw new OperatorError(
-                    "%s cannot be read: run this as root on a server, and give --data-dir if it is elsewhere"
+                    ("cannot read %s: run this command as root on a server, with --data-dir if the data directory is "
+                                    + "not the default")
                             .formatted(file));
         }
         try {
             String given = token == null ? Files.readString(file).strip() : token;
             return SupervisorClient.connect(server, ServerToken.parse(given).as("server"));
         } catch (PkiException e) {
-            throw new OperatorError("the token cannot be used: " + e.getMessage(), e);
+            throw new OperatorError("invalid token: " + e.getMessage(), e);
         }
     }
 

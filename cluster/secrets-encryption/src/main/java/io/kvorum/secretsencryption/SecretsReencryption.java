@@ -59,11 +59,11 @@ final class SecretsReencryption {
         } while (written != before);
         if (closed > 0) {
             throw new KeyChangeRefused(
-                    ("%d Secrets cannot be decrypted by any key of this cluster, such as %s; no key was dropped."
-                                    + " Delete what is lost, then run this again")
+                    ("no key of this cluster can decrypt %d Secrets, such as %s; no key was removed. Delete these "
+                                    + "Secrets, then run the command again")
                             .formatted(closed, firstClosed));
         }
-        LOG.atInfo().addKeyValue("count", written).log("Secrets are written anew");
+        LOG.atInfo().addKeyValue("count", written).log("re-encrypted the Secrets");
         return written;
     }
 
@@ -98,7 +98,7 @@ final class SecretsReencryption {
     private void rewrite(Key key, EncryptionState by) {
         for (int tries = 1; tries <= TRIES; tries++) {
             if (isStopping.getAsBoolean()) {
-                throw new KeyChangeRefused("this server stops; run this again");
+                throw new KeyChangeRefused("this server is shutting down; run the command again");
             }
             Optional<KeyValue> found = find(key);
             if (found.isEmpty() || by.configuration().isUpToDate(found.get().value())) {
@@ -112,16 +112,16 @@ final class SecretsReencryption {
             }
             if (replace(found.get(), secrets.sealed(plain.get()), by)) {
                 if (++written % SAY_EVERY == 0) {
-                    LOG.atInfo().addKeyValue("count", written).log("Secrets are being written anew");
+                    LOG.atInfo().addKeyValue("count", written).log("re-encrypting Secrets");
                 }
                 return;
             }
             if (!by.revision().equals(secrets.state().revision())) {
                 throw new KeyChangeRefused(
-                        "the keys of Secrets were changed by somebody else meanwhile; look at the status");
+                        "the encryption keys were modified concurrently; see secrets-encrypt status");
             }
         }
-        throw new KeyChangeRefused("%s is being written all the time; run this again".formatted(key));
+        throw new KeyChangeRefused("%s keeps being modified; run the command again".formatted(key));
     }
 
     private Optional<KeyValue> find(Key key) {

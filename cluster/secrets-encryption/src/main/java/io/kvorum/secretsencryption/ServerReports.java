@@ -77,11 +77,14 @@ final class ServerReports implements AutoCloseable {
                     isSealed = look() == SecretsAtRest.Look.SEALED;
                     if (isSealed && !wasSealed) {
                         LOG.atError()
-                                .log("the keys of Secrets were changed, and this server's token does not open them;"
-                                        + " copy server/token from another server and restart");
+                                .log(
+                                        "this server's token cannot decrypt the new secrets encryption keys; copy server/token from "
+                                                + "another server and restart");
                     }
                 } catch (StoreException | KeyChangeRefused e) {
-                    LOG.atDebug().addKeyValue("reason", e.getMessage()).log("cannot look for other keys of Secrets");
+                    LOG.atDebug()
+                            .addKeyValue("reason", e.getMessage())
+                            .log("failed to check for new secrets encryption keys");
                 }
             } while (!closing.await(LOOK_EVERY.toMillis(), TimeUnit.MILLISECONDS));
         } catch (InterruptedException e) {
@@ -119,9 +122,9 @@ final class ServerReports implements AutoCloseable {
         List<String> missing = missing(state, patience);
         if (!missing.isEmpty()) {
             throw new KeyChangeRefused(
-                    ("%s has not got the present keys of Secrets after %d s: is that server off, or of"
-                                    + " an older version? Start it, or remove it from the cluster (kubectl delete node), then"
-                                    + " run this again. Nothing is lost meanwhile")
+                    ("%s has not loaded the current encryption keys after %d s; it may be down or run an older "
+                                    + "version. Start it, or remove it from the cluster (kubectl delete node), then run the command "
+                                    + "again. No data is lost")
                             .formatted(String.join(", ", missing), patience.toSeconds()));
         }
     }
@@ -131,10 +134,14 @@ final class ServerReports implements AutoCloseable {
         try {
             List<String> missing = missing(state, patience);
             if (!missing.isEmpty()) {
-                LOG.atWarn().addKeyValue("servers", missing).log("servers have not taken over the keys of Secrets yet");
+                LOG.atWarn()
+                        .addKeyValue("servers", missing)
+                        .log("waiting for servers to load the secrets encryption keys");
             }
         } catch (StoreException e) {
-            LOG.atDebug().addKeyValue("reason", e.getMessage()).log("cannot see which keys of Secrets servers have");
+            LOG.atDebug()
+                    .addKeyValue("reason", e.getMessage())
+                    .log("failed to read the encryption key status of the servers");
         }
     }
 
@@ -145,14 +152,14 @@ final class ServerReports implements AutoCloseable {
         try {
             while (!missing.isEmpty() && System.nanoTime() < end) {
                 if (closing.await(ASK_EVERY.toMillis(), TimeUnit.MILLISECONDS)) {
-                    throw new KeyChangeRefused("this server stops");
+                    throw new KeyChangeRefused("this server is shutting down");
                 }
                 missing = behind(state.revision());
             }
             return missing;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new KeyChangeRefused("this server stops");
+            throw new KeyChangeRefused("this server is shutting down");
         }
     }
 
@@ -175,7 +182,7 @@ final class ServerReports implements AutoCloseable {
         for (ClusterMember member : members.get()) {
             JsonNode report = reports.get(member.id().toString());
             if (report == null) {
-                return Optional.of("%s has not told its hash".formatted(name(member, null)));
+                return Optional.of("%s has not reported its hash".formatted(name(member, null)));
             }
             if (!report.path("hash").asString("").equals(secrets.state().hash())) {
                 return Optional.of(

@@ -144,7 +144,7 @@ class KeyRotationTest {
         assertThatThrownBy(() -> h1.changes().reencrypt(false, false)).hasMessageContaining("incorrect stage: start");
         whileItLooks(h2, () -> h1.changes().prepare(false));
         assertThatThrownBy(() -> h1.changes().prepare(false)).hasMessageContaining("incorrect stage: prepare");
-        assertThatThrownBy(h1.changes()::disable).hasMessageContaining("keys are being rotated (stage prepare)");
+        assertThatThrownBy(h1.changes()::disable).hasMessageContaining("a key rotation is in progress (stage prepare)");
     }
 
     /** After any write of the server that rotates, another process goes on from what is there. */
@@ -188,10 +188,11 @@ class KeyRotationTest {
 
         assertThatThrownBy(h1.changes()::rotateKeys)
                 .isInstanceOf(KeyChangeRefused.class)
-                .hasMessageContaining("h3-00000000 has not got the present keys");
+                .hasMessageContaining("h3-00000000 has not loaded the current encryption keys");
         assertThat(keys(h1)).containsExactly(FIRST);
         cluster.remove(third);
-        assertThatThrownBy(h1.changes()::rotateKeys).hasMessageContaining("h2 has not got the present keys");
+        assertThatThrownBy(h1.changes()::rotateKeys)
+                .hasMessageContaining("h2 has not loaded the current encryption keys");
         assertThat(keys(h1)).as("the new one reads only").containsExactly(FIRST, SECOND);
         assertThat(h1.reports().mismatch()).contains("hash does not match between h1 and h2");
 
@@ -271,7 +272,7 @@ class KeyRotationTest {
         whileItLooks(
                 h2,
                 () -> assertThatThrownBy(h1.changes()::rotateKeys)
-                        .hasMessageContaining("1 Secrets cannot be decrypted")
+                        .hasMessageContaining("no key of this cluster can decrypt 1 Secrets")
                         .hasMessageContaining("/registry/secrets/default/lost"));
 
         assertThat(keys(h2)).containsExactly(SECOND, FIRST);
@@ -302,8 +303,8 @@ class KeyRotationTest {
         begin(null);
         createAll(3);
         assertThat(h1.endpoint().status().toString()).isEqualTo("{\"stage\":\"\",\"activekey\":\"\"}");
-        assertThatThrownBy(h1.changes()::rotateKeys).hasMessageContaining("has no key");
-        assertThatThrownBy(h1.changes()::disable).hasMessageContaining("has no key");
+        assertThatThrownBy(h1.changes()::rotateKeys).hasMessageContaining("has no secrets encryption key");
+        assertThatThrownBy(h1.changes()::disable).hasMessageContaining("has no secrets encryption key");
 
         whileItLooks(h2, h1.changes()::enable);
 

@@ -156,7 +156,7 @@ class SecretsAtRestTest {
         try (var cluster = new EncryptedCluster(folder, "aescbc")) {
             var h1 = cluster.start("h1");
             assertThat(SecretsEncryptionClient.text(h1.endpoint().status()))
-                    .contains("Server Encryption Hashes: h2-00000000 has not told its hash");
+                    .contains("Server Encryption Hashes: h2-00000000 has not reported its hash");
             var h2 = cluster.start("h2");
             assertThat(SecretsEncryptionClient.text(h2.endpoint().status()))
                     .contains(

@@ -55,7 +55,7 @@ public final class BucketDownload {
         } catch (BucketFailure | SnapshotDamaged | SnapshotInaccessible | IllegalArgumentException e) {
             throw new SnapshotRefused(String.valueOf(e.getMessage()), e);
         } catch (IOException e) {
-            throw new SnapshotRefused("the folder %s cannot be made: %s".formatted(folder, e), e);
+            throw new SnapshotRefused("cannot create the directory %s: %s".formatted(folder, e), e);
         }
     }
 
@@ -68,8 +68,7 @@ public final class BucketDownload {
         int nameStart = place.lastIndexOf('/') + 1;
         if (bucketEnd < 1 || nameStart == place.length()) {
             throw new SnapshotRefused(
-                    "an address of a snapshot is s3://BUCKET/FOLDER/NAME or s3://BUCKET/NAME, not \"%s\""
-                            .formatted(text));
+                    "a snapshot URL must be s3://BUCKET/FOLDER/NAME or s3://BUCKET/NAME, not \"%s\"".formatted(text));
         }
         return options.at(
                 place.substring(0, bucketEnd), place.substring(bucketEnd, Math.max(bucketEnd, nameStart - 1)));
@@ -80,7 +79,7 @@ public final class BucketDownload {
         return switch (Resolution.of(text, all, ZoneId.systemDefault())) {
             case Resolution.Found<BucketSnapshot> found -> {
                 if (!found.isExact()) {
-                    notes.accept("\"%s\" means %s, the newest that fits, taken %s"
+                    notes.accept("\"%s\" resolves to %s, the newest match, taken %s"
                             .formatted(
                                     text,
                                     found.snapshot().name(),
@@ -89,14 +88,17 @@ public final class BucketDownload {
                 yield found.snapshot();
             }
             case Resolution.Missing<BucketSnapshot> missing ->
-                throw new SnapshotRefused("no snapshot is called or dated \"%s\" in %s; there are %d, the newest is %s"
-                        .formatted(
-                                text,
-                                bucket.location(),
-                                missing.candidates().size(),
-                                missing.candidates().isEmpty()
-                                        ? "none"
-                                        : missing.candidates().getFirst().name()));
+                throw new SnapshotRefused(
+                        "no snapshot matches the name or date \"%s\" in %s; there are %d, the newest is %s"
+                                .formatted(
+                                        text,
+                                        bucket.location(),
+                                        missing.candidates().size(),
+                                        missing.candidates().isEmpty()
+                                                ? "none"
+                                                : missing.candidates()
+                                                        .getFirst()
+                                                        .name()));
         };
     }
 }

@@ -35,9 +35,9 @@ public final class Bundle {
     private static final String SEALED = "sealed.json";
     private static final String ABOUT = "ABOUT.txt";
     private static final String TEXT = """
-            A cluster in one file. snapshot.db is a snapshot of its store in etcd's format, and holds its Secrets in
-            clear text. sealed.json holds its token, configuration and manifests, sealed to a passphrase or a public key.
-            To make a bare machine the cluster:  k3s etcd-snapshot restore FILE --passphrase-file FILE
+            A cluster backup. snapshot.db is a snapshot of the datastore in etcd format, and contains Secrets in
+            clear text. sealed.json contains the token, configuration and manifests, encrypted with a passphrase or a public key.
+            To restore the cluster on a new host:  k3s etcd-snapshot restore FILE --passphrase-file FILE
             """;
 
     private static final long MOST_SEALED_BYTES = 64L << 20;
@@ -130,7 +130,7 @@ public final class Bundle {
             String sealed = new String(in.readNBytes((int) MOST_SEALED_BYTES), StandardCharsets.UTF_8);
             Optional<byte[]> opened = SealedEnvelope.open(sealed, seal);
             return BundleContent.parse(opened.orElseThrow(
-                    () -> new SnapshotRefused("%s does not open the bundle %s".formatted(named(seal), file))));
+                    () -> new SnapshotRefused("%s does not decrypt the bundle %s".formatted(named(seal), file))));
         } catch (IOException | PkiException e) {
             throw new SnapshotRefused("the bundle %s cannot be opened: %s".formatted(file, e.getMessage()), e);
         }
@@ -145,7 +145,7 @@ public final class Bundle {
 
     private ZipEntry entry(ZipFile zip, String name) {
         return Optional.ofNullable(zip.getEntry(name))
-                .orElseThrow(() -> new SnapshotRefused("%s is no bundle: it holds no %s".formatted(file, name)));
+                .orElseThrow(() -> new SnapshotRefused("%s is not a bundle: it contains no %s".formatted(file, name)));
     }
 
     /** Puts the database into a file, which is replaced if it is there; it appears only when it is whole. */
@@ -173,7 +173,7 @@ public final class Bundle {
         for (int read = in.read(buffer); read >= 0; read = in.read(buffer)) {
             done += read;
             if (done > size) {
-                throw new IOException("it holds more than it says");
+                throw new IOException("it is larger than its declared size");
             }
             out.write(buffer, 0, read);
         }

@@ -57,7 +57,7 @@ public record BundleContent(String token, SortedMap<String, String> files) {
         add("manifests", folders.manifests(), files);
         long bytes = files.values().stream().mapToLong(String::length).sum();
         if (bytes > MOST_BYTES || files.size() > MOST_FILES) {
-            throw new SnapshotRefused("%d files of configuration and manifests with %d MiB are more than fits a bundle"
+            throw new SnapshotRefused("%d configuration and manifest files with %d MiB exceed the limit of a bundle"
                     .formatted(files.size(), bytes >> 20));
         }
         return new BundleContent(token, files);
@@ -98,7 +98,7 @@ public record BundleContent(String token, SortedMap<String, String> files) {
             });
             return new BundleContent(document.path("token").asString(""), files);
         } catch (JacksonException | IllegalArgumentException e) {
-            throw new SnapshotRefused("the bundle's sealed part is not of this program", e);
+            throw new SnapshotRefused("the encrypted part of the bundle has an unknown format", e);
         }
     }
 
@@ -118,7 +118,7 @@ public record BundleContent(String token, SortedMap<String, String> files) {
             notes.accept(
                     free.equals(target)
                             ? "wrote " + target
-                            : "%s is there already; the bundle's is %s".formatted(target, free));
+                            : "%s already exists; wrote the bundle's version to %s".formatted(target, free));
         }
     }
 
@@ -136,7 +136,7 @@ public record BundleContent(String token, SortedMap<String, String> files) {
                 String key = line.split(":", 2)[0].strip().replaceAll("[\"'+]", "");
                 isLeftOut = OF_ONE_MACHINE.contains(key);
             }
-            out.append(isLeftOut && !line.isBlank() ? "# of the machine that was saved: " : "")
+            out.append(isLeftOut && !line.isBlank() ? "# specific to the original host: " : "")
                     .append(line)
                     .append('\n');
         }

@@ -40,7 +40,7 @@ public final class FoundSnapshot implements AutoCloseable {
                 throw e;
             }
         } catch (IOException e) {
-            throw new SnapshotRefused("a copy of the snapshot has no place in %s: %s".formatted(folder, e), e);
+            throw new SnapshotRefused("cannot create a copy of the snapshot in %s: %s".formatted(folder, e), e);
         }
     }
 
@@ -61,7 +61,7 @@ public final class FoundSnapshot implements AutoCloseable {
                 Files.deleteIfExists(file);
                 Files.deleteIfExists(folder);
             } catch (IOException e) {
-                throw new SnapshotRefused("the copy %s cannot be deleted; it holds secrets".formatted(file), e);
+                throw new SnapshotRefused("cannot delete the copy %s, which contains secrets".formatted(file), e);
             }
         }
     }

@@ -71,7 +71,7 @@ final class IdlePriorityThread {
             MemorySegment priority = arena.allocateFrom(ValueLayout.JAVA_INT, 0);
             int _ = (int) setScheduler.invokeExact(SELF, SCHED_IDLE, priority);
         } catch (Throwable e) {
-            LOG.atDebug().setCause(e).log("a thread could not be made to give way to others");
+            LOG.atDebug().setCause(e).log("failed to lower the priority of a thread");
         }
     }
 }

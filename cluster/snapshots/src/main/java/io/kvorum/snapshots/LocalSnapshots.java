@@ -59,7 +59,7 @@ public final class LocalSnapshots {
         return switch (Resolution.of(path.getFileName().toString(), all, ZoneId.systemDefault())) {
             case Resolution.Found<SavedSnapshot> found -> {
                 if (!found.isExact()) {
-                    notes.accept("\"%s\" means %s, the newest that fits, taken %s"
+                    notes.accept("\"%s\" resolves to %s, the newest match, taken %s"
                             .formatted(
                                     text,
                                     found.snapshot().name(),
@@ -84,7 +84,7 @@ public final class LocalSnapshots {
                                                 .limit(SHOWN_CANDIDATES)
                                                 .map(each -> each.name().text())
                                                 .toList()));
-        return "no snapshot is called or dated \"%s\"; %s".formatted(text, there);
+        return "no snapshot matches the name or date \"%s\"; %s".formatted(text, there);
     }
 
     /**
@@ -106,8 +106,8 @@ public final class LocalSnapshots {
     private static String tokenFits(SealedAuthorities authorities) {
         return switch (authorities) {
             case SealedAuthorities.Opened _ -> "fits";
-            case SealedAuthorities.Absent _ -> "not needed: it holds no authorities";
-            case SealedAuthorities.Closed _ -> "not known here; give it by --token";
+            case SealedAuthorities.Absent _ -> "not needed: the snapshot contains no CA keys";
+            case SealedAuthorities.Closed _ -> "unknown; specify it with --token";
             case SealedAuthorities.Unfit unfit ->
                 UNFIT
                         + ": the snapshot needs the token of %s, not of %s"

@@ -97,13 +97,13 @@ final class NamespaceRestore {
      */
     Outcome run(Path snapshot, String namespace, boolean isDryRun) {
         if (!NAME.matcher(namespace).matches()) {
-            throw new SnapshotRefused("\"%s\" is no name of a namespace".formatted(namespace));
+            throw new SnapshotRefused("\"%s\" is not a valid namespace name".formatted(namespace));
         }
         List<String> failed = new ArrayList<>();
         List<Wanted> all = wanted(opened(stored(snapshot, namespace), failed), namespace);
         if (all.isEmpty() && failed.isEmpty()) {
-            throw new SnapshotRefused(
-                    "the snapshot %s holds nothing of a namespace \"%s\"".formatted(snapshot.getFileName(), namespace));
+            throw new SnapshotRefused("the snapshot %s contains no objects of the namespace \"%s\""
+                    .formatted(snapshot.getFileName(), namespace));
         }
         List<String> created = new ArrayList<>();
         List<String> present = new ArrayList<>();
@@ -135,7 +135,7 @@ final class NamespaceRestore {
             if (plain.isPresent()) {
                 opened.put(key, plain.get());
             } else {
-                failed.add("secrets/%s: is encrypted by a key that the server's present token does not open"
+                failed.add("secrets/%s: is encrypted with a key that the server's current token cannot decrypt"
                         .formatted(key.substring(key.lastIndexOf('/') + 1)));
             }
         });

@@ -25,15 +25,13 @@ public record NoSnapshots(String instead) implements ServerPart {
         return List.of(Route.refusing(
                 SnapshotEndpoint.PATH,
                 Access.SERVERS_AND_ADMINISTRATORS,
-                "this server takes no snapshots, since its data is in a datastore elsewhere: " + instead));
+                "snapshots are not supported with an external datastore: " + instead));
     }
 
     /** Whoever relies on the schedule that other servers have is told in time. */
     @Override
     public void start() {
-        LOG.atInfo()
-                .addKeyValue("instead", instead)
-                .log("this server takes no snapshots, since its data is in a datastore elsewhere");
+        LOG.atInfo().addKeyValue("instead", instead).log("snapshots are not supported with an external datastore");
     }
 
     @Override

@@ -40,8 +40,8 @@ public final class S3ConfigSecret {
     private JsonNode data(String path) {
         try {
             return cluster.find(path)
-                    .orElseThrow(() ->
-                            new SnapshotRefused("--etcd-s3-config-secret needs %s, which is not there".formatted(path)))
+                    .orElseThrow(() -> new SnapshotRefused(
+                            "--etcd-s3-config-secret requires %s, which does not exist".formatted(path)))
                     .path("data");
         } catch (IOException e) {
             throw new SnapshotRefused("%s cannot be read: %s".formatted(path, e.getMessage()), e);
@@ -52,7 +52,7 @@ public final class S3ConfigSecret {
         try {
             return new String(Base64.getDecoder().decode(value.asString("")), StandardCharsets.UTF_8).strip();
         } catch (IllegalArgumentException e) {
-            throw new SnapshotRefused("the Secret %s holds a value that is not base64".formatted(name), e);
+            throw new SnapshotRefused("the Secret %s contains a value that is not valid base64".formatted(name), e);
         }
     }
 }

@@ -21,21 +21,21 @@ public record S3Option(String name, Form form, String help, Optional<String> var
 
     /** All there are, in the order of the help. */
     public static final List<S3Option> ALL = List.of(
-            of("endpoint", Form.TEXT, "Address of the S3 server (default s3.amazonaws.com)"),
-            of("endpoint-ca", Form.TEXT, "File with the authority of its certificate"),
-            of("skip-ssl-verify", Form.SWITCH, "Do not check its certificate"),
-            secret("access-key", "Access key", "AWS_ACCESS_KEY_ID"),
-            secret("secret-key", "Secret key", "AWS_SECRET_ACCESS_KEY"),
-            secret("session-token", "Session token", "AWS_SESSION_TOKEN"),
-            of("bucket", Form.TEXT, "Name of the bucket"),
-            of("bucket-lookup-type", Form.TEXT, "Where the bucket's name goes: auto, dns or path"),
-            of("region", Form.TEXT, "Region (default us-east-1)"),
-            of("folder", Form.TEXT, "Folder in the bucket"),
-            of("proxy", Form.TEXT, "Proxy to reach it by, such as http://HOST:PORT"),
-            of("config-secret", Form.TEXT, "Secret in kube-system that holds these settings"),
-            of("insecure", Form.SWITCH, "Use plain HTTP"),
-            of("retention", Form.TEXT, "How many to keep in the bucket"),
-            of("timeout", Form.TEXT, "Deadline of one transfer (default 5m)"));
+            of("endpoint", Form.TEXT, "S3 endpoint (default s3.amazonaws.com)"),
+            of("endpoint-ca", Form.TEXT, "CA file used to verify the S3 endpoint's certificate"),
+            of("skip-ssl-verify", Form.SWITCH, "Skip verification of the S3 endpoint's certificate"),
+            secret("access-key", "S3 access key", "AWS_ACCESS_KEY_ID"),
+            secret("secret-key", "S3 secret key", "AWS_SECRET_ACCESS_KEY"),
+            secret("session-token", "S3 session token", "AWS_SESSION_TOKEN"),
+            of("bucket", Form.TEXT, "S3 bucket name"),
+            of("bucket-lookup-type", Form.TEXT, "S3 bucket lookup type: auto, dns or path"),
+            of("region", Form.TEXT, "S3 region (default us-east-1)"),
+            of("folder", Form.TEXT, "Key prefix in the S3 bucket"),
+            of("proxy", Form.TEXT, "Proxy for S3 requests, such as http://HOST:PORT"),
+            of("config-secret", Form.TEXT, "Secret in kube-system that contains the S3 settings"),
+            of("insecure", Form.SWITCH, "Connect to S3 over plain HTTP"),
+            of("retention", Form.TEXT, "Number of snapshots to keep in S3"),
+            of("timeout", Form.TEXT, "Timeout of one S3 transfer (default 5m)"));
 
     private static S3Option of(String name, Form form, String help) {
         return new S3Option(name, form, help, Optional.empty());

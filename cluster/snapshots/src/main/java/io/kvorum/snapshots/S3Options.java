@@ -79,12 +79,12 @@ public final class S3Options {
         if (text("bucket").isEmpty()) {
             throw new IllegalArgumentException(
                     secret().isPresent()
-                            ? "the Secret of --etcd-s3-config-secret names no bucket, or cannot be read while no"
-                                    + " server runs; name it by --etcd-s3-bucket"
+                            ? "the Secret of --etcd-s3-config-secret has no bucket name, or cannot be read because no server "
+                                    + "is running; set --etcd-s3-bucket"
                             : "--etcd-s3 needs --etcd-s3-bucket");
         }
         if (text("access-key").isEmpty() != text("secret-key").isEmpty()) {
-            throw new IllegalArgumentException("--etcd-s3-access-key and --etcd-s3-secret-key belong together");
+            throw new IllegalArgumentException("--etcd-s3-access-key and --etcd-s3-secret-key must be set together");
         }
         return new S3Settings(
                 new S3Settings.Place(
@@ -100,13 +100,13 @@ public final class S3Options {
     private S3Settings.Connection connection() {
         String endpoint = values.getOrDefault("endpoint", "s3.amazonaws.com");
         boolean isPlain = isOn("insecure") || endpoint.startsWith("http://");
-        S3Settings.Lookup lookup =
-                switch (values.getOrDefault("bucket-lookup-type", "auto").toLowerCase(Locale.ROOT)) {
-                    case "auto" -> S3Settings.Lookup.AUTO;
-                    case "dns" -> S3Settings.Lookup.DNS;
-                    case "path" -> S3Settings.Lookup.PATH;
-                    default -> throw new IllegalArgumentException("--etcd-s3-bucket-lookup-type is auto, dns or path");
-                };
+        S3Settings.Lookup lookup = switch (values.getOrDefault("bucket-lookup-type", "auto")
+                .toLowerCase(Locale.ROOT)) {
+            case "auto" -> S3Settings.Lookup.AUTO;
+            case "dns" -> S3Settings.Lookup.DNS;
+            case "path" -> S3Settings.Lookup.PATH;
+            default -> throw new IllegalArgumentException("--etcd-s3-bucket-lookup-type must be auto, dns or path");
+        };
         return new S3Settings.Connection(
                 withoutSlashes(endpoint.replaceFirst("^https?://", "")),
                 lookup,
@@ -123,7 +123,7 @@ public final class S3Options {
             return timeout.isPositive() ? timeout : TIMEOUT;
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException(
-                    "--etcd-s3-timeout must be a time such as 5m, not \"%s\"".formatted(text), e);
+                    "--etcd-s3-timeout must be a duration such as 5m, not \"%s\"".formatted(text), e);
         }
     }
 
@@ -136,7 +136,7 @@ public final class S3Options {
         return !value.isEmpty()
                 && GoBoolean.parse(value)
                         .orElseThrow(() -> new IllegalArgumentException(
-                                "--etcd-s3-%s is true or false, not \"%s\"".formatted(name, value)));
+                                "--etcd-s3-%s must be true or false, not \"%s\"".formatted(name, value)));
     }
 
     private static String withoutSlashes(String text) {

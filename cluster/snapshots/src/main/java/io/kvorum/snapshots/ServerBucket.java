@@ -101,7 +101,9 @@ final class ServerBucket {
                     .limit(MOST_FETCHED)
                     .forEach(each -> tokenHashes.put(each.location(), bucket.tokenHash(each.name())));
         } catch (BucketFailure e) {
-            LOG.atDebug().addKeyValue("reason", e.getMessage()).log("the bucket does not tell the tokens of snapshots");
+            LOG.atDebug()
+                    .addKeyValue("reason", e.getMessage())
+                    .log("failed to read the token hashes of the snapshots in S3");
         }
     }
 
@@ -135,7 +137,7 @@ final class ServerBucket {
                 return new Result(work.apply(bucket, options), Optional.of(bucket.location()), Optional.empty());
             }
         } catch (BucketFailure | SnapshotRefused | IllegalArgumentException e) {
-            LOG.atError().addKeyValue("reason", e.getMessage()).log("the bucket of snapshots failed");
+            LOG.atError().addKeyValue("reason", e.getMessage()).log("an S3 snapshot operation failed");
             return new Result(List.of(), Optional.empty(), Optional.of(String.valueOf(e.getMessage())));
         }
     }

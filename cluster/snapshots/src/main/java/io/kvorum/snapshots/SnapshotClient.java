@@ -58,7 +58,8 @@ public final class SnapshotClient {
                     Trust.clientContext(new PinnedServerTrust(Pem.certificates(authority)), null));
         } catch (IOException | PkiException e) {
             throw new SnapshotRefused(
-                    "cannot read %s and %s; run this as root on a server that has been started, or name its --data-dir (%s)"
+                    ("cannot read %s and %s; run this command as root on a server that has been started, or set its "
+                                    + "--data-dir (%s)")
                             .formatted(authority, tokenFile, e.getMessage()),
                     e);
         }
@@ -80,21 +81,21 @@ public final class SnapshotClient {
             HttpURLConnection connection = post(request.toString().getBytes(StandardCharsets.UTF_8));
             int status = connection.getResponseCode();
             if (status == 401 || status == 403) {
-                throw new SnapshotRefused("the server does not take this token (status %d); its own is in server/token"
-                        .formatted(status));
+                throw new SnapshotRefused(
+                        "the server rejected the token (status %d); use the token in server/token".formatted(status));
             }
             JsonNode last = lastLine(CommandConnection.answer(connection), progress);
             if (last.path("kind").asString("").equals("Status") || status != 200) {
-                throw new SnapshotRefused(last.path("message").asString("the server answered with status " + status));
+                throw new SnapshotRefused(last.path("message").asString("the server responded with status " + status));
             }
             return last;
         } catch (ConnectException e) {
             throw new SnapshotRefused(
-                    "no server answers at %s; snapshots are taken by the running server, so start it first"
+                    "no response from the server at %s; snapshots require a running server, so start it first"
                             .formatted(server),
                     e);
         } catch (IOException e) {
-            throw new SnapshotRefused("asking %s failed: %s".formatted(server, e), e);
+            throw new SnapshotRefused("the request to %s failed: %s".formatted(server, e), e);
         }
     }
 
@@ -124,8 +125,8 @@ public final class SnapshotClient {
                         document.path("done").asLong(0));
             }
         } catch (tools.jackson.core.JacksonException e) {
-            throw new IOException("the answer is not JSON: " + e.getOriginalMessage(), e);
+            throw new IOException("the response is not JSON: " + e.getOriginalMessage(), e);
         }
-        throw new IOException("the answer broke off; is the server still running?");
+        throw new IOException("the response was interrupted; is the server still running?");
     }
 }

@@ -166,7 +166,7 @@ public final class SnapshotEndpoint implements Endpoint {
             return Optional.empty();
         }
         if (value.asInt() < 0) {
-            throw new IllegalArgumentException("a retention is not negative");
+            throw new IllegalArgumentException("the retention must not be negative");
         }
         return Optional.of(value.asInt());
     }

@@ -21,20 +21,20 @@ public final class SnapshotMetrics implements SnapshotObserver {
         local = duration(
                 registry,
                 "k3s_etcd_snapshot_save_local_duration_seconds",
-                "Time that saving and verifying a snapshot on this server took.");
+                "Time taken to save and verify a snapshot on this server.");
         bucket = duration(
                 registry,
                 "k3s_etcd_snapshot_save_s3_duration_seconds",
-                "Time that copying a snapshot to a bucket and verifying it there took.");
+                "Time taken to upload a snapshot to S3 and verify it.");
         lastSuccess = gauge(
                 registry,
                 "kvorum_etcd_snapshot_last_success_timestamp_seconds",
-                "When the last snapshot was saved and verified.");
+                "Time at which the last snapshot was saved and verified.");
         lastBytes = gauge(registry, "kvorum_etcd_snapshot_last_size_bytes", "Size of the last snapshot.");
         lastUpload = gauge(
                 registry,
                 "kvorum_etcd_snapshot_last_upload_timestamp_seconds",
-                "When the newest snapshot that is in a bucket was taken.");
+                "Time at which the newest snapshot in S3 was taken.");
     }
 
     private static Histogram duration(PrometheusRegistry registry, String name, String help) {

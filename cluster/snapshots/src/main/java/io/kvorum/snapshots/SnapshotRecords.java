@@ -183,7 +183,7 @@ public final class SnapshotRecords implements SnapshotObserver, AutoCloseable {
         } catch (IOException | SnapshotInaccessible | SnapshotRefused e) {
             LOG.atWarn()
                     .addKeyValue("reason", e.getMessage())
-                    .log("the objects of snapshots are not up to date, trying again");
+                    .log("failed to update the ETCDSnapshotFile objects, retrying");
             return false;
         }
     }

@@ -189,7 +189,8 @@ public final class SnapshotService implements AutoCloseable {
         boolean isOwn = settings.isOwnFolder() && folder.equals(settings.folder());
         if (!isOwn && !Files.isDirectory(folder)) {
             throw new SnapshotRefused(
-                    "the snapshot folder %s does not exist; make it, or use the default one".formatted(folder));
+                    "the snapshot directory %s does not exist; create it, or use the default directory"
+                            .formatted(folder));
         }
     }
 
@@ -204,11 +205,12 @@ public final class SnapshotService implements AutoCloseable {
             long there = Files.getFileStore(present).getUsableSpace();
             if (there < needed) {
                 throw new SnapshotRefused(
-                        "a snapshot may need %d MiB and must leave room for the store, but the disk of %s has %d MiB left; delete something or pick another --etcd-snapshot-dir"
+                        ("a snapshot may need %d MiB and must leave free space for the datastore, but the disk of %s has "
+                                        + "%d MiB left; free some space or set another --etcd-snapshot-dir")
                                 .formatted(needed >> 20, folder, there >> 20));
             }
         } catch (IOException e) {
-            throw new SnapshotRefused("the disk of %s cannot be looked at: %s".formatted(folder, e), e);
+            throw new SnapshotRefused("cannot determine the free disk space of %s: %s".formatted(folder, e), e);
         }
     }
 

@@ -33,9 +33,9 @@ class BundleContentTest {
 
         assertThat(content.token()).isEqualTo("K10x::server:p");
         assertThat(to.config().resolve("config.yaml")).hasContent("""
-                        # of the machine that was saved: server: https://10.0.0.1:6443
-                        # of the machine that was saved: node-ip:
-                        # of the machine that was saved:   - 10.0.0.2
+                        # specific to the original host: server: https://10.0.0.1:6443
+                        # specific to the original host: node-ip:
+                        # specific to the original host:   - 10.0.0.2
                         tls-san: [a]
                         """);
         assertThat(to.config().resolve("config.yaml.d/10.yaml")).hasContent("debug: true\n");

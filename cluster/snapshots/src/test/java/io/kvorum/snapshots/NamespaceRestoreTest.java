@@ -119,7 +119,7 @@ class NamespaceRestoreTest {
         password = "of another time";
         NamespaceRestore.Outcome outcome = restore.run(snapshot, "shop", false);
         assertThat(outcome.created()).isEmpty();
-        assertThat(outcome.failed()).singleElement().asString().startsWith("secrets/bank: is encrypted by a key");
+        assertThat(outcome.failed()).singleElement().asString().startsWith("secrets/bank: is encrypted with a key");
     }
 
     @Test

@@ -42,7 +42,7 @@ class SnapshotClientTest {
 
         assertThatThrownBy(this::ask)
                 .isInstanceOf(SnapshotRefused.class)
-                .hasMessageContaining("the server does not take this token (status 401)");
+                .hasMessageContaining("the server rejected the token (status 401)");
     }
 
     @Test

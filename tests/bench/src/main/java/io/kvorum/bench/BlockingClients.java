@@ -35,7 +35,7 @@ final class BlockingClients {
         public String toString() {
             return String.format(
                     Locale.ROOT,
-                    "%,.0f a second, p50 %.2f ms, p99 %.2f ms, %.0f us of processor time and %.1f KB to disk each",
+                    "%,.0f a second, p50 %.2f ms, p99 %.2f ms, %.0f us of CPU time and %.1f KB to disk each",
                     perSecond,
                     p50Millis,
                     p99Millis,

@@ -55,7 +55,7 @@ final class Certificates {
             Process process = new ProcessBuilder(command).inheritIO().start();
             if (!process.waitFor(MOST_SECONDS, TimeUnit.SECONDS) || process.exitValue() != 0) {
                 process.destroyForcibly();
-                throw new IllegalStateException(String.join(" ", command) + " made no certificates");
+                throw new IllegalStateException(String.join(" ", command) + " created no certificates");
             }
         } catch (IOException e) {
             throw new UncheckedIOException("cannot run " + maker, e);
@@ -74,7 +74,7 @@ final class Certificates {
                             Pem.certificates(folder.resolve("client.crt")).toArray(X509Certificate[]::new))
                     .build();
         } catch (SSLException e) {
-            throw new IllegalStateException("the load's certificate makes no TLS context", e);
+            throw new IllegalStateException("cannot create a TLS context from the load generator's certificate", e);
         }
     }
 }

@@ -63,7 +63,7 @@ final class ClosedLoop {
         try {
             if (!running.await(LAST_ANSWERS_SECONDS, TimeUnit.SECONDS)) {
                 errors.addAndGet(running.getCount());
-                firstError.compareAndSet("", "no answer within " + LAST_ANSWERS_SECONDS + " s");
+                firstError.compareAndSet("", "no response within " + LAST_ANSWERS_SECONDS + " s");
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -35,7 +35,7 @@ public final class DatabaseServers {
         Path results = Files.createDirectories(Path.of(arguments[0])).resolve("database-servers.md");
         List<String> lines = new ArrayList<>(
                 Surroundings.here(InstantSource.system().instant(), "full").lines());
-        lines.add("- processor time and bytes to disk: without those of the database");
+        lines.add("- CPU time and bytes to disk exclude the database server");
         lines.add("");
         lines.add("| puts | clients | |");
         lines.add("|---|---|---|");
@@ -48,7 +48,7 @@ public final class DatabaseServers {
 
     private static List<String> measure(String endpoint) {
         Datastore database = Datastore.parse(new DatastoreFlags(endpoint, "", "", ""), Path.of("/"))
-                .orElseThrow(() -> new IllegalArgumentException("no database of SQL: " + endpoint));
+                .orElseThrow(() -> new IllegalArgumentException("not a SQL database: " + endpoint));
         List<String> lines = new ArrayList<>();
         try (SqlStore store = SqlStore.open(database, SqlSettings.DEFAULT, InstantSource.system())) {
             refuseCluster(store);
@@ -74,7 +74,7 @@ public final class DatabaseServers {
     private static void refuseCluster(SqlStore store) {
         var namespaces = new Operation.Range(KeyRange.prefix(Key.of("/registry/namespaces/")), Revision.ZERO, 1);
         if (!store.range(namespaces, Consistency.LINEARIZABLE).answer().items().isEmpty()) {
-            throw new IllegalArgumentException("this database holds a cluster; name an empty one");
+            throw new IllegalArgumentException("this database already contains a cluster; specify an empty one");
         }
     }
 }

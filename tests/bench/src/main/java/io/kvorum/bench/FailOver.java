@@ -71,7 +71,9 @@ final class FailOver {
             return first.get(LIMIT.toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException | ExecutionException e) {
             throw new IllegalStateException(
-                    cluster.rival().name() + " takes no writes " + LIMIT.toSeconds() + " s after its leader's end", e);
+                    cluster.rival().name() + " accepts no writes " + LIMIT.toSeconds()
+                            + " s after its leader was killed",
+                    e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IllegalStateException("interrupted", e);

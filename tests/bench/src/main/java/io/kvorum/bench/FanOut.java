@@ -115,7 +115,7 @@ final class FanOut {
         } catch (StatusRuntimeException e) {
             // there was nothing to tell of
             lost.addAndGet(watchers);
-            whyLost = "the put was refused: " + e.getMessage();
+            whyLost = "the put was rejected: " + e.getMessage();
             return;
         }
         if (!awaited(next.deliveries)) {

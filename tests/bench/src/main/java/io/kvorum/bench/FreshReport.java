@@ -8,15 +8,17 @@ final class FreshReport {
     private FreshReport() {}
 
     static String markdown(Results results, Surroundings surroundings) {
-        List<String> lines = new ArrayList<>(List.of("# Three members beside three of etcd, after a start", ""));
+        List<String> lines =
+                new ArrayList<>(List.of("# Three Kvorum members versus three etcd members, after a cold start", ""));
         lines.addAll(surroundings.lines());
         lines.addAll(List.of(
                 "",
-                "Both clusters run on this machine on loopback, with default settings, one after the other, and so does the"
-                        + " load. Each is started with",
-                "empty directories and loaded from then on without a warm-up or a pause: the lines of the table follow one another."
-                        + " Then it is left alone for 10 s,",
-                "and for another 10 s its CPU time is read. Values of %d bytes, puts over %d keys; at most 8 connections."
+                "Both clusters and the load generator run on one host on loopback, with default settings, one "
+                        + "cluster after the other. Each starts with",
+                "empty data directories and is loaded without a warm-up or a pause, in the order of the table. "
+                        + "Then it is idle for 10 s,",
+                ("and its CPU time is measured for another 10 s. Values of %d bytes, puts over %d keys; at most 8 "
+                                + "connections.")
                         .formatted(Keys.VALUE_BYTES, Keys.SPACE)));
         lines.addAll(RunRanges.table(results));
         lines.addAll(Report.bars(FreshStart.bars(results)));

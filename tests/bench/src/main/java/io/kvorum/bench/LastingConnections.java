@@ -57,8 +57,9 @@ public final class LastingConnections {
             callers.isOpen = false;
         }
         System.out.printf(
-                "| requests over kept connections, through all changes | %d |%n| of these without an answer; with another than"
-                        + " 200 | %d; %d |%n| upgraded connections (WebSockets) that were cut | %d of %d |%n",
+                "| requests over persistent connections, during all changes | %d |%n| of these without a "
+                        + "response; with a status other than 200 | %d; %d |%n| upgraded connections (WebSockets) that "
+                        + "were closed | %d of %d |%n",
                 callers.answered.get(),
                 callers.lost.get(),
                 callers.others.get(),
@@ -115,7 +116,7 @@ public final class LastingConnections {
                 .write("GET / HTTP/1.1\r\nHost: web.example\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
         String head = head(in);
         if (head.isEmpty()) {
-            throw new IOException("no answer");
+            throw new IOException("no response");
         }
         in.skipNBytes(Long.parseLong(head.replaceFirst("(?s).*\r\ncontent-length: (\\d+)\r\n.*", "$1")));
         answered.incrementAndGet();

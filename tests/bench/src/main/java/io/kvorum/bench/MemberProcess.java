@@ -59,7 +59,7 @@ final class MemberProcess implements AutoCloseable {
         try {
             Process kill = new ProcessBuilder("kill", "-" + name, Long.toString(process.pid())).start();
             if (!kill.waitFor(STOP.toSeconds(), TimeUnit.SECONDS)) {
-                throw new IllegalStateException("kill -" + name + " does not end");
+                throw new IllegalStateException("kill -" + name + " does not exit");
             }
         } catch (IOException e) {
             throw new UncheckedIOException("cannot signal a member", e);
@@ -78,7 +78,7 @@ final class MemberProcess implements AutoCloseable {
     void end(Duration patience) {
         process.destroy();
         if (!awaitEnd(patience)) {
-            throw new IllegalStateException("a member does not end within " + patience);
+            throw new IllegalStateException("a member does not exit within " + patience);
         }
     }
 

@@ -77,8 +77,7 @@ sealed interface Quota extends AutoCloseable {
             Files.writeString(folder.resolve("cpu.cfs_quota_us"), Long.toString(micros));
             return new Group(folder);
         } catch (IOException e) {
-            throw new UncheckedIOException(
-                    "cannot limit the processor time of " + name + ": needs root and cgroups", e);
+            throw new UncheckedIOException("cannot limit the CPU time of " + name + ": needs root and cgroups", e);
         }
     }
 }

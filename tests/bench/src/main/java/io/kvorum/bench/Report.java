@@ -13,7 +13,7 @@ final class Report {
     private Report() {}
 
     static String markdown(Results results, Surroundings surroundings, Settings settings) {
-        List<String> lines = new ArrayList<>(List.of("# Three members beside three of etcd", ""));
+        List<String> lines = new ArrayList<>(List.of("# Three Kvorum members versus three etcd members", ""));
         lines.addAll(surroundings.lines());
         lines.addAll(howItWasMeasured(settings));
         lines.addAll(bars(Bar.all(results)));
@@ -46,8 +46,8 @@ final class Report {
     private static List<String> howItWasMeasured(Settings settings) {
         return List.of(
                 "",
-                "Both clusters run on this machine on loopback, with default settings, and so does the load. One of them is"
-                        + " loaded at a time while",
+                "Both clusters and the load generator run on one host on loopback, with default settings. One "
+                        + "cluster is loaded at a time while",
                 "the other one is stopped (SIGSTOP); each cell is measured on one and then on the other, the order changes from"
                         + " round to round.",
                 "Before, on both: %d s of everything at 64 clients with each member leading in turn, then loads of %d s until they are"

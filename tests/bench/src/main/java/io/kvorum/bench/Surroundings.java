@@ -36,7 +36,7 @@ record Surroundings(Map<String, String> facts) {
         facts.put("JDK", Runtime.version().toString());
         facts.put("settings", settings);
         facts.put(
-                "load average of the machine before",
+                "load average of the host before the run",
                 read(Path.of("/proc/loadavg")).split(" ")[0]);
         return new Surroundings(facts);
     }

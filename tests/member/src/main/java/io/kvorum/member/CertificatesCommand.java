@@ -18,9 +18,9 @@ import picocli.CommandLine.Option;
  * {@code certs}: makes an authority and the certificates of members and one client in a folder: {@code ca.crt},
  * {@code NAME.crt}/{@code .key} for both doors of a member, {@code client.crt}/{@code .key}. May be repeated for more.
  */
-@Command(name = "certs", description = "Makes certificates for the members of --initial-cluster, and for a client.")
+@Command(name = "certs", description = "Generates certificates for the members of --initial-cluster, and for a client.")
 final class CertificatesCommand implements Callable<Integer> {
-    @Option(names = "--dir", required = true, description = "Where the files go.")
+    @Option(names = "--dir", required = true, description = "Output directory.")
     private Path folder = Path.of("");
 
     @Option(names = "--initial-cluster", split = ",", required = true, description = "NAME=PEER-URL of each member.")
@@ -29,7 +29,9 @@ final class CertificatesCommand implements Callable<Integer> {
     @Option(names = "--initial-cluster-token", defaultValue = "etcd-cluster")
     private String token = "";
 
-    @Option(names = "--member-id", description = "For one member that was added: what `member add` answered, in hex.")
+    @Option(
+            names = "--member-id",
+            description = "For a single added member: the ID that `member add` returned, in hex.")
     private @Nullable String memberId;
 
     @Override

@@ -66,7 +66,7 @@ public final class Main implements Callable<Integer> {
         LoggerFactory.getLogger(Main.class)
                 .atInfo()
                 .addKeyValue("name", flags.name())
-                .log("the member serves");
+                .log("the member is serving");
         asked.await();
         member.close();
         closed.countDown();

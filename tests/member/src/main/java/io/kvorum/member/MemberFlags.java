@@ -13,13 +13,16 @@ final class MemberFlags {
     @Option(names = "--name", defaultValue = "default", description = "This member's name.")
     private String name = "";
 
-    @Option(names = "--data-dir", description = "Where it keeps everything (default NAME.kvorum).")
+    @Option(names = "--data-dir", description = "Data directory (default NAME.kvorum).")
     private @Nullable Path dataDir;
 
     @Option(names = "--listen-client-urls", split = ",", defaultValue = "http://127.0.0.1:2379")
     private List<URI> listenClientUrls = List.of();
 
-    @Option(names = "--advertise-client-urls", split = ",", description = "Told to clients (default: the listen URLs).")
+    @Option(
+            names = "--advertise-client-urls",
+            split = ",",
+            description = "URLs advertised to clients (default: the listen URLs).")
     private List<URI> advertiseClientUrls = List.of();
 
     @Option(names = "--listen-peer-urls", split = ",", defaultValue = "http://127.0.0.1:2380")
@@ -28,7 +31,7 @@ final class MemberFlags {
     @Option(
             names = "--initial-advertise-peer-urls",
             split = ",",
-            description = "Told to peers (default: the listen URLs).")
+            description = "URLs advertised to peers (default: the listen URLs).")
     private List<URI> advertisePeerUrls = List.of();
 
     @Option(
@@ -43,12 +46,16 @@ final class MemberFlags {
     @Option(names = "--initial-cluster-state", defaultValue = "new", description = "new or existing.")
     private String initialClusterState = "";
 
-    @Option(names = "--initial-cluster-token", defaultValue = "etcd-cluster", description = "Tells clusters apart.")
+    @Option(
+            names = "--initial-cluster-token",
+            defaultValue = "etcd-cluster",
+            description = "Token that distinguishes this cluster from others.")
     private String initialClusterToken = "";
 
     @Option(
             names = "--member-id",
-            description = "What `member add` answered, in hex; needed once with --initial-cluster-state existing.")
+            description =
+                    "The ID that `member add` returned, in hex; needed once with --initial-cluster-state existing.")
     private @Nullable String memberId;
 
     @Option(names = "--cert-file")
@@ -57,13 +64,15 @@ final class MemberFlags {
     @Option(names = "--key-file")
     private @Nullable Path keyFile;
 
-    @Option(names = "--trusted-ca-file", description = "Whose clients are let in; without it, all are.")
+    @Option(
+            names = "--trusted-ca-file",
+            description = "CA file used to verify client certificates; without it, all clients are accepted.")
     private @Nullable Path trustedCaFile;
 
-    @Option(names = "--client-cert-auth", description = "What --trusted-ca-file means anyway.")
+    @Option(names = "--client-cert-auth", description = "Implied by --trusted-ca-file.")
     private boolean clientCertAuth;
 
-    @Option(names = "--peer-cert-file", description = "Must name this member; `certs` makes such certificates.")
+    @Option(names = "--peer-cert-file", description = "Must identify this member; `certs` generates such certificates.")
     private @Nullable Path peerCertFile;
 
     @Option(names = "--peer-key-file")
@@ -90,7 +99,7 @@ final class MemberFlags {
     @Option(names = "--auto-compaction-retention")
     private @Nullable String autoCompactionRetention;
 
-    @Option(names = "--debug", description = "Say more in the log.")
+    @Option(names = "--debug", description = "Enable debug logging.")
     private boolean isVerbose;
 
     String name() {
@@ -132,7 +141,7 @@ final class MemberFlags {
             case "existing" -> true;
             default ->
                 throw new IllegalArgumentException(
-                        "--initial-cluster-state is new or existing, not \"%s\"".formatted(initialClusterState));
+                        "--initial-cluster-state must be new or existing, not \"%s\"".formatted(initialClusterState));
         };
     }
 

@@ -100,7 +100,7 @@ final class RunningMember implements AutoCloseable {
         }
         if (flags.joinsExistingCluster()) {
             throw new OperatorError(
-                    "--initial-cluster-state existing needs --member-id with the id `member add` answered");
+                    "--initial-cluster-state existing needs --member-id with the ID that `member add` returned");
         }
         return cluster.idOf(cluster.seat(flags.name()));
     }
@@ -109,7 +109,7 @@ final class RunningMember implements AutoCloseable {
         try {
             return new MemberId(Long.parseUnsignedLong(hex, 16));
         } catch (NumberFormatException e) {
-            throw new OperatorError("%s: \"%s\" is no member id in hex".formatted(from, hex), e);
+            throw new OperatorError("%s: \"%s\" is not a hexadecimal member ID".formatted(from, hex), e);
         }
     }
 
@@ -136,7 +136,7 @@ final class RunningMember implements AutoCloseable {
         try {
             lock.close();
         } catch (IOException e) {
-            throw new UncheckedIOException("the lock of the data folder could not be let go", e);
+            throw new UncheckedIOException("failed to release the data directory lock", e);
         }
     }
 }

@@ -36,7 +36,7 @@ final class Chronicle {
         if (known != null && !same(known.events(), events)) {
             verdict.broken(
                     "all watchers see the same history",
-                    "at revision %d %s was told %s, another watcher %s"
+                    "at revision %d %s received %s, another watcher %s"
                             .formatted(revision, watcher, events, known.events()));
         }
     }
@@ -93,7 +93,7 @@ final class Chronicle {
                     && before != null
                     && !event.previous().equals(held)) {
                 verdict.broken(
-                        "an event tells the value before it",
+                        "an event carries the previous value",
                         "revision %d: %s, but before it was %s".formatted(revision, event, held));
             }
             values.put(revision, event.value());

@@ -43,7 +43,7 @@ final class Judge {
     void judge() {
         List<Long> gaps = book.chronicle().gaps();
         if (!gaps.isEmpty()) {
-            verdict.broken("every revision is told to some watcher", "nobody was told of " + gaps);
+            verdict.broken("every revision is delivered to some watcher", "no watcher received " + gaps);
         }
         answered.forEach(this::matchesHistory);
         eachWriteHappensOnce();
@@ -57,7 +57,7 @@ final class Judge {
     private static Echo echo(Deed deed) {
         Echo echo = deed.echo();
         if (echo == null) {
-            throw new IllegalStateException("not answered: " + deed);
+            throw new IllegalStateException("no response: " + deed);
         }
         return echo;
     }
@@ -82,7 +82,7 @@ final class Judge {
             Optional<Versioned> found = at(input.reads().get(i), echo.revision());
             if (!echo.values().get(i).equals(found)) {
                 verdict.broken(
-                        "a read tells what the history has at its revision",
+                        "a read returns the state of the history at its revision",
                         "%s, but the history has %s".formatted(deed, found));
             }
         }
@@ -144,7 +144,7 @@ final class Judge {
                     && deed.input().writes().values().stream().anyMatch(Optional::isPresent);
             if (echo(deed).revision() < known || (wrote && echo(deed).revision() == known)) {
                 verdict.broken(
-                        "nothing is older than what was answered before",
+                        "no response is older than an earlier response",
                         "%s after %s".formatted(deed, before.getValue()));
             }
         }
@@ -160,7 +160,7 @@ final class Judge {
             if (life.isPresent()) {
                 Deed before = latest.put(deed.client() + " " + life.get(), deed);
                 if (before != null && echo(before).revision() > echo(deed).revision()) {
-                    verdict.broken("a member does not go back", "%s after %s".formatted(deed, before));
+                    verdict.broken("a member's revision never decreases", "%s after %s".formatted(deed, before));
                 }
             }
         }
@@ -189,8 +189,8 @@ final class Judge {
             long end = story.renewedAt() + story.ttlSeconds() * 1_000_000_000L;
             if (deletion != null && deletion.heardAt() < end && deletion.heardAt() < story.givenUpAt()) {
                 verdict.broken(
-                        "a lease lasts as long as promised",
-                        "%s ended %d ms early, at revision %d"
+                        "a lease lasts at least its TTL",
+                        "%s expired %d ms early, at revision %d"
                                 .formatted(story, (end - deletion.heardAt()) / 1_000_000, deletion.revision()));
             }
         }
@@ -207,11 +207,11 @@ final class Judge {
             switch (checker.check(history(members))) {
                 case Finding.Linearizable<Transactions.Input, Transactions.Output> _ -> {}
                 case Finding.Undecided<Transactions.Input, Transactions.Output> _ ->
-                    tally.note("histories too tangled to decide");
+                    tally.note("histories too complex to check");
                 case Finding.Violated<Transactions.Input, Transactions.Output> violated ->
                     verdict.broken(
                             "the history of each group of keys is linearizable",
-                            "%s: after %d calls that can be explained none of these can come next: %s"
+                            "%s: after %d linearizable calls, none of these can come next: %s"
                                     .formatted(group, violated.longest().size(), violated.stuck()));
             }
         });

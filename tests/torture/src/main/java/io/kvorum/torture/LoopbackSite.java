@@ -120,7 +120,7 @@ final class LoopbackSite implements Site {
     public void freeDisk(int host) {}
 
     private static UnsupportedOperationException noFaults() {
-        return new UnsupportedOperationException("links and disks of the loopback do not fail");
+        return new UnsupportedOperationException("network and disk faults are not supported on loopback");
     }
 
     @Override

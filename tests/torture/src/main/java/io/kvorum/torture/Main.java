@@ -16,7 +16,8 @@ import picocli.CommandLine.Spec;
 /** Tortures a cluster until told to stop. */
 @Command(
         name = "torture",
-        description = "Tortures a cluster of real processes until something breaks, time is up, or it is interrupted.",
+        description = "Injects faults into a cluster of real processes until an invariant is violated, the time is up, "
+                + "or the run is interrupted.",
         mixinStandardHelpOptions = true)
 public final class Main implements Callable<Integer> {
     private static final long MOST_SECONDS_TO_END = 60;
@@ -24,13 +25,13 @@ public final class Main implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
-    @Option(names = "--seconds", description = "How long; without this and --hours, until interrupted.")
+    @Option(names = "--seconds", description = "Duration; without this and --hours, runs until interrupted.")
     private @Nullable Long seconds;
 
     @Option(names = "--hours")
     private @Nullable Long hours;
 
-    @Option(names = "--seed", description = "The schedule of faults; a fresh one by default.")
+    @Option(names = "--seed", description = "Seed of the fault schedule; random by default.")
     private @Nullable Long seed;
 
     @Option(names = "--only", description = "One kind of fault: transfers or backlogs.")

@@ -62,7 +62,7 @@ final class MemberProcess {
             return process.waitFor(EXIT_SECONDS, TimeUnit.SECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new IllegalStateException("interrupted while a member ends", e);
+            throw new IllegalStateException("interrupted while waiting for a member to exit", e);
         }
     }
 

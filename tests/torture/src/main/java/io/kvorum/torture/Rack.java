@@ -85,7 +85,7 @@ final class Rack implements AutoCloseable {
             arguments.addAll(List.of("--member-id", Long.toHexString(id)));
         }
         if (new CommandLine(new Main()).execute(arguments.toArray(String[]::new)) != 0) {
-            throw new IllegalStateException("no certificates could be made for " + cluster);
+            throw new IllegalStateException("failed to generate certificates for " + cluster);
         }
     }
 

@@ -59,8 +59,7 @@ final class Recovery {
                     },
                     limit);
             if (!isWhole) {
-                verdict.broken(
-                        "the cluster recovers when the faults end", "members are not as they should be: " + ends());
+                verdict.broken("the cluster recovers when the faults end", "unexpected membership: " + ends());
                 return false;
             }
             silent = silent();
@@ -69,7 +68,7 @@ final class Recovery {
         rack.takeUnplannedStops().forEach(evidence -> verdict.broken("no member needs a restart", evidence));
         silent.ifPresent(seat -> verdict.broken(
                 "every member recovers when the faults end",
-                "h%d does not answer; what its threads did is at the end of its log".formatted(seat.host())));
+                "h%d does not respond; its log ends with a thread dump".formatted(seat.host())));
         return silent.isEmpty();
     }
 
@@ -139,8 +138,8 @@ final class Recovery {
         if (membership.isOut(seat)) {
             return false;
         }
-        tally.note("a member answered late after the faults, or never");
-        System.err.printf("h%d answers late: %s%n", seat.host(), rack.logEnd(seat, 1500));
+        tally.note("a member responded late after the faults, or never");
+        System.err.printf("h%d responds late: %s%n", seat.host(), rack.logEnd(seat, 1500));
         rack.writeThreads(seat);
         return await(hasAnswered, LIMIT);
     }

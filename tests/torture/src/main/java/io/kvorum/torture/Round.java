@@ -76,8 +76,8 @@ final class Round {
                     .filter(watcher -> watcher.next() <= last)
                     .forEach(watcher -> parts.verdict()
                             .broken(
-                                    "a watcher is told in the end",
-                                    "%s was told up to revision %d of %d"
+                                    "a watcher eventually receives all events",
+                                    "%s received events up to revision %d of %d"
                                             .formatted(watcher.name(), watcher.next() - 1, last)));
             recovery.compareHashes(last);
         }

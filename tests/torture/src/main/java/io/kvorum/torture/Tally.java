@@ -100,7 +100,7 @@ final class Tally {
         if (!notes.isEmpty()) {
             text.append("also seen: ").append(notes).append('\n');
         }
-        text.append("why calls were not answered: ").append(failures).append('\n');
+        text.append("reasons for calls without a response: ").append(failures).append('\n');
         return text.toString();
     }
 

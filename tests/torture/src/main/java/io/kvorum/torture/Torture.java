@@ -58,7 +58,7 @@ public final class Torture {
 
     /** What was found wrong; empty when nothing was. Everything needed to look into it is kept then. */
     public List<String> run(Duration length) throws InterruptedException {
-        out.accept("seed %d; again with the same: --seed %d".formatted(seed, seed));
+        out.accept("seed %d; to replay: --seed %d".formatted(seed, seed));
         return run(length, null);
     }
 
@@ -72,7 +72,7 @@ public final class Torture {
         Rack.delete(folder);
         createFolder();
         Optional<String> noFaults = whyNoFaults();
-        noFaults.ifPresent(reason -> out.accept("only processes fail, not links and disks: " + reason));
+        noFaults.ifPresent(reason -> out.accept("injecting only process faults, no network or disk faults: " + reason));
         if (noFaults.isPresent() && !(plan instanceof Plan.Everything)) {
             throw new IllegalStateException("limiting the bandwidth needs lab hosts: " + noFaults.get());
         }
@@ -88,7 +88,7 @@ public final class Torture {
             try {
                 rounds(parts, length, trial);
             } catch (InterruptedException e) {
-                out.accept("interrupted: the last round is not judged");
+                out.accept("interrupted: the last round is not checked");
             } finally {
                 progress.interrupt();
                 // what was begun is cleared away in any case
@@ -190,7 +190,7 @@ public final class Torture {
                 long now = tally.operations();
                 out.accept(String.format(
                         Locale.ROOT,
-                        "%4d s: %d calls answered (%d/s), %d not; %d faults; %d members; longest gap %.1f s",
+                        "%4d s: %d calls completed (%d/s), %d not; %d faults; %d members; longest gap %.1f s",
                         (System.nanoTime() - startedAt) / 1_000_000_000,
                         now,
                         (now - before) / PROGRESS.toSeconds(),

@@ -70,8 +70,8 @@ final class Trouble {
                 pause(step.holdMillis(), isOver);
                 undo.run();
             } catch (IllegalStateException | UncheckedIOException e) {
-                diary.accept("could not be done: " + e);
-                tally.note("a fault could not be made: " + step.fault().kind());
+                diary.accept("failed: " + e);
+                tally.note("failed to inject a fault: " + step.fault().kind());
             }
         }
     }
@@ -287,8 +287,9 @@ final class Trouble {
         boolean hasRefused = process == null || !process.isRunning();
         if (!hasRefused || !rack.logEnd(seat, 3000).contains("corrupt")) {
             verdict.broken(
-                    "a damaged log is found and told of",
-                    "h%d started on it or did not say so; it said: %s".formatted(seat.host(), rack.logEnd(seat, 3000)));
+                    "a damaged log is detected and reported",
+                    "h%d started on it or did not report it; its log: %s"
+                            .formatted(seat.host(), rack.logEnd(seat, 3000)));
         }
         rack.breakData(seat);
         return () -> membership.remove(seat);
@@ -332,7 +333,7 @@ final class Trouble {
         rack.restart(seat);
         MemberProcess process = seat.process();
         if (Recovery.await(() -> hasEnded(process) || serves(seat, process), REFUSAL) && !hasEnded(process)) {
-            tally.note("a bit of a database was flipped where it does not count");
+            tally.note("a flipped bit in a database had no effect");
             return Trouble::nothing;
         }
         if (!sitter.equals(seat.sitter())) {
@@ -341,8 +342,8 @@ final class Trouble {
         boolean hasRefused = hasEnded(process);
         if (hasRefused && !rack.logEnd(seat, 3000).contains("is damaged")) {
             verdict.broken(
-                    "a damaged database is found and told of",
-                    "h%d ended without saying so; it said: %s".formatted(seat.host(), rack.logEnd(seat, 3000)));
+                    "a damaged database is detected and reported",
+                    "h%d exited without reporting it; its log: %s".formatted(seat.host(), rack.logEnd(seat, 3000)));
         }
         if (!hasRefused) {
             return Trouble::nothing; // without the others it cannot serve: whether it recovers is looked at later

@@ -116,7 +116,7 @@ final class Watching implements Runnable {
             for (io.etcd.jetcd.api.Event event : response.getEventsList()) {
                 long revision = event.getKv().getModRevision();
                 if (revision < newest) {
-                    broken("a watcher is told in order", "revision %d after %d".formatted(revision, newest));
+                    broken("a watcher receives events in order", "revision %d after %d".formatted(revision, newest));
                 }
                 newest = revision;
                 pages.computeIfAbsent(revision, _ -> new ArrayList<>()).add(event(event));
@@ -128,21 +128,21 @@ final class Watching implements Runnable {
         private void noteHeader(WatchResponse response) {
             long header = response.getHeader().getRevision();
             if (header < lastHeader) {
-                broken("a stream's revisions do not go back", "header %d after %d".formatted(header, lastHeader));
+                broken("a stream's revisions never decrease", "header %d after %d".formatted(header, lastHeader));
             }
             lastHeader = header;
             boolean isProgress = response.getEventsCount() == 0 && !response.getCreated();
             if (isProgress && header >= next) {
                 broken(
-                        "progress is told after the events",
-                        "progress to revision %d, but revision %d was not told".formatted(header, next));
+                        "a progress notification follows the events it covers",
+                        "progress to revision %d, but revision %d was not delivered".formatted(header, next));
             }
         }
 
         private void page(long revision, List<Chronicle.Event> events, long heardAt) {
             if (revision < next) {
                 broken(
-                        "a watcher is told once and in one piece",
+                        "a watcher receives each revision once and atomically",
                         "revision %d again, %d is next: %s".formatted(revision, next, events));
                 return;
             }
@@ -156,7 +156,7 @@ final class Watching implements Runnable {
         private void canceled(WatchResponse response) {
             if (response.getCompactRevision() > next) {
                 broken(
-                        "what a watcher needs is not compacted here",
+                        "revisions that a watcher needs are not compacted",
                         "compacted to %d, %d is next".formatted(response.getCompactRevision(), next));
                 next = response.getCompactRevision();
             }

@@ -47,7 +47,7 @@ class JudgeTest {
 
         assertThat(broken())
                 .contains(
-                        "nothing is older than what was answered before",
+                        "no response is older than an earlier response",
                         "the history of each group of keys is linearizable");
     }
 
@@ -57,7 +57,7 @@ class JudgeTest {
         write("a", "v1", 5);
         read("a", "v9", 5, 5);
 
-        assertThat(broken()).contains("a read tells what the history has at its revision");
+        assertThat(broken()).contains("a read returns the state of the history at its revision");
     }
 
     @Test
@@ -83,7 +83,7 @@ class JudgeTest {
         happened(5, "a", "v1");
         happened(7, "a", "v2");
 
-        assertThat(broken()).containsExactly("every revision is told to some watcher");
+        assertThat(broken()).containsExactly("every revision is delivered to some watcher");
     }
 
     @Test
@@ -100,7 +100,7 @@ class JudgeTest {
         var previous = Optional.of(new Versioned("v0", 5));
         book.chronicle().told("w", 6, List.of(new Event("a", Optional.of("v2"), 6, previous)), ++clock);
 
-        assertThat(broken()).contains("an event tells the value before it");
+        assertThat(broken()).contains("an event carries the previous value");
     }
 
     @Test
@@ -110,7 +110,7 @@ class JudgeTest {
         note("a", true, readOf("a"), new Echo(6, true, List.of(Optional.of(new Versioned("v2", 6)))));
         note("a", true, readOf("a"), new Echo(5, true, List.of(Optional.of(new Versioned("v1", 5)))));
 
-        assertThat(broken()).containsExactly("a member does not go back");
+        assertThat(broken()).containsExactly("a member's revision never decreases");
     }
 
     @Test
@@ -134,7 +134,7 @@ class JudgeTest {
                 .told("w", 5, List.of(new Event("early", Optional.empty(), 5, Optional.empty())), 1_999_000_000);
         book.chronicle().told("w", 6, List.of(new Event("late", Optional.empty(), 6, Optional.empty())), 2_001_000_000);
 
-        assertThat(broken()).containsExactly("a lease lasts as long as promised");
+        assertThat(broken()).containsExactly("a lease lasts at least its TTL");
         assertThat(verdict.violations().getFirst().evidence()).contains("early");
     }
 

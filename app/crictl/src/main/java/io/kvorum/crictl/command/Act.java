@@ -72,7 +72,7 @@ abstract class Act {
                 && session.settings().runtime().obstacle().isEmpty()
                 && session.runtime().listContainers(Map.of()).stream()
                         .anyMatch(each -> each.getId().startsWith(id));
-        demand(!clash, "several containers have ids that begin with " + id);
+        demand(!clash, "more than one container has an ID that starts with " + id);
         return etcd;
     }
 
@@ -83,7 +83,7 @@ abstract class Act {
                 && session.settings().runtime().obstacle().isEmpty()
                 && session.runtime().listPodSandboxes(Map.of()).stream()
                         .anyMatch(each -> each.getId().startsWith(id));
-        demand(!clash, "several pods have ids that begin with " + id);
+        demand(!clash, "more than one pod has an ID that starts with " + id);
         return etcd;
     }
 

@@ -27,7 +27,7 @@ final class AttachCommand extends Act {
 
     @Option(
             names = {"-r", "--transport"},
-            description = "Taken for compatibility: the transport is spdy")
+            description = "Accepted for compatibility: the transport is always spdy")
     private String transport = "spdy";
 
     AttachCommand(Session session) {
@@ -37,7 +37,7 @@ final class AttachCommand extends Act {
     @Override
     void act() throws InterruptedException {
         demand(ids().size() == 1, "attach takes one CONTAINER-ID");
-        demand(transport.equals("spdy"), "the transport is spdy, not " + transport);
+        demand(transport.equals("spdy"), "the transport must be spdy, not " + transport);
         demand(!tty || stdin, "--tty needs --stdin");
         String id = arguments().getFirst();
         etcdNamed(id).ifPresent(etcd -> {

@@ -15,15 +15,15 @@ final class CreateFlags {
     @Mixin
     private PullFlags pull = new PullFlags();
 
-    @Option(names = "--no-pull", description = "Do not pull the image, whatever the configuration says")
+    @Option(names = "--no-pull", description = "Do not pull the image (overrides the configuration)")
     private boolean noPull;
 
-    @Option(names = "--with-pull", description = "Pull the image, whatever the configuration says")
+    @Option(names = "--with-pull", description = "Pull the image (overrides the configuration)")
     private boolean withPull;
 
     @Option(
             names = {"-T", "--cancel-timeout"},
-            description = "Taken for compatibility: every call has a time limit of its own")
+            description = "Accepted for compatibility: every call has its own timeout")
     void ignoreCancelTimeout(Duration given) {
         // taken for compatibility
     }

@@ -23,7 +23,7 @@ import picocli.CommandLine.Option;
         customSynopsis = "[CONTAINER-ID] COMMAND [ARG...]",
         description = "Run a command in a running container",
         footer = {
-            "The CONTAINER-ID is left out if one of these flags chooses containers:",
+            "Omit the CONTAINER-ID if you select containers with one of these flags:",
             "--image, --label, --last, --latest, --name, --pod, --state"
         })
 final class ExecCommand extends Act {
@@ -56,7 +56,7 @@ final class ExecCommand extends Act {
 
     @Option(
             names = {"-r", "--transport"},
-            description = "Taken for compatibility: the transport is spdy")
+            description = "Accepted for compatibility: the transport is always spdy")
     private String transport = "spdy";
 
     @Option(
@@ -71,7 +71,7 @@ final class ExecCommand extends Act {
 
     @Option(
             names = {"-x", "--parallel"},
-            description = "Taken for compatibility: one container after the other")
+            description = "Accepted for compatibility: the command runs in one container at a time")
     private boolean parallel;
 
     ExecCommand(Session session) {
@@ -81,7 +81,7 @@ final class ExecCommand extends Act {
     @Override
     void act() throws InterruptedException {
         boolean chosen = filters.anyGiven() || !state.isEmpty();
-        demand(transport.equals("spdy"), "the transport is spdy, not " + transport);
+        demand(transport.equals("spdy"), "the transport must be spdy, not " + transport);
         demand(
                 arguments().size() > (chosen ? 0 : 1),
                 chosen ? "exec needs a command" : "exec needs a CONTAINER-ID and a COMMAND");

@@ -16,7 +16,7 @@ import picocli.CommandLine.Option;
 final class PortForwardCommand extends Act {
     @Option(
             names = {"-r", "--transport"},
-            description = "Taken for compatibility: the transport is spdy")
+            description = "Accepted for compatibility: the transport is always spdy")
     private String transport = "spdy";
 
     PortForwardCommand(Session session) {
@@ -26,7 +26,7 @@ final class PortForwardCommand extends Act {
     @Override
     void act() throws InterruptedException {
         demand(arguments().size() >= 2, "port-forward needs a POD-ID and a port");
-        demand(transport.equals("spdy"), "the transport is spdy, not " + transport);
+        demand(transport.equals("spdy"), "the transport must be spdy, not " + transport);
         String pod = arguments().getFirst();
         List<Ports> ports = arguments().stream().skip(1).map(Ports::parse).toList();
         etcdPodNamed(pod).ifPresent(etcd -> {

@@ -85,6 +85,6 @@ final class PullFlags {
                 .map(console -> console.readPassword("Enter Password:"))
                 .map(String::new)
                 .orElseThrow(() ->
-                        new Failure("the password can be asked for only on a terminal; use --creds or $CRICTL_CREDS"));
+                        new Failure("cannot prompt for the password without a terminal; use --creds or $CRICTL_CREDS"));
     }
 }

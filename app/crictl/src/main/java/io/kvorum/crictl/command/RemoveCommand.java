@@ -77,7 +77,8 @@ final class RemoveCommand extends Act {
                 Files.delete(each);
             }
         } catch (IOException failure) {
-            throw new Failure("the container is removed, but not its log %s: %s".formatted(log, failure.getMessage()));
+            throw new Failure(
+                    "removed the container, but failed to remove its log %s: %s".formatted(log, failure.getMessage()));
         }
     }
 }

@@ -16,7 +16,7 @@ import picocli.CommandLine.Option;
         name = "rmi",
         customSynopsis = "IMAGE-ID [IMAGE-ID...]",
         description = "Remove one or more images",
-        footer = "An image goes with all its tags, also when it is named by one of them.")
+        footer = "Removing an image by one tag removes all of its tags.")
 final class RemoveImageCommand extends Act {
     @Option(
             names = {"-a", "--all"},
@@ -67,7 +67,7 @@ final class RemoveImageCommand extends Act {
         boolean byTag = !name.startsWith("sha256:") && (name.contains(":") || name.contains("/"));
         if (byTag && image.getRepoTagsCount() > 1) {
             session.notices()
-                    .warning("Image \"%s\" has multiple tags, which all go: %s"
+                    .warning("Image \"%s\" has multiple tags, removing all of them: %s"
                             .formatted(name, String.join(", ", image.getRepoTagsList())));
         }
         session.images().removeImage(name);

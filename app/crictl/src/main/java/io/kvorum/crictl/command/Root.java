@@ -10,9 +10,8 @@ final class Root {
     @Option(
             names = {"-c", "--config"},
             paramLabel = "value",
-            description = "Location of the client config file. Without it, the node's own below"
-                    + " /var/lib/rancher/k3s/agent/etc is used if there is one, then /etc/crictl.yaml"
-                    + " [$CRI_CONFIG_FILE]")
+            description = "Location of the client config file. Defaults to the node's file in "
+                    + "/var/lib/rancher/k3s/agent/etc if it exists, then /etc/crictl.yaml [$CRI_CONFIG_FILE]")
     private String config = "";
 
     @Option(
@@ -32,7 +31,7 @@ final class Root {
     @Option(
             names = {"-t", "--timeout"},
             paramLabel = "value",
-            description = "Taken for compatibility: every call has a time limit of its own")
+            description = "Accepted for compatibility: every call has its own timeout")
     void ignoreTimeout(String given) {
         // taken for compatibility
     }
@@ -45,7 +44,7 @@ final class Root {
     @Option(
             names = "--max-retries",
             paramLabel = "value",
-            description = "Taken for compatibility: a socket either answers or not")
+            description = "Accepted for compatibility: connections are not retried")
     void ignoreMaxRetries(int given) {
         // taken for compatibility
     }

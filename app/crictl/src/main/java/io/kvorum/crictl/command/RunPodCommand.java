@@ -16,7 +16,7 @@ final class RunPodCommand extends Act {
 
     @Option(
             names = {"-T", "--cancel-timeout"},
-            description = "Taken for compatibility: every call has a time limit of its own")
+            description = "Accepted for compatibility: every call has its own timeout")
     void ignoreCancelTimeout(Duration given) {
         // taken for compatibility
     }

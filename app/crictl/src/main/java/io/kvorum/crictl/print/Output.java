@@ -16,7 +16,8 @@ public enum Output {
             case "json" -> JSON;
             case "yaml" -> YAML;
             case "go-template" ->
-                throw new Failure("--output go-template is not part of this crictl: use --output json and jq");
+                throw new Failure(
+                        "--output go-template is not supported by the bundled crictl: use --output json and jq");
             default -> throw new Failure("unsupported output format \"%s\": use table, json or yaml".formatted(name));
         };
     }

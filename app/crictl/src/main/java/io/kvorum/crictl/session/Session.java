@@ -46,7 +46,7 @@ public final class Session implements AutoCloseable {
             known = Settings.resolve(flags.get(), environment);
             settings = known;
             if (known.debug()) {
-                notices().detail("the runtime is asked at " + known.runtime());
+                notices().detail("connecting to the runtime at " + known.runtime());
             }
         }
         return known;

@@ -33,7 +33,7 @@ public final class PortForward {
         /** Reads {@code LOCAL:REMOTE}, {@code :REMOTE} or {@code BOTH}. */
         public static Ports parse(String text) {
             if (!text.matches("(\\d{0,5}:)?\\d{1,5}")) {
-                throw new Failure("a port is given as [LOCAL:]REMOTE, not as \"%s\"".formatted(text));
+                throw new Failure("a port must have the form [LOCAL:]REMOTE, not \"%s\"".formatted(text));
             }
             int colon = text.indexOf(':');
             int remote = number(text.substring(colon + 1));
@@ -43,7 +43,7 @@ public final class PortForward {
         private static int number(String text) {
             int number = Integer.parseInt(text);
             if (number < 1 || number > 65535) {
-                throw new Failure("there is no port " + text);
+                throw new Failure("invalid port " + text);
             }
             return number;
         }

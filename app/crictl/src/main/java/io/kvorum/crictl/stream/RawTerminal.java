@@ -32,7 +32,7 @@ public final class RawTerminal implements AutoCloseable {
     }
 
     public static RawTerminal open() throws InterruptedException {
-        String before = stty("-g").orElseThrow(() -> new Failure("input is not a terminal: leave out --tty"));
+        String before = stty("-g").orElseThrow(() -> new Failure("input is not a terminal: omit --tty"));
         RawTerminal terminal = new RawTerminal(before);
         Runtime.getRuntime().addShutdownHook(terminal.restorer);
         stty("raw", "-echo");

@@ -72,8 +72,8 @@ public final class RemoteCommand {
             err.flush();
             return exitCode(verdict.toString(java.nio.charset.StandardCharsets.UTF_8));
         } catch (IOException failure) {
-            throw new Failure(
-                    "the command cannot be talked to at %s: %s".formatted(url.getAuthority(), failure.getMessage()));
+            throw new Failure("failed to open a stream to the command at %s: %s"
+                    .formatted(url.getAuthority(), failure.getMessage()));
         }
     }
 

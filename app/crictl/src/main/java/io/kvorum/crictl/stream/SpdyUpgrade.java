@@ -27,7 +27,7 @@ final class SpdyUpgrade {
     /** Connects to a URL that the runtime gave out, and agrees on that protocol. */
     static SpdyConnection open(URI url, String protocol) throws IOException {
         if (!"http".equals(url.getScheme())) {
-            throw new Failure("the runtime wants to stream at %s, but only http is known".formatted(url));
+            throw new Failure("unsupported streaming URL %s from the runtime: only http is supported".formatted(url));
         }
         Socket socket = new Socket();
         try {
@@ -54,7 +54,7 @@ final class SpdyUpgrade {
         String status = head.lines().findFirst().orElse("");
         if (!status.contains(" 101 ")) {
             byte[] reason = in.readNBytes(Math.min(LONGEST_REASON, in.available()));
-            throw new Failure("the streaming server refused: %s %s"
+            throw new Failure("the streaming server rejected the request: %s %s"
                     .formatted(status, new String(reason, UTF_8).strip())
                     .strip());
         }
@@ -65,7 +65,7 @@ final class SpdyUpgrade {
         while (!head.toString().endsWith("\r\n\r\n") && head.length() < LONGEST_HEAD) {
             int next = in.read();
             if (next < 0) {
-                throw new EOFException("the streaming server hung up without an answer");
+                throw new EOFException("the streaming server closed the connection without a response");
             }
             head.append((char) next);
         }

@@ -88,7 +88,7 @@ class RemoteCommandTest {
 
             assertThatThrownBy(() -> run("http://127.0.0.1:" + door.getLocalPort() + "/exec/x", Optional.empty()))
                     .isInstanceOf(Failure.class)
-                    .hasMessageContaining("the streaming server refused: HTTP/1.1 404 Not Found");
+                    .hasMessageContaining("the streaming server rejected the request: HTTP/1.1 404 Not Found");
         }
     }
 

@@ -72,7 +72,7 @@ final class SnapshotSaveCommand extends Act {
                     "could not save the snapshot to %s: %s; run it again".formatted(file, e.getMessage()));
         } catch (StatusRuntimeException e) {
             throw Failure.error(
-                    "could not fetch the snapshot: %s; nothing was saved, run it again or ask another member"
+                    "could not fetch the snapshot: %s; nothing was saved, run it again or use another member"
                             .formatted(Failures.text(e)));
         } finally {
             discard(part);
@@ -83,7 +83,7 @@ final class SnapshotSaveCommand extends Act {
         try {
             Files.deleteIfExists(part);
         } catch (IOException e) {
-            session.err().println("Warning: " + part + " is left behind: " + e.getMessage());
+            session.err().println("Warning: " + part + " could not be deleted: " + e.getMessage());
         }
     }
 
@@ -111,8 +111,8 @@ final class SnapshotSaveCommand extends Act {
     private static void check(Path part) throws IOException {
         long size = Files.size(part);
         if (size % PAGE_BYTES != HASH_BYTES) {
-            throw new IOException(
-                    "%s has %d bytes and thus no checksum at its end; the transfer broke off".formatted(part, size));
+            throw new IOException("%s has %d bytes, so it has no trailing checksum; the transfer was interrupted"
+                    .formatted(part, size));
         }
         MessageDigest digest = Sha256.digest();
         try (InputStream in = Files.newInputStream(part)) {

@@ -43,7 +43,7 @@ final class Endpoint implements AutoCloseable {
             return Integer.parseInt(text);
         } catch (NumberFormatException e) {
             throw new WireException(
-                    WireException.Stage.FILES, "the endpoint %s has no number as its port".formatted(endpoint));
+                    WireException.Stage.FILES, "the port of the endpoint %s is not a number".formatted(endpoint));
         }
     }
 
@@ -117,7 +117,7 @@ final class Endpoint implements AutoCloseable {
         secured.setSoTimeout(milliseconds(end));
         secured.startHandshake();
         if (!HTTP2.equals(secured.getApplicationProtocol())) {
-            throw new IOException("the server does not speak HTTP/2");
+            throw new IOException("the server does not support HTTP/2");
         }
         return secured;
     }
@@ -125,7 +125,7 @@ final class Endpoint implements AutoCloseable {
     private static int milliseconds(long end) throws IOException {
         long left = TimeUnit.NANOSECONDS.toMillis(end - System.nanoTime());
         if (left <= 0) {
-            throw new IOException("no time left to connect");
+            throw new IOException("timed out before connecting");
         }
         return (int) Math.min(left, Integer.MAX_VALUE);
     }

@@ -67,7 +67,7 @@ final class HeaderBlock {
         try {
             return new HeaderBlock(block).read();
         } catch (ArrayIndexOutOfBoundsException | NegativeArraySizeException e) {
-            throw new IOException("the headers end too early", e);
+            throw new IOException("truncated header block", e);
         }
     }
 
@@ -97,7 +97,7 @@ final class HeaderBlock {
 
     private static int known(int index) throws IOException {
         if (index > STATIC_ENTRIES) {
-            throw new IOException("a header refers to a table that this client does not keep");
+            throw new IOException("a header refers to the HPACK dynamic table, which this client disables");
         }
         return index;
     }
@@ -114,7 +114,7 @@ final class HeaderBlock {
                 return number;
             }
         }
-        throw new IOException("a header's length is beyond all bounds");
+        throw new IOException("header length is out of range");
     }
 
     private byte[] string() throws IOException {

@@ -53,13 +53,13 @@ final class HuffmanText {
             if (offset >= 0 && PLACE[length] + offset < PLACE[length + 1]) {
                 int found = BYTES[PLACE[length] + offset];
                 if (found == END_OF_STRING) {
-                    throw new IOException("a header holds the code that ends strings");
+                    throw new IOException("a header contains the Huffman EOS symbol");
                 }
                 out.write(found);
                 code = 0;
                 length = 0;
             } else if (length == LONGEST) {
-                throw new IOException("a header holds an unknown code");
+                throw new IOException("a header contains an invalid Huffman code");
             }
         }
         // what is left fills the last byte with ones

@@ -33,7 +33,7 @@ final class PrivateKeyFile {
     static PrivateKey read(Path file) throws IOException, GeneralSecurityException {
         Matcher block = BLOCK.matcher(Files.readString(file, StandardCharsets.ISO_8859_1));
         if (!block.find()) {
-            throw new InvalidKeySpecException(file + " holds no private key in PEM form");
+            throw new InvalidKeySpecException(file + " contains no PEM private key");
         }
         byte[] der = Base64.getMimeDecoder().decode(block.group(2));
         byte[] pkcs8 = switch (block.group(1)) {
@@ -48,7 +48,7 @@ final class PrivateKeyFile {
                 // perhaps of the next kind
             }
         }
-        throw new InvalidKeySpecException(file + " holds a private key that is neither EC, RSA nor Ed25519");
+        throw new InvalidKeySpecException(file + " contains a private key that is not EC, RSA or Ed25519");
     }
 
     /** The curve's name stands in the optional field 0 of the SEC 1 structure: tag a0, then an object identifier. */

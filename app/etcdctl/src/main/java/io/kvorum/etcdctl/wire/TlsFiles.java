@@ -78,7 +78,7 @@ final class TlsFiles {
             anchors.add(new TrustAnchor((X509Certificate) each, null));
         }
         if (anchors.isEmpty()) {
-            throw new CertificateException(file + " holds no certificate");
+            throw new CertificateException(file + " contains no certificate");
         }
         PKIXBuilderParameters parameters = new PKIXBuilderParameters(anchors, new X509CertSelector());
         parameters.setRevocationEnabled(false);
@@ -90,7 +90,7 @@ final class TlsFiles {
     private static KeyManager identity(WireSettings settings) throws IOException, GeneralSecurityException {
         List<X509Certificate> chain = upToRoot(certificates(settings.cert()));
         if (chain.isEmpty()) {
-            throw new CertificateException(settings.cert() + " holds no certificate");
+            throw new CertificateException(settings.cert() + " contains no certificate");
         }
         return new ClientIdentity(chain, PrivateKeyFile.read(Path.of(settings.key())));
     }

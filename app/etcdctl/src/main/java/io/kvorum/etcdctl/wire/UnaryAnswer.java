@@ -69,7 +69,7 @@ final class UnaryAnswer {
     /** As gRPC takes it: a proxy that lacks its server, or is too busy, is worth another try elsewhere. */
     private Status withoutStatus() {
         return (PROXY_LACKS_SERVER.contains(httpStatus) ? Status.UNAVAILABLE : Status.UNKNOWN)
-                .withDescription("no gRPC server answered, but HTTP " + httpStatus);
+                .withDescription("expected a gRPC response, but received HTTP " + httpStatus);
     }
 
     private void end(Status found) throws IOException {
@@ -77,7 +77,7 @@ final class UnaryAnswer {
         byte[] prefix = message.readNBytes(PREFIX);
         boolean isPlain = prefix.length == PREFIX && prefix[0] == 0;
         status = found.isOk() && !isPlain
-                ? Status.INTERNAL.withDescription("the answer holds no message in plain form")
+                ? Status.INTERNAL.withDescription("the response contains no uncompressed message")
                 : found;
         isComplete = true;
     }

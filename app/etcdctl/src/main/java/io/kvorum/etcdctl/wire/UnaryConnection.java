@@ -179,7 +179,7 @@ final class UnaryConnection implements AutoCloseable {
     private void readFrame(long end) throws IOException {
         long left = end - System.nanoTime();
         if (left <= 0) {
-            throw new SocketTimeoutException("no answer in time");
+            throw new SocketTimeoutException("timed out waiting for a response");
         }
         socket.setSoTimeout((int) Math.min(Integer.MAX_VALUE, TimeUnit.NANOSECONDS.toMillis(left) + 1));
         int length = in.readUnsignedByte() << 16 | in.readUnsignedShort();
@@ -191,7 +191,7 @@ final class UnaryConnection implements AutoCloseable {
         }
         byte[] content = in.readNBytes(length);
         if (content.length < length) {
-            throw new IOException("the connection ended within a frame");
+            throw new IOException("the connection closed in the middle of a frame");
         }
         take(type, flags, ofStream, content);
     }
@@ -237,7 +237,7 @@ final class UnaryConnection implements AutoCloseable {
             case GOAWAY -> {
                 isLeaving = true;
                 if ((number(content, 0) & Integer.MAX_VALUE) < stream) {
-                    throw new IOException("the server is leaving");
+                    throw new IOException("the server sent GOAWAY");
                 }
             }
             case WINDOW_UPDATE -> {
@@ -264,7 +264,7 @@ final class UnaryConnection implements AutoCloseable {
             int type = in.readUnsignedByte();
             flags = in.readUnsignedByte();
             if (type != CONTINUATION || in.readInt() != ofStream || whole.size() + length > OUR_FRAME_SIZE) {
-                throw new IOException("the headers are not continued as announced");
+                throw new IOException("expected a CONTINUATION frame");
             }
             whole.writeBytes(in.readNBytes(length));
         } while ((flags & END_HEADERS) == 0);
@@ -276,7 +276,7 @@ final class UnaryConnection implements AutoCloseable {
         int from = priority + (isPadded ? 1 : 0);
         int to = content.length - (isPadded ? content[0] & 0xff : 0);
         if (from > to) {
-            throw new IOException("a frame holds more padding than bytes");
+            throw new IOException("a frame's padding exceeds its length");
         }
         return from == 0 && to == content.length ? content : Arrays.copyOfRange(content, from, to);
     }

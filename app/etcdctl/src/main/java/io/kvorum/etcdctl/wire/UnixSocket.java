@@ -34,7 +34,7 @@ final class UnixSocket extends Socket {
             if (Thread.currentThread().isInterrupted()) {
                 throw new ClosedByInterruptException();
             }
-            throw new SocketTimeoutException("no answer in time");
+            throw new SocketTimeoutException("timed out waiting for a response");
         }
     }
 

@@ -34,6 +34,6 @@ class PrivateKeyFileTest {
 
         assertThatThrownBy(() -> PrivateKeyFile.read(file))
                 .isInstanceOf(InvalidKeySpecException.class)
-                .hasMessageContaining("holds no private key");
+                .hasMessageContaining("contains no PEM private key");
     }
 }

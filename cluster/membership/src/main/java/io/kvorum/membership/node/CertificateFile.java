@@ -26,7 +26,7 @@ final class CertificateFile {
             LOG.atWarn()
                     .addKeyValue("file", file)
                     .addKeyValue("why", damaged.getMessage())
-                    .log("certificates on disk cannot be used, asking for them again");
+                    .log("the certificates on disk are unusable, requesting them again");
             return List.of();
         }
     }

@@ -118,8 +118,8 @@ public final class Enrolment {
         if (isOfThisCluster) {
             return present;
         }
-        String pem = new JoinRetry(closing)
-                .until("the authority of clients", () -> client.text(PAGES + "client-ca.crt", withToken()));
+        String pem =
+                new JoinRetry(closing).until("the client CA", () -> client.text(PAGES + "client-ca.crt", withToken()));
         AtomicFile.write(file, pem, "rw-r--r--");
         return Pem.certificates(file);
     }
@@ -139,7 +139,7 @@ public final class Enrolment {
         LOG.atInfo()
                 .addKeyValue("certificate", leaf.file())
                 .addKeyValue("until", fresh.certificate().getNotAfter().toInstant())
-                .log("certificate is signed by a server");
+                .log("received a signed certificate");
         return fresh;
     }
 
@@ -203,7 +203,7 @@ public final class Enrolment {
         } catch (IOException | SupervisorRefused | IllegalArgumentException notNow) {
             LOG.atWarn()
                     .addKeyValue("why", notNow.getMessage())
-                    .log("no server tells the cluster's settings, starting with those of last time");
+                    .log("failed to fetch the cluster settings from any server, starting with the cached settings");
             return kept;
         }
     }
@@ -249,7 +249,7 @@ public final class Enrolment {
         LOG.atInfo()
                 .addKeyValue("certificate", leaf.file())
                 .addKeyValue("until", fresh.certificate().getNotAfter().toInstant())
-                .log("certificate is renewed");
+                .log("renewed a certificate");
         return 1;
     }
 

@@ -60,7 +60,7 @@ final class LeafFile {
             LOG.atWarn()
                     .addKeyValue("file", certificateFile)
                     .addKeyValue("why", damaged.getMessage())
-                    .log("certificate on disk cannot be used, asking for a new one");
+                    .log("the certificate on disk is unusable, requesting a new one");
             return Optional.empty();
         }
     }

@@ -41,7 +41,7 @@ public final class NodeCertificateRenewal implements AutoCloseable {
         } catch (IOException | RuntimeException failure) {
             LOG.atWarn()
                     .addKeyValue("why", failure.getMessage())
-                    .log("certificates of this node cannot be renewed yet, will try again");
+                    .log("failed to renew the node's certificates, retrying");
         }
     }
 

@@ -35,7 +35,7 @@ public final class OwnNodePassword implements AutoCloseable {
     private void run() {
         try {
             while (!isNoted() && !closing.await(RETRY.toMillis(), TimeUnit.MILLISECONDS)) {
-                LOG.atDebug().log("this node's password is not noted yet");
+                LOG.atDebug().log("the node password is not registered yet");
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -51,7 +51,7 @@ public final class OwnNodePassword implements AutoCloseable {
             }
             return true;
         } catch (IOException | UncheckedIOException | PkiException e) {
-            LOG.atDebug().setCause(e).log("this node's password cannot be noted now");
+            LOG.atDebug().setCause(e).log("failed to register the node password");
             return false;
         }
     }

@@ -42,16 +42,17 @@ public final class ServerAuthority {
         if (present.isPresent()) {
             return Pem.certificatesIn(present.get());
         }
-        String pem = new JoinRetry(closing).until("the cluster's authority", this::ask);
+        String pem = new JoinRetry(closing).until("the cluster CA", this::ask);
         String hash = ServerToken.hash(pem);
         if (token.caHash() == null) {
             LOG.atWarn()
                     .addKeyValue("hash", hash)
-                    .log("token does not name the cluster's authority, so the first server that answered is believed;"
-                            + " the whole token from server/token of a server would prevent that");
+                    .log("the token has no CA hash, so the first server that responded is trusted; use the full token "
+                            + "from server/token to verify the cluster CA");
         } else if (!token.caHash().equalsIgnoreCase(hash)) {
             throw new JoinRefused(
-                    "%s is not of the cluster that the token is for: the token pins the authority %s, this one is %s; check --server and --token"
+                    ("%s does not belong to the token's cluster: the token's CA hash is %s, but this CA's hash is %s; "
+                                    + "check --server and --token")
                             .formatted(node.server(), token.caHash(), hash));
         }
         AtomicFile.write(node.serverCa(), pem, "rw-r--r--");
@@ -76,7 +77,7 @@ public final class ServerAuthority {
         try (var client = new SupervisorClient(List.of(node.server()), Map.of(), new AnyServerTrust(), null)) {
             String pem = client.text("/cacerts", Map.of());
             if (Pem.certificatesIn(pem).isEmpty()) {
-                throw new JoinRefused(node.server() + " answers, but is no server of a cluster");
+                throw new JoinRefused(node.server() + " responded, but is not a cluster server");
             }
             return pem;
         }

@@ -200,7 +200,7 @@ class EnrolmentTest {
         ServerToken other = new ServerToken("0".repeat(64), "server", "secret");
         assertThatThrownBy(() -> new ServerAuthority(node("10.0.0.7"), other, closing).find())
                 .isInstanceOf(JoinRefused.class)
-                .hasMessageContaining("not of the cluster that the token is for");
+                .hasMessageContaining("does not belong to the token's cluster");
     }
 
     @Test

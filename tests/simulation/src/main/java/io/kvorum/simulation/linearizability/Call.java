@@ -13,7 +13,7 @@ public record Call<I, O>(I input, @Nullable O output, long calledAt, long answer
     public Call {
         if (output != null && answeredAt < calledAt) {
             throw new IllegalArgumentException(
-                    "a call made at %d cannot be answered at %d".formatted(calledAt, answeredAt));
+                    "a call invoked at %d cannot return at %d".formatted(calledAt, answeredAt));
         }
     }
 
