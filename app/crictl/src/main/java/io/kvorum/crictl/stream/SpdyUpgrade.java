@@ -1,9 +1,9 @@
 package io.kvorum.crictl.stream;
 
-import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.kvorum.crictl.session.Failure;
+import io.kvorum.http.RequestHead;
 import io.kvorum.spdy.SpdyConnection;
 import java.io.BufferedInputStream;
 import java.io.EOFException;
@@ -44,12 +44,13 @@ final class SpdyUpgrade {
 
     private static void perform(URI url, String protocol, InputStream in, OutputStream out) throws IOException {
         String query = url.getRawQuery() == null ? "" : "?" + url.getRawQuery();
-        String request = "POST %s%s HTTP/1.1\r\n".formatted(url.getRawPath(), query)
-                + "Host: %s\r\n".formatted(url.getRawAuthority())
-                + "Connection: Upgrade\r\nUpgrade: SPDY/3.1\r\nContent-Length: 0\r\n"
-                + "X-Stream-Protocol-Version: %s\r\n\r\n".formatted(protocol);
-        out.write(request.getBytes(US_ASCII));
-        out.flush();
+        new RequestHead("POST", url.getRawPath() + query)
+                .header("Host", url.getRawAuthority())
+                .header("Connection", "Upgrade")
+                .header("Upgrade", "SPDY/3.1")
+                .header("Content-Length", "0")
+                .header("X-Stream-Protocol-Version", protocol)
+                .writeTo(out);
         String head = head(in);
         String status = head.lines().findFirst().orElse("");
         if (!status.contains(" 101 ")) {
