@@ -99,8 +99,8 @@ final class InspectCommand extends Act {
             }
             out.println("Exit Code: " + status.getExitCode());
         }
-        PsCommand.pairs(out, "Labels:", status.getLabelsMap());
-        PsCommand.pairs(out, "Annotations:", status.getAnnotationsMap());
+        HumanText.printPairs(out, "Labels:", status.getLabelsMap());
+        HumanText.printPairs(out, "Annotations:", status.getAnnotationsMap());
         if (show.isVerbose()) {
             out.println("Info: " + HumanText.map(response.getInfoMap()));
         }

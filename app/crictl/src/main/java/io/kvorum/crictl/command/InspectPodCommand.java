@@ -62,8 +62,8 @@ final class InspectPodCommand extends Act {
             out.println("IP Addresses: " + status.getNetwork().getIp());
             status.getNetwork().getAdditionalIpsList().forEach(each -> out.println("Additional IP: " + each.getIp()));
         }
-        PsCommand.pairs(out, "Labels:", status.getLabelsMap());
-        PsCommand.pairs(out, "Annotations:", status.getAnnotationsMap());
+        HumanText.printPairs(out, "Labels:", status.getLabelsMap());
+        HumanText.printPairs(out, "Annotations:", status.getAnnotationsMap());
         if (show.isVerbose()) {
             out.println("Info: " + HumanText.map(response.getInfoMap()));
         }

@@ -92,8 +92,8 @@ final class PodsCommand extends Act {
         }
         out.println("Status: " + name(pod.getState()));
         out.println("Created: " + HumanText.wallClock(HumanText.ofNanoseconds(pod.getCreatedAt()), session.zone()));
-        PsCommand.pairs(out, "Labels:", pod.getLabelsMap());
-        PsCommand.pairs(out, "Annotations:", pod.getAnnotationsMap());
+        HumanText.printPairs(out, "Labels:", pod.getLabelsMap());
+        HumanText.printPairs(out, "Annotations:", pod.getAnnotationsMap());
         out.println("Runtime: " + handler(pod));
         out.println();
     }

@@ -13,8 +13,6 @@ import io.kvorum.crictl.session.Session;
 import java.io.PrintStream;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -135,16 +133,9 @@ final class PsCommand extends Act {
         out.println("State: " + name(container.getState()));
         out.println("Image: " + container.getImage().getImage());
         out.println("Created: " + created(container));
-        pairs(out, "Labels:", container.getLabelsMap());
-        pairs(out, "Annotations:", container.getAnnotationsMap());
+        HumanText.printPairs(out, "Labels:", container.getLabelsMap());
+        HumanText.printPairs(out, "Annotations:", container.getAnnotationsMap());
         out.println();
-    }
-
-    static void pairs(PrintStream out, String heading, Map<String, String> pairs) {
-        if (!pairs.isEmpty()) {
-            out.println(heading);
-            new TreeMap<>(pairs).forEach((key, value) -> out.println("\t%s -> %s".formatted(key, value)));
-        }
     }
 
     static String name(ContainerState state) {

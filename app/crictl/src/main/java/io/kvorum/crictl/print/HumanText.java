@@ -1,5 +1,6 @@
 package io.kvorum.crictl.print;
 
+import java.io.PrintStream;
 import java.math.BigDecimal;
 import java.math.MathContext;
 import java.math.RoundingMode;
@@ -105,5 +106,13 @@ public final class HumanText {
             text.append(text.length() == 4 ? "" : " ").append(key).append(':').append(value);
         });
         return text.append(']').toString();
+    }
+
+    /** Prints the heading and one line per entry, sorted by key; nothing for an empty map. */
+    public static void printPairs(PrintStream out, String heading, Map<String, String> pairs) {
+        if (!pairs.isEmpty()) {
+            out.println(heading);
+            new TreeMap<>(pairs).forEach((key, value) -> out.println("\t%s -> %s".formatted(key, value)));
+        }
     }
 }

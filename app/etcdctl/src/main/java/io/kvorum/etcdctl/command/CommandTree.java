@@ -2,11 +2,9 @@ package io.kvorum.etcdctl.command;
 
 import io.grpc.StatusException;
 import io.kvorum.etcdctl.session.Failure;
-import io.kvorum.etcdctl.session.GoNumbers;
 import io.kvorum.etcdctl.session.Session;
 import java.io.InputStream;
 import java.io.PrintStream;
-import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -84,21 +82,7 @@ public final class CommandTree {
                 line.addSubcommand(group.label(), under);
             }
         }
-        return asGoWould(line);
-    }
-
-    /** The parsing rules of etcd's command line where they differ from the library's. */
-    static CommandLine asGoWould(CommandLine line) {
-        return line.setExpandAtFiles(false)
-                .setInterpolateVariables(false)
-                .setOverwrittenOptionsAllowed(true)
-                .setUnmatchedOptionsAllowedAsOptionParameters(true)
-                .setTrimQuotes(false)
-                .registerConverter(Duration.class, GoNumbers::parseDuration)
-                .registerConverter(Boolean.class, GoNumbers::parseBool)
-                .registerConverter(boolean.class, GoNumbers::parseBool)
-                .registerConverter(Long.class, text -> GoNumbers.parseInt(text, 10))
-                .registerConverter(long.class, text -> GoNumbers.parseInt(text, 10));
+        return GoFlagSyntax.applyTo(line);
     }
 
     private static Map<String, Function<Session, Act>> single() {

@@ -83,7 +83,7 @@ final class TxnCommand extends Act {
 
     private static <T extends Act> T parsed(T act, List<String> arguments, String line) {
         try {
-            CommandTree.asGoWould(new CommandLine(act)).parseArgs(arguments.toArray(String[]::new));
+            GoFlagSyntax.applyTo(new CommandLine(act)).parseArgs(arguments.toArray(String[]::new));
             return act;
         } catch (ParameterException e) {
             throw invalid(line);

@@ -70,7 +70,7 @@ final class WatchDialogue {
 
     private WatchPlan plan(List<String> arguments) {
         WatchCommand command = new WatchCommand(session);
-        CommandTree.asGoWould(new CommandLine(command)).parseArgs(arguments.toArray(String[]::new));
+        GoFlagSyntax.applyTo(new CommandLine(command)).parseArgs(arguments.toArray(String[]::new));
         int separator = arguments.indexOf("--");
         @Nullable List<String> behind = separator < 0 ? null : arguments.subList(separator + 1, arguments.size());
         return command.plan(behind);
