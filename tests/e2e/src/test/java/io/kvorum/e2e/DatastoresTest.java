@@ -96,7 +96,7 @@ class DatastoresTest {
         Await.until(
                 "a server that waits for its datastore",
                 START_LIMIT,
-                () -> lab.log("h1", SERVICE).contains("does not answer yet"));
+                () -> lab.log("h1", SERVICE).contains("is not available yet"));
         end("h1", "TERM"); // long before it would give up
 
         startEtcd();
@@ -112,7 +112,7 @@ class DatastoresTest {
                 () -> kubectl("h2", "get", "configmap", "shared").err().contains("stale read"));
         assertThat(kubectl("h2", "get", "configmap", "shared").expectSuccess()).contains("shared");
         assertThat(kubectl("h2", "create", "configmap", "refused").expectFailure())
-                .contains("does not answer");
+                .contains("has been unreachable");
 
         startEtcd();
         Await.until(

@@ -72,7 +72,7 @@ class FromAndToK3sTest {
         String path = "/var/lib/rancher/etcd-snapshot-old-server-1770000000";
         assertThat(command("etcd-snapshot", "verify", path, "--token", k3s.token())
                         .expectSuccess())
-                .contains("is whole", "old-server")
+                .contains("is intact", "old-server")
                 .containsPattern("token +fits");
 
         command("server", "--cluster-reset", "--cluster-reset-restore-path=" + path, "--token", k3s.token())

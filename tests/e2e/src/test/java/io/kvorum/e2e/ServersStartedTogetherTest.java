@@ -24,7 +24,7 @@ class ServersStartedTogetherTest {
         for (String host : List.of("h2", "h3")) {
             cluster.start(host, List.of("--server", "https://%s:6443".formatted(lab.address("h1"))));
         }
-        awaitLog("h1", "moving the cluster to embedded etcd");
+        awaitLog("h1", "migrating the cluster to embedded etcd");
         cluster.kill("h1", "KILL");
         Await.until("the end of the first server", LIMIT, () -> !cluster.isRunning("h1"));
         cluster.startAgain("h1");
@@ -42,7 +42,7 @@ class ServersStartedTogetherTest {
                         .equals("yes"));
         // A slow server joins only after the migration.
         assertThat(lab.log("h2", "kvorum") + lab.log("h3", "kvorum"))
-                .contains("this server changes over from SQLite to embedded etcd");
+                .contains("this server is migrating from SQLite to embedded etcd");
     }
 
     private void awaitLog(String host, String words) {

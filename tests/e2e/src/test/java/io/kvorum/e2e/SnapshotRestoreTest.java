@@ -127,7 +127,7 @@ class SnapshotRestoreTest {
                 () -> cluster.kubectl("h2", "get", "events", "-n", "default", "-o", "jsonpath={.items[*].reason}")
                         .contains("ETCDSnapshotCreated"));
         assertThat(k3s("h1", "etcd-snapshot", "verify", "on-demand").expectSuccess())
-                .contains("is whole")
+                .contains("is intact")
                 .containsPattern("token +fits")
                 .containsPattern("configmaps +\\d+");
         assertThat(k3s("h1", "etcd-snapshot", "verify", "on-demand", "--token", "another")
@@ -171,7 +171,7 @@ class SnapshotRestoreTest {
                 .expectSuccess();
 
         assertThat(said).contains("means etcd-snapshot-h1-").contains(RESET);
-        assertThat(k3s("h1", "server", "--cluster-reset").expectFailure()).contains("reset already");
+        assertThat(k3s("h1", "server", "--cluster-reset").expectFailure()).contains("has already been reset");
         cluster.startAgain("h1");
         cluster.awaitReady("h1");
         assertEverythingIsBack("h1");
@@ -199,8 +199,9 @@ class SnapshotRestoreTest {
         assertThat(k3s("h3", "server", "--cluster-reset", path).expectFailure()).contains("--token");
         assertThat(k3s("h3", "server", "--cluster-reset", path, "--token", "another")
                         .expectFailure())
-                .contains("the token does not fit");
-        cluster.killDuring("h3", "it holds revision", "k3s", "server", "--cluster-reset", path, "--token", token);
+                .contains("the token does not match");
+        cluster.killDuring(
+                "h3", "the snapshot contains revision", "k3s", "server", "--cluster-reset", path, "--token", token);
         k3s("h3", "server", "--cluster-reset", path, "--token", token).expectSuccess();
         Database.copyImage(lab, "h3");
         cluster.start("h3", List.of("--node-name", "h1"));
@@ -217,7 +218,7 @@ class SnapshotRestoreTest {
                 "the reason why it waits",
                 SOON,
                 () -> cluster.kubectl("h3", "get", "events", "-o", "jsonpath={.items[*].message}")
-                        .contains("which is not on this node; bring the data there"));
+                        .contains("which does not exist on this node; restore the data"));
         assertThat(lab.path("h3", STORAGE)).doesNotExist();
 
         lab.powerOff("h1"); // the database may still run there

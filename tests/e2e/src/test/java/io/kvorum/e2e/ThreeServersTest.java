@@ -94,7 +94,7 @@ class ThreeServersTest {
                 () -> lab.exec(host, SOON, "sh", "-c", calls).exitCode() == 0,
                 () -> cluster.log(host));
         System.out.println("new connections to a Service all worked after " + sinceMillis(begun) + " ms");
-        assertThat(lab.log(host, "kvorum")).contains("a node does not answer");
+        assertThat(lab.log(host, "kvorum")).contains("a node is unreachable");
     }
 
     @Test
@@ -122,7 +122,7 @@ class ThreeServersTest {
         assertThat(write.exitCode()).isNotZero();
         System.out.println("refusal of a write without quorum after " + sinceMillis(begun) + " ms: " + write.err());
         assertThat(sinceMillis(begun)).isLessThan(5_000);
-        assertThat(write.err()).contains("no quorum of members since");
+        assertThat(write.err()).contains("no quorum since");
         assertThat(isReady("h1", "/livez")).isTrue();
         assertThat(isReady("h1", "/readyz?mode=read")).isTrue();
 
