@@ -8,7 +8,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>cri</artifactId>
-  <description>The container runtime interface: stubs and the unix-socket client.</description>
+  <description>Client of the Container Runtime Interface (CRI) over a Unix socket.</description>
 
   <dependencies>
     <dependency>

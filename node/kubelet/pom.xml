@@ -8,7 +8,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>kubelet</artifactId>
-  <description>Observe, plan, act: pods on a node.</description>
+  <description>The kubelet, which runs the pods of a node.</description>
 
   <dependencies>
     <dependency>

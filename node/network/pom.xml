@@ -8,7 +8,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>network</artifactId>
-  <description>Pod network, service proxy, cluster DNS, load balancers.</description>
+  <description>The pod network, service proxy, network policies, cluster DNS and virtual IP addresses.</description>
 
   <dependencies>
     <dependency>

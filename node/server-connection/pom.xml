@@ -8,7 +8,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>server-connection</artifactId>
-  <description>How a node without a control plane joins, and its way to the servers.</description>
+  <description>The connections from an agent to its servers: a load balancer and reverse tunnels.</description>
 
   <dependencies>
     <dependency>

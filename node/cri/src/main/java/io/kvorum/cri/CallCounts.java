@@ -5,7 +5,7 @@ import java.util.Locale;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** How often the runtime was asked for each thing, and how often in vain, since the start. Any thread. */
+/** Counts the calls to the container runtime, and the failed ones, by operation. Thread-safe. */
 public final class CallCounts {
     /** @param operation as upstream's metrics name it, such as {@code run_podsandbox} */
     public record Count(String operation, long calls, long failures) {

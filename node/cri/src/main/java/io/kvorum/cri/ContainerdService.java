@@ -16,7 +16,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** One of containerd's own services, for what CRI does not tell; messages go by the numbers of their fields. Any thread. */
+/** Client of one of containerd's native services, for data that CRI does not expose. Message fields are accessed by number. Thread-safe. */
 final class ContainerdService {
     private static final Duration DEADLINE = Duration.ofSeconds(10);
 
@@ -33,9 +33,9 @@ final class ContainerdService {
         this.name = name;
     }
 
-    /** @throws StatusRuntimeException when containerd refuses or does not answer */
+    /** @throws StatusRuntimeException if containerd rejects the call or does not respond */
     UnknownFieldSet call(String method, UnknownFieldSet.Builder request) {
-        // Both messages as fields of one that has none.
+        // The request and the response are carried as unknown fields of Empty.
         MethodDescriptor<Empty, Empty> descriptor = MethodDescriptor.<Empty, Empty>newBuilder()
                 .setType(MethodDescriptor.MethodType.UNARY)
                 .setFullMethodName(name + "/" + method)

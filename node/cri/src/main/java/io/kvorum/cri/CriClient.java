@@ -20,13 +20,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/**
- * The container runtime behind a unix socket: one blocking method per call, each with a deadline. Used from any number of
- * threads; every failure is a {@link CriException}.
- */
+/** Blocking CRI client over a Unix socket, with a deadline for each call. Every failure is a {@link CriException}. Thread-safe. */
 public final class CriClient implements AutoCloseable {
     private static final Duration QUICK = Duration.ofSeconds(10);
-    /** Making or taking down a sandbox runs CNI plugins and may wait for a busy machine. */
+    /** Creating or removing a sandbox runs CNI plugins, which can be slow on a busy host. */
     private static final Duration SLOW = Duration.ofMinutes(4);
 
     private final Runnable closing;
@@ -45,7 +42,7 @@ public final class CriClient implements AutoCloseable {
         this(socket, socket::close);
     }
 
-    /** By another way to the runtime, which {@code closing} ends. */
+    /** Uses an existing channel, which {@code closing} closes. */
     public CriClient(Channel channel, Runnable closing) {
         this.closing = closing;
         runtime = RuntimeServiceGrpc.newBlockingStub(channel);
@@ -62,7 +59,7 @@ public final class CriClient implements AutoCloseable {
         return headers;
     }
 
-    /** What containerd keeps of images beyond CRI. */
+    /** containerd's image records, which have more detail than CRI. */
     public ImageRecords records() {
         return records;
     }
@@ -87,7 +84,7 @@ public final class CriClient implements AutoCloseable {
                 () -> quick(runtime).status(StatusRequest.newBuilder().build()).getStatus());
     }
 
-    /** With {@code verbose}, also what the runtime tells about itself. */
+    /** With {@code verbose}, includes the runtime's debug information. */
     public StatusResponse statusOf(boolean verbose) {
         return call(
                 "Status",
@@ -130,7 +127,7 @@ public final class CriClient implements AutoCloseable {
         return podSandboxStatus(id, false).map(PodSandboxStatusResponse::getStatus);
     }
 
-    /** Empty when there is no such sandbox; with {@code verbose}, also what the runtime knows beyond the status. */
+    /** Empty if the sandbox does not exist. With {@code verbose}, includes the runtime's debug information. */
     public Optional<PodSandboxStatusResponse> podSandboxStatus(String id, boolean verbose) {
         return unlessMissing(() -> call(
                 "PodSandboxStatus",
@@ -179,7 +176,7 @@ public final class CriClient implements AutoCloseable {
                                 .build()));
     }
 
-    /** Sends the stop signal and kills after {@code grace}; returns when the container has ended. */
+    /** Sends the stop signal and kills after {@code grace}. Returns when the container has exited. */
     public void stopContainer(String id, Duration grace) {
         StopContainerRequest request = StopContainerRequest.newBuilder()
                 .setContainerId(id)
@@ -218,7 +215,7 @@ public final class CriClient implements AutoCloseable {
         return containerStatus(id, false).map(ContainerStatusResponse::getStatus);
     }
 
-    /** Empty when there is no such container; with {@code verbose}, also what the runtime knows beyond the status. */
+    /** Empty if the container does not exist. With {@code verbose}, includes the runtime's debug information. */
     public Optional<ContainerStatusResponse> containerStatus(String id, boolean verbose) {
         return unlessMissing(() -> call(
                 "ContainerStatus",
@@ -248,7 +245,7 @@ public final class CriClient implements AutoCloseable {
                                 .build()));
     }
 
-    /** Runs a command and waits for it; a command that does not end in time is a {@code TIMEOUT}. */
+    /** Runs a command and waits for it. Fails with {@code TIMEOUT} if it does not exit in time. */
     public ExecSyncResponse execSync(String id, List<String> command, Duration timeout) {
         ExecSyncRequest request = ExecSyncRequest.newBuilder()
                 .setContainerId(id)
@@ -335,7 +332,7 @@ public final class CriClient implements AutoCloseable {
         return imageStatus(reference, false).map(ImageStatusResponse::getImage);
     }
 
-    /** Empty when the image is not on this node; with {@code verbose}, also what the runtime knows beyond that. */
+    /** Empty if the image is not on this node. With {@code verbose}, includes the runtime's debug information. */
     public Optional<ImageStatusResponse> imageStatus(String reference, boolean verbose) {
         ImageStatusResponse response = call(
                 "ImageStatus",
@@ -443,7 +440,7 @@ public final class CriClient implements AutoCloseable {
         }
     }
 
-    /** Breaks all calls under way. */
+    /** Cancels all calls in progress. */
     @Override
     public void close() {
         closing.run();

@@ -3,19 +3,19 @@ package io.kvorum.cri;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 
-/** A call to the container runtime failed; {@link #kind()} says what a caller can do about it. */
+/** A call to the container runtime failed; {@link #kind()} classifies the failure. */
 public final class CriException extends RuntimeException {
-    /** What went wrong, as far as a caller acts on it differently. */
+    /** The kinds of failure that callers handle differently. */
     public enum Kind {
         /** The named thing is not there. */
         NOT_FOUND,
-        /** The name is taken. */
+        /** The name is already in use. */
         ALREADY_EXISTS,
-        /** No answer in time. */
+        /** The call timed out. */
         TIMEOUT,
         /** The runtime does not listen, or went away during the call. */
         UNAVAILABLE,
-        /** The runtime refused or failed; the message has its words. */
+        /** The runtime rejected the call or failed; the message includes its error. */
         FAILED
     }
 

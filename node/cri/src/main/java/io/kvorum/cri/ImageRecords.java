@@ -7,8 +7,8 @@ import io.grpc.StatusRuntimeException;
 import java.util.Optional;
 
 /**
- * containerd's own records of images (its service {@code containerd.services.images.v1.Images}): CRI does not tell the
- * manifest of an image that came as an archive. Any thread.
+ * Client of containerd's image service ({@code containerd.services.images.v1.Images}), because CRI does not report the manifest of an
+ * imported image. Thread-safe.
  */
 public final class ImageRecords {
     /** Fields by their numbers in {@code images.proto} and {@code descriptor.proto}. */
@@ -21,7 +21,7 @@ public final class ImageRecords {
 
     private final ContainerdService images;
 
-    /** The manifest, or the index of several, that a name stands for. */
+    /** The manifest or image index that a name refers to. */
     public record Target(String mediaType, String digest) {}
 
     /** @param channel to containerd */
@@ -30,8 +30,8 @@ public final class ImageRecords {
     }
 
     /**
-     * @param name in full, such as {@code docker.io/library/nginx:1.27}
-     * @throws CriException when containerd does not answer
+     * @param name the full name, such as {@code docker.io/library/nginx:1.27}
+     * @throws CriException if containerd does not respond
      */
     public Optional<Target> find(String name) {
         try {

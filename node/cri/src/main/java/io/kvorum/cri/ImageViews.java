@@ -7,9 +7,9 @@ import io.grpc.StatusRuntimeException;
 import java.util.List;
 
 /**
- * Read-only views of images' files (containerd's service {@code containerd.services.snapshots.v1.Snapshots}), for CRI mounts
- * images for containers alone before containerd 2.1. A view keeps the layers on the disk until it is removed. Any thread; a
- * call that fails is a {@link CriException}.
+ * Creates read-only views of images with containerd's snapshot service ({@code containerd.services.snapshots.v1.Snapshots}), because
+ * before containerd 2.1 CRI mounts images only for containers. A view keeps its layers on disk until it is removed. A failed call throws
+ * {@link CriException}. Thread-safe.
  */
 public final class ImageViews {
     /** Keeps containerd from removing what nothing else refers to. */
@@ -31,7 +31,7 @@ public final class ImageViews {
 
     private final ContainerdService snapshots;
 
-    /** How to mount a view, in the words of mount(8). */
+    /** The mount(8) arguments of a view. */
     public record Mount(String type, String source, List<String> options) {}
 
     /** @param channel to containerd */
@@ -40,9 +40,9 @@ public final class ImageViews {
     }
 
     /**
-     * The view of that key, made if it is not there.
+     * Returns the view with this key, and creates it if necessary.
      *
-     * @param layers the chain id of the image's layers
+     * @param layers the chain ID of the image's layers
      */
     public Mount open(String snapshotter, String key, String layers) {
         try {
@@ -69,7 +69,7 @@ public final class ImageViews {
         }
     }
 
-    /** Fine if it is gone. */
+    /** Succeeds if the view does not exist. */
     public void remove(String snapshotter, String key) {
         try {
             snapshots.call("Remove", request(snapshotter, key));

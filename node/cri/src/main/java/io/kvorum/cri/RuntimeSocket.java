@@ -14,7 +14,7 @@ import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** The way to a container runtime's unix socket, with a network thread of its own from the first call on. Any thread. */
+/** The gRPC channel to a container runtime's Unix socket. Its network thread starts with the first call. Thread-safe. */
 public final class RuntimeSocket extends Channel implements AutoCloseable {
     private static final int LARGEST_MESSAGE_BYTES = 16 << 20;
     private static final String AUTHORITY = "localhost";
@@ -61,7 +61,7 @@ public final class RuntimeSocket extends Channel implements AutoCloseable {
         return AUTHORITY;
     }
 
-    /** Breaks all calls under way. */
+    /** Cancels all calls in progress. */
     @Override
     public synchronized void close() {
         Open known = open;

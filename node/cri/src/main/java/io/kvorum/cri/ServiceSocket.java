@@ -13,7 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 
-/** One gRPC service behind a unix socket, which is made anew and goes with it. */
+/** Serves one gRPC service on a Unix socket, which it recreates at start and deletes on close. */
 public final class ServiceSocket implements AutoCloseable {
     private final Path socket;
     private final MultiThreadIoEventLoopGroup loop = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());

@@ -1,4 +1,4 @@
-/** The container runtime interface: stubs and the unix-socket client. */
+/** Client of the Container Runtime Interface (CRI) over a Unix socket. */
 @NullMarked
 package io.kvorum.cri;
 

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 
 class CallCountsTest {
     @Test
-    void callsAreCountedByTheNamesThatDashboardsKnow() {
+    void callsAreCountedByUpstreamsOperationNames() {
         CallCounts counts = new CallCounts();
         counts.add("RunPodSandbox", false);
         counts.add("ListContainers", false);

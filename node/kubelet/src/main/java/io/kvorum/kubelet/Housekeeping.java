@@ -28,13 +28,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps this node's disk and memory in order: images come and go, logs stay small, and when something runs short pods have to
- * go. On threads of its own from {@link #start} to {@link #close}.
+ * Runs the kubelet's periodic tasks: image import and garbage collection, log rotation and eviction. Its threads run from {@link #start}
+ * to {@link #close}.
  */
 final class Housekeeping implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Housekeeping.class);
     private static final Duration LOOK = Duration.ofSeconds(10);
-    /** As often as upstream's kubelet. */
+    /** The same interval as in upstream's kubelet. */
     private static final Duration VOLUME_LOOK = Duration.ofMinutes(1);
 
     private final NodeAgentConfig config;

@@ -91,19 +91,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The node's part of the cluster: the Node object, the pod network and the pods. One owner starts and closes
- * it; closing leaves containers running, and the next start adopts them.
+ * The kubelet: manages the Node object, the pod network and the pods. One owner starts and closes it. Closing leaves containers running,
+ * and the next start adopts them.
  */
 public final class NodeAgent implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NodeAgent.class);
     private static final Pattern SUBNET = Pattern.compile("\"subnet\": *\"([^\"]+)\"");
-    /** Leaves room for VXLAN on links of 1500. */
+    /** Allows for the VXLAN header on links with an MTU of 1500. */
     private static final int USUAL_MTU_BYTES = 1450;
 
-    /** Attaching a volume takes seconds, as a driver does to start; after that a pod says what it waits for. */
+    /** Attaching a volume or starting a driver takes seconds. After this time the pod reports what it is waiting for. */
     private static final Duration VOLUME_PATIENCE = Duration.ofSeconds(15);
 
-    /** Where drivers describe devices; the second for as long as the machine runs. */
+    /** The CDI spec directories; the second one is cleared at reboot. */
     private static final List<Path> CDI_FOLDERS = List.of(Path.of("/etc/cdi"), Path.of("/var/run/cdi"));
 
     private static final Duration MANIFEST_LOOK = Duration.ofSeconds(2);
@@ -133,9 +133,9 @@ public final class NodeAgent implements AutoCloseable {
     private final Parts parts = new Parts();
 
     /**
-     * @param client speaks as the node
-     * @param proxyClient speaks as the service proxy, which may read what a node may not
-     * @param runtime started, and closed later than this by whoever did so
+     * @param client authenticates as the node
+     * @param proxyClient authenticates as the service proxy, which may read more than a node
+     * @param runtime already started; the caller closes it after the kubelet
      */
     public NodeAgent(
             NodeAgentConfig config,
@@ -154,10 +154,10 @@ public final class NodeAgent implements AutoCloseable {
     }
 
     /**
-     * Waits for the runtime and starts all that needs the API in the background.
+     * Waits for the runtime, and starts everything that needs the API server in the background.
      *
-     * @throws io.kvorum.kubelet.containerd.ContainerdUnavailable when this machine lacks what a node needs
-     * @throws io.kvorum.http.BindFailed when a port is taken
+     * @throws io.kvorum.kubelet.containerd.ContainerdUnavailable if the host lacks a prerequisite
+     * @throws io.kvorum.http.BindFailed if a port is in use
      */
     public void start() throws InterruptedException {
         makeFolders();
@@ -173,7 +173,7 @@ public final class NodeAgent implements AutoCloseable {
     private void makeFolders() {
         try {
             Files.createDirectories(config.paths().pods());
-            // What pods write and are given is not for other users of the machine.
+            // Other users of the host must not read pod data.
             Files.setPosixFilePermissions(config.paths().pods(), PosixFilePermissions.fromString("rwxr-x---"));
             Files.createDirectories(config.paths().plugins());
             Files.createDirectories(config.paths().pluginRegistry());
@@ -269,7 +269,7 @@ public final class NodeAgent implements AutoCloseable {
                 clock);
     }
 
-    /** What runs pods; those of files need no API for it. */
+    /** The components that run pods. Static pods need no API server. */
     private record LocalPods(
             PodWorkers workers, StaticPods fixed, EventRecorder events, Optional<NetworkPolicies> policies) {}
 
@@ -416,7 +416,7 @@ public final class NodeAgent implements AutoCloseable {
         LOG.atInfo().addKeyValue("node", config.identity().name()).log("the kubelet is running pods");
     }
 
-    /** Otherwise the cluster's administrator installs one, and containerd looks for it elsewhere. */
+    /** If false, the administrator installs a CNI plugin, and containerd uses other directories. */
     private boolean hasOwnNetwork() {
         return config.network().overlay().isPresent();
     }
@@ -482,7 +482,7 @@ public final class NodeAgent implements AutoCloseable {
         }
     }
 
-    /** Port 10250 for the API server and whom it knows, and 10248 on the loopback for whoever watches this process. */
+    /** Opens the kubelet API on port 10250 and the health endpoint on loopback port 10248. */
     private void openDoors(CriClient cri) {
         NodeAgentConfig.Door door = config.door();
         KubeletEndpoint endpoint = new KubeletEndpoint(
@@ -519,7 +519,7 @@ public final class NodeAgent implements AutoCloseable {
         return true;
     }
 
-    /** All nodes of the cluster, slightly late; none before the API has answered for the first time. */
+    /** All nodes, from the cache; empty until the first list. */
     public List<Node> nodes() {
         return knownNodes.get();
     }

@@ -43,14 +43,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What this machine runs containers with: containerd, the way to it, and images that came as archives. It needs no
- * cluster, so it starts first and comes up while a node joins. One owner starts and closes it; waiting is for any thread.
+ * The node's container runtime: containerd, its CRI client and the imported images. It needs no cluster, so it starts first, while the
+ * node joins. One owner starts and closes it; any thread may wait for it.
  */
 public final class NodeRuntime implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NodeRuntime.class);
     private static final int STREAM_PORT = 10010;
     private static final Duration SYNC_LOOK = Duration.ofSeconds(10);
-    /** For a large image on a slow card. */
+    /** Long enough for a large image on a slow SD card. */
     private static final Duration SYNC_DEADLINE = Duration.ofMinutes(5);
 
     private final Plan plan;
@@ -66,12 +66,12 @@ public final class NodeRuntime implements AutoCloseable {
     private volatile Optional<ContainerdUnavailable> failure = Optional.empty();
 
     /**
-     * What it is told at start.
+     * The settings of the container runtime.
      *
      * @param cgroupDriver empty unless the administrator has chosen one
-     * @param registries where images come from other than their names say
-     * @param imagesOnDemand a folder of archives that are imported when a pod asks for an image in them
-     * @param bringArchives puts further archives where they are imported from, before the first import
+     * @param registries the private registry configuration
+     * @param imagesOnDemand a directory of archives that are imported when a pod requests one of their images
+     * @param bringArchives adds archives to the import directory before the first import
      */
     public record Plan(
             NodePaths paths,
@@ -118,9 +118,9 @@ public final class NodeRuntime implements AutoCloseable {
     }
 
     /**
-     * Begins to start it and returns at once.
+     * Starts containerd in the background.
      *
-     * @throws ContainerdUnavailable when this machine has no containerd
+     * @throws ContainerdUnavailable if the host has no containerd
      */
     public static NodeRuntime start(Plan plan) {
         var runtime = new NodeRuntime(plan);
@@ -128,7 +128,7 @@ public final class NodeRuntime implements AutoCloseable {
         return runtime;
     }
 
-    /** Ends it once its images are imported, and begins it anew with another network for pods. */
+    /** Waits for the image import, then restarts containerd with another pod network. */
     public NodeRuntime restartedIn(PodNetwork network) throws InterruptedException {
         imported.await();
         close();
@@ -182,7 +182,7 @@ public final class NodeRuntime implements AutoCloseable {
         }
     }
 
-    /** Not at once: a start needs the disk for itself. */
+    /** Delayed, because startup needs the disk bandwidth. */
     private void keepImagesOnDisk() {
         try {
             while (!closing.await(SYNC_LOOK.toMillis(), TimeUnit.MILLISECONDS)) {
@@ -221,9 +221,9 @@ public final class NodeRuntime implements AutoCloseable {
     }
 
     /**
-     * Returns when containerd answers.
+     * Waits until containerd responds.
      *
-     * @throws ContainerdUnavailable when it does not
+     * @throws ContainerdUnavailable if it does not
      */
     void awaitUp() throws InterruptedException {
         up.await();
@@ -238,11 +238,10 @@ public final class NodeRuntime implements AutoCloseable {
     }
 
     /**
-     * Begins to give other nodes this one's images and to ask them for theirs; empty where {@code registries.yaml} names none
-     * to share. Returns when containerd answers.
+     * Starts the embedded registry mirror; empty if {@code registries.yaml} lists no mirrors. Waits until containerd responds.
      *
-     * @param nodes of the cluster, as this one knows them
-     * @throws ContainerdUnavailable when it does not
+     * @param nodes the cluster's nodes, from the cache
+     * @throws ContainerdUnavailable if containerd does not respond
      */
     public Optional<ImageMirror> shareImages(ImageMirror.NodeIdentity self, Supplier<List<Node>> nodes)
             throws InterruptedException {
@@ -250,7 +249,7 @@ public final class NodeRuntime implements AutoCloseable {
         return ImageMirror.start(self, plan.paths(), plan.registries(), cri.records()::find, nodes);
     }
 
-    /** Images in archives: those that came with the program, and those that people put on this machine. */
+    /** The images in archives: the bundled ones and those that the administrator added. */
     ImagePulls.SpareImages spareImages() {
         return new ImagePulls.SpareImages() {
             @Override

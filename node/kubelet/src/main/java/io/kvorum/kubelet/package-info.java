@@ -1,4 +1,4 @@
-/** Observe, plan, act: pods on a node. */
+/** The kubelet, which runs the pods of a node. */
 @NullMarked
 package io.kvorum.kubelet;
 

@@ -8,10 +8,7 @@ import java.nio.file.Path;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * The CNI configuration of the pods on this node: a bridge with addresses of the node's own range, host ports, and limits for those
- * that name one. One thread at a time.
- */
+/** Writes the node's CNI configuration: a bridge with the node's pod CIDR, host ports and bandwidth limits. Not thread-safe. */
 public final class BridgeNetwork {
     private static final Logger LOG = LoggerFactory.getLogger(BridgeNetwork.class);
 
@@ -20,8 +17,8 @@ public final class BridgeNetwork {
     private final int mtuBytes;
 
     /**
-     * @param plugins where containerd looks for CNI plugins
-     * @param mtuBytes the largest packet that reaches pods of other nodes
+     * @param plugins containerd's CNI plugin directory
+     * @param mtuBytes the MTU for traffic to pods of other nodes
      */
     public BridgeNetwork(Path cniFolder, Path plugins, int mtuBytes) {
         this.cniFolder = cniFolder;
@@ -29,7 +26,7 @@ public final class BridgeNetwork {
         this.mtuBytes = mtuBytes;
     }
 
-    /** Makes pods possible with addresses of this range, such as {@code 10.42.0.0/24}; safe to repeat. */
+    /** Configures the network for a pod CIDR such as {@code 10.42.0.0/24}. Idempotent. */
     public void setUp(String podCidr) {
         writeConfiguration(podCidr);
         LOG.atInfo().addKeyValue("podCidr", podCidr).log("pod network is configured");

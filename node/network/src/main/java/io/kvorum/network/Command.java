@@ -6,16 +6,16 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 
-/** A program of the operating system, run rarely: its words, what it reads, and how long it may take. Any thread. */
+/** An external command with its arguments, input and timeout. Not for frequent use. Thread-safe. */
 public record Command(List<String> words, String input, Duration deadline) {
-    /** For what a program wrote just before its end to be read, on a busy machine too. */
+    /** The time allowed for reading the remaining output after the exit, even on a busy host. */
     private static final Duration LAST_WORDS = Duration.ofSeconds(5);
 
     public Command {
         words = List.copyOf(words);
     }
 
-    /** How it ended; output is cut at 4 MiB. */
+    /** The result of a command. Output is truncated at 4 MiB. */
     public record Outcome(int exitCode, String output, String errors) {
         public boolean succeeded() {
             return exitCode == 0;
@@ -27,9 +27,9 @@ public record Command(List<String> words, String input, Duration deadline) {
     }
 
     /**
-     * Runs it and waits for its end, not for that of programs that it leaves running.
+     * Runs the command and waits for it to exit, but not for its background children.
      *
-     * @throws CommandFailed when it cannot be started or takes too long; a bad exit status is an {@link Outcome}
+     * @throws CommandFailed if it cannot be started or times out; a non-zero exit status is an {@link Outcome}
      */
     public Outcome run() {
         Process process = start();
@@ -51,14 +51,14 @@ public record Command(List<String> words, String input, Duration deadline) {
         }
     }
 
-    /** With what it started, which would go on, and hold its output open. */
+    /** Also kills its descendants, which would keep running and hold its output open. */
     private static void kill(Process process) {
         List<ProcessHandle> started = process.descendants().toList();
         process.destroyForcibly();
         started.forEach(ProcessHandle::destroyForcibly);
     }
 
-    /** As {@link #run}, and a bad exit status is a {@link CommandFailed} with what the program said. */
+    /** Like {@link #run}, but a non-zero exit status throws {@link CommandFailed} with the command's output. */
     public String runOrThrow() {
         return outputOf(run());
     }
@@ -84,7 +84,7 @@ public record Command(List<String> words, String input, Duration deadline) {
         try (stream) {
             stream.write(input.getBytes(StandardCharsets.UTF_8));
         } catch (IOException ended) {
-            // The program did not want its input; its exit status tells the rest.
+            // The command closed its input; its exit status shows any failure.
             return;
         }
     }

@@ -3,7 +3,7 @@ package io.kvorum.network;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** A program of the operating system could not do its work. */
+/** An external command failed. */
 public final class CommandFailed extends RuntimeException {
     private final List<String> words;
     private final CompletableFuture<?> end;
@@ -12,7 +12,7 @@ public final class CommandFailed extends RuntimeException {
         this(words, what, CompletableFuture.completedFuture(null));
     }
 
-    /** @param end of a program that was killed */
+    /** @param end completes when the killed process has exited */
     CommandFailed(List<String> words, String what, CompletableFuture<?> end) {
         super("command " + String.join(" ", words) + " " + what);
         this.words = List.copyOf(words);
@@ -23,7 +23,7 @@ public final class CommandFailed extends RuntimeException {
         return words;
     }
 
-    /** Waits for as long as the program is there: some file systems let nobody end one that asks them. */
+    /** Waits until the process has exited. A process blocked on some file systems cannot be killed. */
     public void awaitEnd() {
         end.join();
     }

@@ -6,7 +6,7 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 
-/** What a program writes to one of its two outputs, read as it comes; of much, the first 4 MiB are kept. Any thread. */
+/** Reads a command's standard output or error in the background and keeps the first 4 MiB. Thread-safe. */
 final class CommandOutput {
     private static final int MOST_BYTES = 4 << 20;
 
@@ -26,7 +26,7 @@ final class CommandOutput {
                 length = stream.read(buffer);
             }
         } catch (IOException ended) {
-            // What there is has been kept.
+            // The output so far is kept.
             return;
         }
     }
@@ -35,7 +35,7 @@ final class CommandOutput {
         kept.write(bytes, 0, Math.min(length, MOST_BYTES - kept.size()));
     }
 
-    /** All of it, or what has come until the time by the monotonic clock: somebody else may hold the output open for good. */
+    /** The output until end of stream or the monotonic deadline, because a child process may hold the stream open forever. */
     String text(long endNanos) throws InterruptedException {
         reader.join(Duration.ofNanos(endNanos - System.nanoTime()));
         synchronized (this) {

@@ -11,9 +11,9 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * Rules in iptables that accept pods' packets, for machines whose firewall drops what it has no rule for, as Docker's and
- * ufw's do. Only there do they help: a drop counts whatever another table accepts. They stand last, so that what an
- * administrator forbids stays forbidden. One thread.
+ * Adds iptables rules that accept pod traffic on hosts whose firewall drops by default, as Docker and ufw do. They must be in iptables,
+ * because a drop there overrides an accept in any other table. They come last, so that the administrator's rules take precedence. Not
+ * thread-safe.
  */
 final class HostFirewall {
     private static final String PREFIX = "KVORUM-";
@@ -24,23 +24,23 @@ final class HostFirewall {
 
     private final String clusterCidr;
     private final List<String> place;
-    /** Our rules as each program lists them, once they are set. */
+    /** Our complete rules, as each iptables binary lists them. */
     private final SortedMap<String, String> complete = new TreeMap<>();
 
     HostFirewall(String clusterCidr) {
         this(clusterCidr, List.of());
     }
 
-    /** @param place the words of a command that runs another one elsewhere, such as in a network namespace */
+    /** @param place a command prefix, for example to enter a network namespace */
     HostFirewall(String clusterCidr, List<String> place) {
         this.clusterCidr = clusterCidr;
         this.place = List.copyOf(place);
     }
 
     /**
-     * Sets what is missing of the rules; others may have removed them together with their own.
+     * Restores missing rules, which a firewall may have flushed with its own.
      *
-     * @throws CommandFailed when iptables refuses
+     * @throws CommandFailed if iptables fails
      */
     void ensure() {
         ensure("iptables");
@@ -49,7 +49,7 @@ final class HostFirewall {
         }
     }
 
-    /** The kernel may have two filters, of which the plain name stands for one; a machine's firewall can be in either. */
+    /** The host's firewall may use either the nft or the legacy backend, and the plain iptables command covers only one. */
     private static boolean hasLegacyTables() {
         try {
             return Files.exists(LEGACY_TABLES)
@@ -67,7 +67,7 @@ final class HostFirewall {
         }
     }
 
-    /** Our rules, and the last one of each chain that leads to them: it may be of a firewall that was switched on later. */
+    /** Our rules, and the last rule of each chain that jumps to them, which may belong to a firewall that was enabled later. */
     private String list(String program) {
         List<String> all =
                 run(List.of(program, "-w", LOCK_SECONDS, "-S"), "").lines().toList();
@@ -83,9 +83,9 @@ final class HostFirewall {
     }
 
     /**
-     * Fills both chains anew, and leads to them behind all other rules.
+     * Refills both chains and jumps to them after all other rules.
      *
-     * @param found our rules as {@link #list} has them
+     * @param found our rules, from {@link #list}
      */
     static String script(String clusterCidr, String found) {
         List<String> lines = new ArrayList<>(List.of("*filter", ":KVORUM-FORWARD - [0:0]", ":KVORUM-INPUT - [0:0]"));
@@ -98,10 +98,10 @@ final class HostFirewall {
         }
         lines.add("-A KVORUM-FORWARD -s " + clusterCidr + " -j ACCEPT");
         lines.add("-A KVORUM-FORWARD -d " + clusterCidr + " -j ACCEPT");
-        // From outside by a Service to another node: the mark is on the first packet alone.
+        // External traffic that a Service sends to another node. Only the first packet is marked.
         lines.add("-A KVORUM-FORWARD -m mark --mark 0x4000/0x4000 -j ACCEPT");
         lines.add("-A KVORUM-FORWARD -m conntrack --ctstate RELATED,ESTABLISHED -j ACCEPT");
-        // Cluster DNS and the API, which answer on the node itself.
+        // Cluster DNS and the API server, which listen on the node itself.
         lines.add("-A KVORUM-INPUT -s " + clusterCidr + " -m conntrack --ctstate DNAT -j ACCEPT");
         lines.add("COMMIT");
         return lines.stream().map(line -> line + "\n").collect(Collectors.joining());

@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Settings of the kernel that pods' packets need, together with the modules that bring them. One thread. */
+/** Applies the sysctls that pod networking needs and loads their kernel modules. Not thread-safe. */
 public final class KernelSettings {
     private static final Logger LOG = LoggerFactory.getLogger(KernelSettings.class);
     private static final Duration DEADLINE = Duration.ofSeconds(20);
@@ -33,7 +33,11 @@ public final class KernelSettings {
         }
     }
 
-    /** @param module brings the setting; empty when the kernel always has it */
+    /**
+     * One sysctl.
+     *
+     * @param module provides the setting; empty if the kernel always has it
+     */
     private record Setting(String file, Wanted wanted, String value, String module, String without) {
         private Setting(String file, String value, String module, String without) {
             this(file, Wanted.EXACTLY, value, module, without);
@@ -59,7 +63,7 @@ public final class KernelSettings {
     private final Path folder;
     private final Consumer<String> loadModule;
     private final List<Setting> settings;
-    /** Each is tried and told of once. */
+    /** Each is attempted and logged once. */
     private final Set<Setting> missed = new HashSet<>();
 
     private KernelSettings(List<Setting> settings, Path folder, Consumer<String> loadModule) {
@@ -68,7 +72,7 @@ public final class KernelSettings {
         this.loadModule = loadModule;
     }
 
-    /** What lets this machine pass on the packets of pods. */
+    /** The settings for forwarding pod traffic. */
     static KernelSettings forwarding() {
         return forwarding(SETTINGS, Runtime.getRuntime().availableProcessors(), KernelSettings::load);
     }
@@ -88,7 +92,7 @@ public final class KernelSettings {
                 "new connections fail when many are open, and the node may appear unreachable");
     }
 
-    /** What leads connections to a loopback address on to pods. Others could send packets there too: drop those first. */
+    /** The setting that routes loopback connections to pods. Other hosts could send packets to those addresses too, so drop them first. */
     public static KernelSettings loopback() {
         return new KernelSettings(LOOPBACK, SETTINGS, KernelSettings::load);
     }
@@ -101,7 +105,7 @@ public final class KernelSettings {
         }
     }
 
-    /** Sets what is not so; what the kernel refuses is told in the log, once. */
+    /** Applies the settings that differ. Each failure is logged once. */
     public void ensure() {
         settings.forEach(this::ensure);
     }

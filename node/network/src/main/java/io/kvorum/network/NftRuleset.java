@@ -10,19 +10,21 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * What one table of nftables holds; a value, with the scripts that bring the kernel from one to another. Each script is one
- * transaction.
+ * The contents of one nftables table, with the scripts that load it or update it from a previous state. Each script is one transaction.
+ * Immutable.
  *
  * @param table its name
- * @param sets by name, maps included
- * @param chains the rules of each chain; where packets begin, the first line says so, as in {@code type filter hook ...}
+ * @param sets by name, including maps
+ * @param chains the rules of each chain; the first line of a base chain is its hook, as in {@code type filter hook ...}
  */
 public record NftRuleset(String table, SortedMap<String, ElementSet> sets, SortedMap<String, List<String>> chains) {
     private static final String HOOK = "type ";
 
     /**
-     * @param type as nft declares it, such as {@code type ipv4_addr : verdict}; never changes under one name
-     * @param elements the value of each key, empty in a set; what the kernel learns itself is none of them
+     * A set or map.
+     *
+     * @param type as nft declares it, such as {@code type ipv4_addr : verdict}; never changes for a name
+     * @param elements the value of each key, empty in a set; excludes elements that the kernel adds dynamically
      */
     public record ElementSet(String type, SortedMap<String, String> elements) {
         public ElementSet {
@@ -54,7 +56,7 @@ public record NftRuleset(String table, SortedMap<String, ElementSet> sets, Sorte
         return isEmpty() ? removal : removal + "add table ip " + table + "\n" + steps(none(table));
     }
 
-    /** What both have alike is not touched; empty when they are the same. */
+    /** Changes only what differs; empty if both are equal. */
     public String changeFrom(NftRuleset before) {
         if (equals(before)) {
             return "";
@@ -70,7 +72,7 @@ public record NftRuleset(String table, SortedMap<String, ElementSet> sets, Sorte
             ElementSet set = at(sets, name);
             out.append(command("add " + set.kind(), name + " { " + set.type() + "; }"));
         }
-        // All of them before any rule that leads to one.
+        // Declare all chains before any rule that jumps to one.
         newChains.forEach(name -> out.append(declaration(name)));
         chains.forEach((name, rules) -> {
             List<String> known = before.chains.getOrDefault(name, List.of());

@@ -2,15 +2,15 @@ package io.kvorum.network;
 
 import java.time.Duration;
 
-/** The tables of nftables on this machine. Stateless. */
+/** Access to the host's nftables tables. Stateless. */
 public final class NftTables {
     private static final Duration DEADLINE = Duration.ofSeconds(20);
 
     private NftTables() {}
 
     /**
-     * Whether somebody has removed this table since it was loaded: a firewall's reload often begins with
-     * {@code nft flush ruleset}, which takes everybody's rules.
+     * Returns true if the table was removed after it was loaded. A firewall reload often starts with {@code nft flush ruleset}, which
+     * removes all tables.
      */
     public static boolean isGone(String name) {
         try {

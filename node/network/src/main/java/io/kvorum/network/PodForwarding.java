@@ -8,9 +8,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps this machine passing on the packets of pods: kernel settings, masquerading of what leaves the cluster, and rules for
- * the machine's firewall. What others remove comes back. One owner starts and closes it; closing leaves everything in force,
- * so that pods go on while the process restarts.
+ * Maintains the forwarding of pod traffic: sysctls, masquerading of traffic that leaves the cluster, and host firewall rules. Restores
+ * them if they are removed. One owner starts and closes it. Closing leaves them in place, so that pods keep working while the process
+ * restarts.
  */
 public final class PodForwarding implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PodForwarding.class);
@@ -18,10 +18,10 @@ public final class PodForwarding implements AutoCloseable {
     private static final Duration NFT_DEADLINE = Duration.ofSeconds(20);
     private static final String TABLE = "kvorum-pods";
 
-    /** Who gives packets that leave the cluster the node's address. */
+    /** The component that masquerades traffic that leaves the cluster. */
     public enum Masquerading {
         HERE,
-        /** A pod network of somebody else's. */
+        /** A third-party pod network. */
         ELSEWHERE
     }
 
@@ -40,7 +40,7 @@ public final class PodForwarding implements AutoCloseable {
         this.firewall = new HostFirewall(clusterCidr);
     }
 
-    /** Returns once everything is set, or was refused; goes on looking in the background. */
+    /** Returns after the first attempt to apply everything, and keeps checking in the background. */
     public void start() {
         ensure();
         Thread.ofVirtual().name("pod-forwarding").start(this::keep);

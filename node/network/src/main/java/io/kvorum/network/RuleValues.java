@@ -38,7 +38,7 @@ public final class RuleValues {
                 });
     }
 
-    /** @param text null stands for TCP */
+    /** @param text null means TCP */
     public static Optional<String> protocol(@Nullable String text) {
         return Optional.of(text == null ? "tcp" : text.toLowerCase(Locale.ROOT)).filter(PROTOCOLS::contains);
     }

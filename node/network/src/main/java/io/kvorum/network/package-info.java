@@ -1,4 +1,4 @@
-/** Pod network, service proxy, cluster DNS, load balancers. */
+/** The pod network, service proxy, network policies, cluster DNS and virtual IP addresses. */
 @NullMarked
 package io.kvorum.network;
 

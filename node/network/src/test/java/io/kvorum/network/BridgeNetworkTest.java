@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 import tools.jackson.databind.ObjectMapper;
 
 class BridgeNetworkTest {
-    /** Plugins before 1.0, as Ubuntu 22.04 has them, refuse a later version. */
+    /** Plugins before 1.0, as in Ubuntu 22.04, reject a later version. */
     @Test
     void theConfigurationHasAVersionThatPluginsBefore10Read() {
         assertThat(BridgeNetwork.configuration("10.42.0.0/24", 1450, true)).contains("\"cniVersion\": \"0.4.0\"");

@@ -26,7 +26,7 @@ class CommandTest {
     }
 
     @Test
-    void aProgramIsNotWaitedForThroughWhatItLeavesRunning() {
+    void aCommandDoesNotWaitForItsBackgroundChildren() {
         Command.Outcome outcome =
                 shell(LONG, "sleep 300 & echo $!; sleep 1; echo started >&2").run();
 
@@ -37,7 +37,7 @@ class CommandTest {
     }
 
     @Test
-    void aProgramThatTakesTooLongIsKilledWithWhatItStarted(@TempDir Path folder) throws IOException {
+    void aCommandThatTimesOutIsKilledWithItsChildren(@TempDir Path folder) throws IOException {
         Path pid = folder.resolve("pid");
         Command slow = shell(Duration.ofSeconds(2), "sleep 300 & echo $! >" + pid + "; sleep 300");
 
@@ -49,7 +49,7 @@ class CommandTest {
     }
 
     @Test
-    void aKilledProgramCanBeAwaited(@TempDir Path folder) throws IOException {
+    void aKilledCommandCanBeAwaited(@TempDir Path folder) throws IOException {
         Path pid = folder.resolve("pid");
         Command slow = shell(Duration.ofSeconds(2), "echo $$ >" + pid + "; exec sleep 300");
         CommandFailed failure = catchThrowableOfType(CommandFailed.class, slow::run);

@@ -6,7 +6,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** With real packets through a real firewall. */
+/** Sends real packets through a real firewall. */
 class HostFirewallTest {
     private NodeWithPod hosts;
     private HostFirewall firewall;
@@ -28,7 +28,7 @@ class HostFirewallTest {
         return hosts.succeeds("pod", "busybox", "ping", "-c", "1", "-W", "1", NodeWithPod.OTHER);
     }
 
-    /** As with Docker or ufw on the machine. */
+    /** As with Docker or ufw on the host. */
     @Test
     void podsPacketsPassAFirewallThatDropsWhatItHasNoRuleFor() {
         hosts.in("node", "iptables", "-P", "FORWARD", "DROP");
@@ -42,7 +42,7 @@ class HostFirewallTest {
     }
 
     @Test
-    void rulesThatAFirewallsReloadTookAwayComeBack() {
+    void rulesRemovedByAFirewallReloadAreRestored() {
         firewall.ensure();
         hosts.in("node", "iptables", "-F");
         hosts.in("node", "iptables", "-X");
@@ -63,7 +63,7 @@ class HostFirewallTest {
     }
 
     @Test
-    void rulesOfAFirewallThatIsSwitchedOnLaterCountFirst() {
+    void rulesOfAFirewallEnabledLaterTakePrecedence() {
         firewall.ensure();
         hosts.in("node", "iptables", "-A", "FORWARD", "-d", NodeWithPod.OTHER, "-j", "REJECT");
 
@@ -82,9 +82,9 @@ class HostFirewallTest {
         assertThat(hosts.in("node", "iptables", "-S")).isEqualTo(once).contains("-A FORWARD -j KVORUM-FORWARD");
     }
 
-    /** Cluster DNS and the API answer pods on the node itself, by way of their Services. */
+    /** Pods reach cluster DNS and the API server on the node itself, through their Services. */
     @Test
-    void podsReachServicesThatAnswerOnTheNodeBehindAClosedFirewall() {
+    void podsReachServicesOnTheNodeBehindAClosedFirewall() {
         hosts.in("node", "iptables", "-P", "INPUT", "DROP");
         hosts.load("node", """
                 table ip services {

@@ -40,9 +40,9 @@ class KernelSettingsTest {
         }
     }
 
-    /** Without it a pod gets no answer from a Service whose pod is on the same node. */
+    /** Without it a pod gets no response from a Service whose pod is on the same node. */
     @Test
-    void aModuleThatBringsASettingIsLoadedFirst() {
+    void theModuleOfASettingIsLoadedFirst() {
         KernelSettings.forwarding(kernel, 2, this::load).ensure();
 
         assertThat(kernel.resolve("net/bridge/bridge-nf-call-iptables")).hasContent("1");
@@ -51,7 +51,7 @@ class KernelSettingsTest {
     }
 
     @Test
-    void aModuleThatIsNotToBeHadIsAskedForOnce() {
+    void anUnavailableModuleIsTriedOnce() {
         KernelSettings settings = KernelSettings.forwarding(kernel, 2, loaded::add);
 
         settings.ensure();
@@ -62,7 +62,7 @@ class KernelSettingsTest {
     }
 
     @Test
-    void whatSomebodyChangedIsSetAgain() {
+    void aChangedSettingIsRestored() {
         KernelSettings settings = KernelSettings.forwarding(kernel, 2, this::load);
         settings.ensure();
         put("net/ipv4/ip_forward", "0\n");

@@ -9,8 +9,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Three network namespaces: {@code node}, its {@code pod} on the bridge, and {@code other}, a machine on the node's network.
- * What was started in them ends when this is closed.
+ * Three network namespaces: {@code node}, its {@code pod} on the bridge, and {@code other}, a host on the node's network. Closing stops
+ * the processes started in them.
  */
 public final class NodeWithPod implements AutoCloseable {
     public static final String NODE = "192.0.2.10";
@@ -80,7 +80,7 @@ public final class NodeWithPod implements AutoCloseable {
         return List.of("ip", "netns", "exec", prefix + where);
     }
 
-    /** What the command says there; it must succeed. */
+    /** Runs a command in that namespace and returns its output. It must succeed. */
     public String in(String where, String... words) {
         return run(words(where, words));
     }
@@ -94,7 +94,7 @@ public final class NodeWithPod implements AutoCloseable {
         new Command(words(where, "nft", "-f", "-"), script, DEADLINE).runOrThrow();
     }
 
-    /** A program that goes on until the end. */
+    /** Starts a process that runs until this is closed. */
     public void start(String where, String... words) {
         try {
             programs.add(new ProcessBuilder(words(where, words))

@@ -1,4 +1,4 @@
-/** A node without a control plane: how it joins a cluster and finds its servers. */
+/** The connections from an agent to its servers: a load balancer and reverse tunnels. */
 @NullMarked
 package io.kvorum.serverconnection;
 

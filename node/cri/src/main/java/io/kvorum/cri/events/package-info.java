@@ -1,4 +1,4 @@
-/** The messages of containerd's event service, generated. */
+/** Generated messages of containerd's event service. */
 @NullMarked
 package io.kvorum.cri.events;
 

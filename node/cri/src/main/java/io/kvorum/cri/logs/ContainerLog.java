@@ -16,11 +16,11 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
-/** A container's log on this machine, read from somewhere to its end, or followed while it is written. One thread. */
+/** Reads a container's log file from a position to its end, or follows it. Not thread-safe. */
 public final class ContainerLog {
     private static final Duration LOOK = Duration.ofMillis(150);
     private static final int CHUNK = 64 << 10;
-    /** Runtimes write lines of 16 KB at most; what is longer is none of theirs, and its rest is left out. */
+    /** Runtimes write lines of at most 16 KB. A longer line is not from a runtime, and its remainder is dropped. */
     private static final int LONGEST_LINE = 1 << 20;
 
     private final Path file;
@@ -31,7 +31,7 @@ public final class ContainerLog {
         this.sink = sink;
     }
 
-    /** Takes what is read. */
+    /** Receives the lines that are read. */
     public interface LineSink {
         /** @return whether more is wanted */
         boolean take(LogLine line) throws IOException;
@@ -41,11 +41,11 @@ public final class ContainerLog {
     }
 
     /**
-     * Hands over lines until the log ends and nobody writes it any more, or no more are wanted. When another file takes
-     * the place of this one, which was rotated, it goes on there once this one is read to its end.
+     * Delivers lines until the log is complete or the sink wants no more. After a rotation, it finishes the old file and continues with
+     * the new one.
      *
-     * @param lastLines as many at the end alone; empty for all
-     * @param isWritten whether more may come; asked before each look
+     * @param lastLines the number of lines from the end; empty for all
+     * @param isWritten true while the log may grow; checked before each read
      */
     public void read(Optional<Long> lastLines, BooleanSupplier isWritten) throws IOException, InterruptedException {
         long from = lastLines.isPresent() ? LogTail.start(file, lastLines.get()) : 0;
@@ -54,10 +54,10 @@ public final class ContainerLog {
         }
     }
 
-    /** Whether to go on with the file that has taken this one's place. */
+    /** Returns true if reading should continue with the file that replaced this one. */
     private boolean readFile(long from, BooleanSupplier isWritten) throws IOException, InterruptedException {
         Optional<Object> before = identity();
-        // A pod that may write the folder of logs must not choose which of the machine's files is read.
+        // A pod with write access to the log directory must not be able to redirect the read to another host file.
         try (SeekableByteChannel channel =
                 Files.newByteChannel(file, StandardOpenOption.READ, LinkOption.NOFOLLOW_LINKS)) {
             if (!identity().equals(before)) {
@@ -67,7 +67,7 @@ public final class ContainerLog {
             InputStream in = new BufferedInputStream(Channels.newInputStream(channel), CHUNK);
             ByteArrayOutputStream line = new ByteArrayOutputStream();
             while (true) {
-                // asked before the file is read to its end, or what comes in between would be lost
+                // Checked before the read, or lines written in between would be lost.
                 boolean mayGrow = isWritten.getAsBoolean();
                 boolean isReplaced = identity()
                         .filter(now -> !Optional.of(now).equals(before))

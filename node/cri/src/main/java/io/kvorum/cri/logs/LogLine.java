@@ -10,9 +10,9 @@ import java.util.Arrays;
 import java.util.Optional;
 
 /**
- * One line of a container's log as runtimes write it: {@code TIME STREAM TAGS TEXT}.
+ * One line of a container log in the CRI format, {@code TIME STREAM TAGS TEXT}.
  *
- * @param isPartial whether it goes on in the next line of the same source
+ * @param isPartial true if it continues in the next line of the same stream
  * @param text ends with a line break unless the line is partial
  */
 public record LogLine(String time, LogSource source, boolean isPartial, Bytes text) {
@@ -25,7 +25,7 @@ public record LogLine(String time, LogSource source, boolean isPartial, Bytes te
             return Optional.empty();
         }
         String stream = new String(line, afterTime + 1, afterStream - afterTime - 1, US_ASCII);
-        // the line break behind a partial line is the file's, not the program's
+        // The line break after a partial line belongs to the file format, not to the output.
         boolean isPartial = line[afterStream + 1] == 'P';
         int end = isPartial && line[line.length - 1] == '\n' ? line.length - 1 : line.length;
         return LogSource.of(stream)
@@ -45,7 +45,7 @@ public record LogLine(String time, LogSource source, boolean isPartial, Bytes te
         return -1;
     }
 
-    /** Whether it was written at or after that moment; a time that cannot be read counts as new. */
+    /** Returns true if the line was written at or after that time, or if its timestamp is invalid. */
     public boolean isSince(Instant moment) {
         try {
             return !OffsetDateTime.parse(time).toInstant().isBefore(moment);

@@ -2,7 +2,7 @@ package io.kvorum.cri.logs;
 
 import java.util.Optional;
 
-/** What a container wrote to. */
+/** The stream that a container wrote to. */
 public enum LogSource {
     STDOUT,
     STDERR;

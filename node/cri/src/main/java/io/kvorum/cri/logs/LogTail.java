@@ -4,13 +4,13 @@ import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Path;
 
-/** Finds the last lines of a container's log without reading what stands before them; any thread. */
+/** Finds the last lines of a container log without reading the whole file. Thread-safe. */
 final class LogTail {
     private static final int CHUNK = 64 << 10;
 
     private LogTail() {}
 
-    /** Where the last lines of a file begin, in bytes from its start; its end for no lines. */
+    /** The byte offset of the last lines of a file; its size for zero lines. */
     static long start(Path file, long lines) throws IOException {
         try (RandomAccessFile opened = new RandomAccessFile(file.toFile(), "r")) {
             long end = opened.length();

@@ -1,4 +1,4 @@
-/** Containers' logs as runtimes write them: their lines, their ends, and following them through rotations. */
+/** Parses, tails and follows container logs in the CRI format, across rotations. */
 @NullMarked
 package io.kvorum.cri.logs;
 

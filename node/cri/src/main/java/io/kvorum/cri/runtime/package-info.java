@@ -1,4 +1,4 @@
-/** The container runtime interface's own messages, generated. */
+/** Generated messages of the Container Runtime Interface. */
 @NullMarked
 package io.kvorum.cri.runtime;
 

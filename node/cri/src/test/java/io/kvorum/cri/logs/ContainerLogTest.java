@@ -35,7 +35,7 @@ class ContainerLogTest {
     }
 
     @Test
-    void aLogThatNobodyWritesIsReadToItsEnd() throws Exception {
+    void aLogWithoutAWriterIsReadToItsEnd() throws Exception {
         read(Optional.empty(), () -> false);
         assertThat(seen).containsExactly("one\n", "two\n");
     }
@@ -52,7 +52,7 @@ class ContainerLogTest {
         assertThat(seen).containsExactly("three\n", "four\n");
     }
 
-    /** The line comes after the last look at the old file, in the same moment as the rotation. */
+    /** The line arrives after the last read of the old file, together with the rotation. */
     @Test
     void theLastLinesBeforeARotationAreNotLost() throws Exception {
         read(
@@ -69,7 +69,7 @@ class ContainerLogTest {
     }
 
     @Test
-    void aLineIsHandedOverOnceItIsComplete() throws Exception {
+    void aLineIsDeliveredOnceItIsComplete() throws Exception {
         read(Optional.of(0L), looks(() -> write("2026-01-01T00:00:01Z stdout F th"), () -> {
             assertThat(seen).isEmpty();
             write("ree\n");
@@ -78,7 +78,7 @@ class ContainerLogTest {
     }
 
     @Test
-    void whatIsNoLineOfALogIsLeftOut() throws Exception {
+    void malformedLinesAreSkipped() throws Exception {
         write("nonsense\n\n" + "x".repeat(3 << 20) + "\n");
         add("three");
         read(Optional.empty(), () -> false);
@@ -131,7 +131,7 @@ class ContainerLogTest {
         return new String(line.text().toByteArray(), StandardCharsets.UTF_8);
     }
 
-    /** Something happens just before each look; after the last there is nobody left who writes. */
+    /** Runs one action before each poll, and reports the log as complete after the last. */
     private static BooleanSupplier looks(Runnable... happenings) {
         Iterator<Runnable> next = List.of(happenings).iterator();
         return () -> {

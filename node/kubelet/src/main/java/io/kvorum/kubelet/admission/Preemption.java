@@ -17,7 +17,7 @@ public final class Preemption {
 
     private Preemption() {}
 
-    /** Pods of lower priority without which the pod fits, none of them needlessly; empty if there are no such pods. */
+    /** A minimal set of lower-priority pods whose removal makes the pod fit; empty if there is none. */
     public static List<Pod> victims(Pod pod, Node node, PodDemand used, List<Pod> admitted) {
         Predicate<List<Pod>> fitsWithout = pods ->
                 new NodeFit(pod, node, used.withoutRequestsOf(pods)).rejection().isEmpty();

@@ -23,8 +23,8 @@ import tools.jackson.databind.ObjectMapper;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * Writes the node's drivers where provisioners, attachers and the scheduler look: its CSINode, and an annotation and labels of
- * the Node. Only the registry's thread.
+ * Publishes the node's CSI drivers for provisioners, attachers and the scheduler: in the CSINode, and in an annotation and labels of the
+ * Node. Used only by the plugin registry's thread.
  */
 public final class ApiDriverDirectory implements DriverDirectory {
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -100,7 +100,7 @@ public final class ApiDriverDirectory implements DriverDirectory {
         api.mergePatch(Node.class, key, JSON.writeValueAsString(patch));
     }
 
-    /** Goes with its Node. */
+    /** Owned by the Node, so that it is deleted with it. */
     private CSINode fresh(Node node) {
         return new CSINodeBuilder()
                 .withNewMetadata()

@@ -28,8 +28,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * {@link ClusterObjects} from the API server: single objects are read when needed, as the node's rights allow, Services
- * come from an informer. Any thread; blocks.
+ * {@link ClusterObjects} backed by the API server. Single objects are read on demand, as the node's permissions allow; Services come
+ * from an informer. Thread-safe; blocks.
  */
 public final class ApiObjects implements ClusterObjects {
     private static final Set<String> RESIZING = Set.of("Resizing", "FileSystemResizePending");
@@ -84,7 +84,7 @@ public final class ApiObjects implements ClusterObjects {
         return api.find(CSIDriver.class, ObjectKey.ofCluster(name));
     }
 
-    /** A node may not ask for one that is not there, so that the refusal says just that. */
+    /** The node authorizer denies reading an attachment that does not exist, so a denial means not found. */
     @Override
     public Optional<VolumeAttachment> attachment(String name) {
         try {

@@ -7,7 +7,7 @@ import io.kvorum.client.EventRecorder;
 import io.kvorum.kubelet.pod.PodEvents;
 import java.util.Optional;
 
-/** {@link PodEvents} as Event objects. Any thread. */
+/** Records {@link PodEvents} as Event objects. Thread-safe. */
 public final class ApiPodEvents implements PodEvents {
     private final EventRecorder recorder;
 

@@ -15,12 +15,12 @@ import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * {@link PodStatusSink} by merge patches of the status. Each names the pod's resourceVersion, because it replaces the list of
- * conditions, to which others write too.
+ * {@link PodStatusSink} that sends merge patches. Each patch includes the pod's resourceVersion, because it replaces the list of
+ * conditions, which other components also write.
  */
 public final class ApiPodStatusSink implements PodStatusSink {
     private static final ObjectMapper JSON = new ObjectMapper();
-    /** What others write into a pod's status, and the node never does. */
+    /** The status fields that only other components write. */
     private static final Set<String> OF_OTHERS =
             Set.of("resourceClaimStatuses", "extendedResourceClaimStatus", "nodeAllocatableResourceClaimStatuses");
 
@@ -47,7 +47,7 @@ public final class ApiPodStatusSink implements PodStatusSink {
         }
     }
 
-    /** Somebody else may have ended the pod. The kubelet then computes a new status from that change. */
+    /** Another component may have terminated the pod. The kubelet then computes a new status from that change. */
     private void patchNewer(Pod stored, PodStatus status) {
         PodStatus current = Objects.requireNonNullElseGet(stored.getStatus(), PodStatus::new);
         boolean isOver = "Failed".equals(current.getPhase()) || "Succeeded".equals(current.getPhase());
@@ -68,7 +68,7 @@ public final class ApiPodStatusSink implements PodStatusSink {
             if (before.equals(wanted)) {
                 return;
             }
-            // A merge patch removes only what it says is null.
+            // A merge patch removes only the fields that it sets to null.
             before.propertyNames().stream().filter(name -> !wanted.has(name)).forEach(wanted::putNull);
         }
         ObjectNode patch = JsonNodeFactory.instance.objectNode();

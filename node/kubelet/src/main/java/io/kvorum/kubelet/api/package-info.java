@@ -1,4 +1,4 @@
-/** What the node agent reads from the API and writes to it. */
+/** The kubelet's reads from and writes to the API server. */
 @NullMarked
 package io.kvorum.kubelet.api;
 

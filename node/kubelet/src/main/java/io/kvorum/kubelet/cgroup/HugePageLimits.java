@@ -34,7 +34,7 @@ record HugePageLimits(SortedMap<String, Long> capacityKibibytes) {
                 .orElse(0L));
     }
 
-    /** The most that the containers use at one time: sidecars run beside later init containers and the main ones. */
+    /** The peak usage of the containers: sidecars run alongside later init containers and the main ones. */
     private static long ofContainers(Pod pod, String resource) {
         long running = 0;
         long peak = 0;

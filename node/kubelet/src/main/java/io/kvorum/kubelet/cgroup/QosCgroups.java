@@ -44,7 +44,7 @@ public final class QosCgroups implements AutoCloseable {
         Thread.ofVirtual().name("qos-cgroups").start(this::keepUpdated);
     }
 
-    /** Sets the CPU request that a Burstable pod adds to its class; zero once it has ended. */
+    /** Sets the CPU request that a Burstable pod adds to its class; zero once it has terminated. */
     void setBurstableRequest(String podUid, long cpuMilli) {
         Long before =
                 cpuMilli == 0 ? burstableCpuMilliByPod.remove(podUid) : burstableCpuMilliByPod.put(podUid, cpuMilli);

@@ -26,17 +26,17 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ObjectMapper;
 
 /**
- * Devices as their drivers describe them on this machine, in the format of the Container Device Interface. The agent reads it itself
- * because containerd does so only from 1.7 on. Any thread.
+ * Reads Container Device Interface (CDI) spec files. The kubelet does this itself because containerd supports CDI only from 1.7.
+ * Thread-safe.
  *
- * @param folders the most important last
+ * @param folders in ascending order of priority
  */
 record CdiFiles(List<Path> folders) {
     private static final Logger LOG = LoggerFactory.getLogger(CdiFiles.class);
     private static final ObjectMapper JSON = new ObjectMapper();
-    /** What no call to the runtime can ask for. */
+    /** The container edits that CRI cannot express. */
     private static final List<String> BEYOND_REACH = List.of("hooks", "netDevices", "intelRdt");
-    /** Of what is on the machine already; the runtime makes no file systems for a container. */
+    /** Only bind mounts, because the runtime creates no file systems for a container. */
     private static final List<String> MOUNTABLE = List.of("", "none", "bind", "rbind");
 
     /** @throws IOException when a device is not described, or needs more than a container can be given */

@@ -13,10 +13,10 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * What is needed to start a container again with a claim's devices, and to give them back to their drivers: in the pod's folder from
- * before a driver is first asked until all have let go.
+ * The state needed to restart a container with a claim's devices and to unprepare them. It is stored in the pod's directory before the
+ * first driver call and kept until all drivers have unprepared the claim.
  *
- * @param devices as the drivers made them ready; empty before
+ * @param devices as prepared by the drivers; empty before that
  */
 record ClaimRecord(String namespace, String name, String uid, List<String> drivers, List<PreparedDevice> devices) {
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -31,7 +31,7 @@ record ClaimRecord(String namespace, String name, String uid, List<String> drive
         return new ClaimRecord(namespace, name, uid, drivers, ready);
     }
 
-    /** None where the pod has none. */
+    /** Empty if the pod has no records. */
     static List<ClaimRecord> in(Path pod) throws IOException {
         try {
             return JSON.readTree(Files.readString(pod.resolve(FILE)))

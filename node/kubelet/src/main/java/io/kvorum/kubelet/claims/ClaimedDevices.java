@@ -26,14 +26,14 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
 /**
- * Has the devices of pods' resource claims prepared by their drivers, gives them to containers, and gives them back. Any thread, but
- * one pod on one thread at a time.
+ * Prepares the devices of pods' resource claims through their DRA drivers, assigns them to containers, and unprepares them. Thread-safe,
+ * with one thread per pod at a time.
  */
 public final class ClaimedDevices {
     private static final String REASON = "FailedPrepareDynamicResources";
     private static final Duration LONGEST_TURN = Duration.ofMinutes(2);
 
-    /** What is done to a claim's devices in one turn. */
+    /** An operation that runs under a claim's lock. */
     @FunctionalInterface
     private interface Act {
         void run() throws IOException;
@@ -44,7 +44,7 @@ public final class ClaimedDevices {
     private final DeviceDrivers drivers;
     private final CdiFiles files;
     private final VolumeTurns turns = new VolumeTurns(LONGEST_TURN);
-    /** Pods that need nothing any more: two that end at once must not leave their claim to each other. */
+    /** Terminated pods. Without this, two pods that terminate together would each leave their shared claim to the other. */
     private final Set<String> ended = ConcurrentHashMap.newKeySet();
 
     /** @param cdiFolders where drivers describe devices, the most important last */
@@ -56,9 +56,9 @@ public final class ClaimedDevices {
     }
 
     /**
-     * To be called before the pod's sandbox is made, for its network may need them. Safe to repeat.
+     * Call before creating the pod's sandbox, whose network may need the devices. Idempotent.
      *
-     * @throws SetupFailed when a claim has no devices for this pod, or a driver cannot prepare them
+     * @throws SetupFailed if a claim has no devices for this pod, or a driver fails to prepare them
      */
     public void prepare(Pod pod) {
         if (pod.getSpec().getResourceClaims().isEmpty()) {
@@ -70,7 +70,7 @@ public final class ClaimedDevices {
                 inTurn(claim, () -> ready.add(prepared(claim)));
             }
             if (!ready.isEmpty()) {
-                // Its containers start again with them, also while the drivers are gone.
+                // Lets the containers restart with their devices even while the drivers are down.
                 ClaimRecord.write(paths.pod(pod.getMetadata().getUid()), ready);
             }
         } catch (IOException failure) {
@@ -78,7 +78,7 @@ public final class ClaimedDevices {
         }
     }
 
-    /** As the API had them when the pod began here: they stay its own, also while no server answers. */
+    /** The claims as they were when the pod started, so that they stay available without the API server. */
     private List<ClaimRecord> claims(Pod pod) throws IOException {
         Path folder = paths.pod(pod.getMetadata().getUid());
         List<ClaimRecord> known = ClaimRecord.in(folder);
@@ -92,7 +92,7 @@ public final class ClaimedDevices {
             }
         }
         if (!claims.isEmpty()) {
-            // From here on drivers may have something to give back, whatever they answer.
+            // From here on the claims must be unprepared later, even if a driver returns an error.
             ClaimRecord.write(folder, claims);
         }
         return claims;
@@ -152,9 +152,9 @@ public final class ClaimedDevices {
     }
 
     /**
-     * The container with those devices of the pod's claims that it asks for.
+     * Adds the claimed devices that the container requests.
      *
-     * @throws SetupFailed when they are not there
+     * @throws SetupFailed if they are not available
      */
     public ContainerConfig addTo(ContainerConfig config, Pod pod, Container container) {
         if (container.getResources() == null
@@ -184,7 +184,7 @@ public final class ClaimedDevices {
         List<PreparedDevice> devices = new ArrayList<>();
         for (ClaimRecord claim : claims(pod)) {
             if (key.filter(each -> each.name().equals(claim.name())).isPresent()) {
-                if (claim.devices().isEmpty()) { // whoever noted it knew the drivers alone
+                if (claim.devices().isEmpty()) { // The record lists only the drivers.
                     inTurn(claim, () -> devices.addAll(prepared(claim).devices()));
                 } else {
                     devices.addAll(claim.devices());
@@ -195,10 +195,9 @@ public final class ClaimedDevices {
     }
 
     /**
-     * Gives back what the pod's claims have on this node, unless another pod here uses it too. Its containers have ended. Safe to
-     * repeat.
+     * Unprepares the claims of a terminated pod, unless another pod on this node uses them. Idempotent.
      *
-     * @throws IOException when a driver does not take it back
+     * @throws IOException if a driver fails to unprepare a claim
      */
     public void release(String podUid) throws IOException {
         Path folder = paths.pod(podUid);

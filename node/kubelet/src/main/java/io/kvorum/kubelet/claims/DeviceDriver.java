@@ -8,9 +8,9 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * The calls to one driver of devices. Any thread; they block, and may be repeated.
+ * Client of one DRA driver. Calls block and are idempotent. Thread-safe.
  *
- * @param service the newest one that it has
+ * @param service the newest service version that the driver offers
  */
 record DeviceDriver(PluginSocket socket, String service) {
     private static final Duration DEADLINE = Duration.ofSeconds(45);

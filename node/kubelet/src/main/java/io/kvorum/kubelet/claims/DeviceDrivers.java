@@ -10,10 +10,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** The drivers that prepare devices on this node, by name; read from any thread. */
+/** The DRA drivers registered on this node, by name. Reads are thread-safe. */
 public final class DeviceDrivers implements PluginHandler {
     private static final String PACKAGE = "k8s.io.kubelet.pkg.apis.dra.";
-    /** As drivers name them when they register, the newest first. */
+    /** The service names that drivers register with, newest first. */
     private static final List<String> SERVICES = List.of("v1.DRAPlugin", "v1beta1.DRAPlugin");
 
     private final Map<String, DeviceDriver> drivers = new ConcurrentHashMap<>();

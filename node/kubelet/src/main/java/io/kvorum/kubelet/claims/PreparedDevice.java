@@ -4,10 +4,10 @@ import io.kvorum.kubelet.plugin.WireMessage;
 import java.util.List;
 
 /**
- * A device that its driver has made ready.
+ * A device that its DRA driver has prepared.
  *
- * @param requests of the claim that it is for; none for all
- * @param names in the machine's CDI files, which say how a container gets at it
+ * @param requests the claim's requests that it satisfies; empty for all
+ * @param names its CDI device names
  */
 record PreparedDevice(List<String> requests, List<String> names) {
     static PreparedDevice of(WireMessage device) {

@@ -1,4 +1,4 @@
-/** The devices that pods' resource claims have on this node, prepared by their drivers (dynamic resource allocation). */
+/** Dynamic Resource Allocation (DRA): prepares the devices of pods' resource claims on this node. */
 @NullMarked
 package io.kvorum.kubelet.claims;
 

@@ -7,14 +7,14 @@ import java.util.function.Function;
 import java.util.regex.Pattern;
 
 /**
- * The container runtimes beside runc that K3s too looks for. Each that this machine has gets a handler of its name, which a
- * RuntimeClass can choose. Pure.
+ * The container runtimes other than runc that K3s detects. Each one installed on the host gets a handler of the same name, which a
+ * RuntimeClass can select. Pure.
  */
 public final class AlternativeRuntimes {
     private static final String RUNC_SHIM = "io.containerd.runc.v2";
     private static final String TABLE = "[plugins.\"io.containerd.grpc.v1.cri\".containerd.runtimes.\"%s\"%s]\n";
 
-    /** Containerd finds a shim by its type; runc's shim has to be told which program it calls. */
+    /** A runtime. containerd finds its shim by type; the runc shim also needs the name of the binary. */
     private record Alternative(String handler, String program, String type) {
         static Alternative ofRunc(String handler, String program) {
             return new Alternative(handler, program, RUNC_SHIM);
@@ -43,16 +43,16 @@ public final class AlternativeRuntimes {
 
     private AlternativeRuntimes() {}
 
-    /** Of all of them, whether this machine has them or not. */
+    /** The handlers of all known runtimes, installed or not. */
     public static List<String> handlers() {
         return KNOWN.stream().map(Alternative::handler).toList();
     }
 
     /**
-     * Their part of containerd's configuration.
+     * The runtimes' section of containerd's configuration.
      *
-     * @param programs where a program is, if this machine has it
-     * @param template the operator's own; what it says of a runtime must not be said twice
+     * @param programs finds a binary on the host
+     * @param template the administrator's template; runtimes that it defines are skipped
      */
     static String toToml(Function<String, Optional<Path>> programs, String template, boolean usesSystemd) {
         StringBuilder toml = new StringBuilder();

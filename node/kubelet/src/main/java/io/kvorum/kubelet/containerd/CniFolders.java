@@ -12,14 +12,14 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Where containerd finds the pods' network: its configuration and the plugins that it names. */
+/** The CNI configuration and plugin directories that containerd uses. */
 public record CniFolders(Path configurations, Path plugins) {
     private static final Logger LOG = LoggerFactory.getLogger(CniFolders.class);
 
-    /** Where those who install a network put theirs, and where containerd looks by default. */
+    /** The standard CNI directories, which network add-ons use and which are containerd's defaults. */
     public static final CniFolders USUAL = new CniFolders(Path.of("/etc/cni/net.d"), Path.of("/opt/cni/bin"));
 
-    /** containerd itself needs the first; networks build on the others without bringing them. */
+    /** containerd needs the first; network add-ons use the others without installing them. */
     private static final List<String> BASIC = List.of("loopback", "bridge", "host-local", "portmap");
 
     public static CniFolders of(PodNetwork network, NodePaths paths) {
@@ -29,10 +29,7 @@ public record CniFolders(Path configurations, Path plugins) {
         };
     }
 
-    /**
-     * Links to all plugins of that folder of the machine, beside those that others put here. K3s's links are replaced: they lead
-     * to its program.
-     */
+    /** Links all plugins of that host directory and keeps other plugins. K3s's links are replaced, because they point to its binary. */
     void linkPlugins(Path source) throws IOException {
         Files.createDirectories(plugins);
         try (Stream<Path> all = Files.list(source)) {
@@ -48,7 +45,7 @@ public record CniFolders(Path configurations, Path plugins) {
         }
     }
 
-    /** Copies the basic plugins that are missing from this folder of the machine. */
+    /** Copies the missing basic plugins from this host directory. */
     void provideBasicPlugins(Path source) {
         if (plugins.equals(source)) {
             return;

@@ -12,8 +12,8 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.ObjectMapper;
 
 /**
- * What CNI keeps of each pod's network below {@code /var/lib/cni}. Its library and plugins do not sync these files, so a
- * power cut leaves some of them empty. Only for the thread that starts containerd, before it does.
+ * Cleans up the per-pod CNI state under {@code /var/lib/cni}. The CNI library and plugins do not sync these files, so a power failure
+ * leaves some of them empty. Used only by the thread that starts containerd, before it does.
  */
 final class CniRecords {
     private static final Logger LOG = LoggerFactory.getLogger(CniRecords.class);
@@ -32,7 +32,7 @@ final class CniRecords {
         remove("results", file -> !isJson(file));
     }
 
-    /** Frees the addresses of this node's pods; only when none of them runs, as after the machine's start. */
+    /** Frees the addresses of this node's pods. Call only when no pod is running, as after a reboot. */
     void freeAddresses() {
         remove("networks/cbr0", file -> file.getFileName().toString().matches(ADDRESS));
     }

@@ -7,15 +7,15 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * What containers get that name nothing else.
+ * The default runtime and snapshotter of containers.
  *
  * @param runtime the handler of pods without a RuntimeClass
- * @param snapshotter how images and containers are laid on the disk
+ * @param snapshotter stores the file systems of images and containers
  */
 public record ContainerDefaults(String runtime, String snapshotter) {
     public static final ContainerDefaults USUAL = new ContainerDefaults("runc", "overlayfs");
 
-    /** Of the distributions' containerd; K3s's own has more, which this one takes as proxy plugins alone. */
+    /** The snapshotters of a stock containerd. K3s's additional ones work only as proxy plugins. */
     private static final List<String> BUILT_IN =
             List.of("overlayfs", "native", "btrfs", "zfs", "devmapper", "blockfile", "erofs", "aufs");
 
@@ -23,11 +23,11 @@ public record ContainerDefaults(String runtime, String snapshotter) {
     private static final List<String> FILE_SYSTEMS = List.of("btrfs", "zfs");
 
     /**
-     * Without its snapshotter containerd would run no pod at all, and say so in its own log alone.
+     * Without its snapshotter, containerd would run no pods and report that only in its own log.
      *
-     * @param configuration of containerd
-     * @param root where containerd keeps its data
-     * @throws ContainerdUnavailable when containerd lacks the snapshotter, or it cannot work there
+     * @param configuration containerd's configuration
+     * @param root containerd's data directory
+     * @throws ContainerdUnavailable if containerd lacks the snapshotter, or it cannot work in that directory
      */
     void requireSnapshotter(String configuration, Path root) throws IOException {
         Pattern plugin = Pattern.compile("proxy_plugins\\.[\"']?" + Pattern.quote(snapshotter) + "[\"']?\\s*]");

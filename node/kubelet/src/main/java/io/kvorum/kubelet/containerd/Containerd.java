@@ -22,8 +22,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The containerd of this node: started in a session of its own, adopted when a previous life of this process left it
- * running, restarted when it dies. One owner starts and closes it; {@link #isUp} may be asked from any thread.
+ * Supervises containerd: starts it in a separate session, adopts one that a previous run left running, and restarts it when it exits.
+ * One owner starts and closes it; {@link #isUp} is thread-safe.
  */
 public final class Containerd implements AutoCloseable {
     private static final String OWN_VARIABLE = "CONTAINERD_";
@@ -49,12 +49,12 @@ public final class Containerd implements AutoCloseable {
     }
 
     /**
-     * Returns when containerd answers.
+     * Returns when containerd responds.
      *
-     * @throws ContainerdUnavailable when it does not within a minute
+     * @throws ContainerdUnavailable if it does not within a minute
      */
     public void start() {
-        // The machine starts with an empty /run.
+        // /run is empty after a reboot.
         isFirstSinceBoot = Files.notExists(settings.paths().containerdRun());
         cleanUpNetworkRecords();
         boolean unchanged = writeConfiguration();
@@ -70,7 +70,7 @@ public final class Containerd implements AutoCloseable {
         keeper = Thread.ofVirtual().name("containerd-keeper").start(this::keepAlive);
     }
 
-    /** After an upgrade, or a change of --prefer-bundled-bin, the running containerd is another program. */
+    /** After an upgrade, or a change of --prefer-bundled-bin, the running containerd is a different binary. */
     private boolean isSelectedProgram(ProcessHandle running) {
         try {
             return Files.isSameFile(
@@ -89,12 +89,12 @@ public final class Containerd implements AutoCloseable {
         }
     }
 
-    /** Whether it was started for the first time since the machine was: no container of before lives then. */
+    /** Returns true if this is containerd's first start since boot, so that no earlier container is running. */
     public boolean isFirstSinceBoot() {
         return isFirstSinceBoot;
     }
 
-    /** Whether it has ever run here. */
+    /** Returns true if containerd has run on this host before. */
     public boolean hasData() {
         return Files.exists(settings.paths().containerdRoot());
     }
@@ -156,12 +156,12 @@ public final class Containerd implements AutoCloseable {
         Files.writeString(file, text);
     }
 
-    /** For crictl without flags, ours or the one from Kubernetes; what the operator sets there with it stays. */
+    /** The configuration that lets our or upstream's crictl work without flags. The administrator's settings are kept. */
     private String crictlConfig() {
         return "runtime-endpoint: unix://%s%n".formatted(settings.paths().containerdSocket());
     }
 
-    /** A pid alone may have been given to another process since; its command line tells. */
+    /** The PID may have been reused, so the command line is checked too. */
     private Optional<ProcessHandle> findPrevious() {
         try {
             long pid = Long.parseLong(Files.readString(pidFile).strip());
@@ -201,7 +201,7 @@ public final class Containerd implements AutoCloseable {
         }
     }
 
-    /** As in K3s: {@code CONTAINERD_HTTPS_PROXY} is {@code HTTPS_PROXY} for containerd alone, and so on. */
+    /** As in K3s, {@code CONTAINERD_HTTPS_PROXY} sets {@code HTTPS_PROXY} only for containerd, and so on. */
     static SortedMap<String, String> ownVariables(Map<String, String> environment) {
         SortedMap<String, String> own = new TreeMap<>();
         environment.forEach((name, value) -> {

@@ -3,7 +3,7 @@ package io.kvorum.kubelet.containerd;
 import io.kvorum.kubelet.config.NodePaths;
 import io.kvorum.kubelet.registry.RegistryHosts;
 
-/** What goes into containerd's config.toml; a value, rendered as text. */
+/** The settings of containerd's config.toml, and their rendering. Immutable. */
 public record ContainerdSettings(
         NodePaths paths,
         ContainerdPrograms programs,

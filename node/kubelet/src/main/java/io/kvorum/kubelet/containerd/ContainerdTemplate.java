@@ -11,9 +11,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The operator's own version of containerd's configuration, {@code config.toml.tmpl}: a whole file, or one that takes up ours
- * by {@code {{ template "base" . }}} and adds to it. Of the rest of Go's template language, only
- * {@code {{ .SystemdCgroup }}} is supported. Stateless.
+ * Renders the administrator's {@code config.toml.tmpl}, which either replaces containerd's configuration or extends it with {@code {{
+ * template "base" . }}}. The only other supported Go template action is {@code {{ .SystemdCgroup }}}. Stateless.
  */
 public final class ContainerdTemplate {
     private static final Logger LOG = LoggerFactory.getLogger(ContainerdTemplate.class);
@@ -44,13 +43,13 @@ public final class ContainerdTemplate {
                 : Optional.empty();
     }
 
-    /** What the operator wrote; empty without a template. */
+    /** The template's text; empty if there is none. */
     static String text(Path configuration) throws IOException {
         Path template = configuration.resolveSibling(NAME);
         return Files.exists(template) ? Files.readString(template) : "";
     }
 
-    /** @param base what counts without a template, and with one that is not understood */
+    /** @param base used if the template is missing or unsupported */
     static String render(Path configuration, String base, boolean usesSystemd) throws IOException {
         Path template = configuration.resolveSibling(NAME);
         Path newer = configuration.resolveSibling("config-v3.toml.tmpl");

@@ -1,6 +1,6 @@
 package io.kvorum.kubelet.containerd;
 
-/** The node's containerd is missing or does not come up; the text says what to install or where to look. */
+/** containerd is missing or does not start. The message says what to install or check. */
 public final class ContainerdUnavailable extends RuntimeException {
     ContainerdUnavailable(String what) {
         super(what);

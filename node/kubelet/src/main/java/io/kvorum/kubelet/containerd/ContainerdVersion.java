@@ -8,13 +8,13 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The version of a containerd program. */
+/** The version of a containerd binary. */
 public record ContainerdVersion(int major, int minor) {
     private static final Pattern NUMBER = Pattern.compile("\\sv?(\\d{1,4})\\.(\\d{1,4})\\.");
-    /** The program is read from an SD card for the first time. */
+    /** Allows for the first read of the binary from an SD card. */
     private static final Duration DEADLINE = Duration.ofMinutes(1);
 
-    /** Empty if the program does not run on this host. */
+    /** Empty if the binary does not run on this host. */
     static Optional<ContainerdVersion> of(Path program) {
         try {
             return parse(Command.of(DEADLINE, program.toString(), "--version").runOrThrow());
@@ -31,7 +31,7 @@ public record ContainerdVersion(int major, int minor) {
                 : Optional.empty();
     }
 
-    /** Since 2.0, imports and pulls go through it unless told otherwise, and it unpacks only for the default snapshotter. */
+    /** Since 2.0, imports and pulls use the transfer service by default, and it unpacks only for the default snapshotter. */
     boolean hasTransferService() {
         return major >= 2;
     }

@@ -17,7 +17,7 @@ record ImageArchive(Path file) {
     private static final Duration DEADLINE = Duration.ofMinutes(10);
     private static final String NAME = "io.containerd.image.name";
 
-    /** A command that reads the archive: its argument, the file or {@code -} for a compressed one, stands between these. */
+    /** A command that reads the archive. The file name, or {@code -} for a compressed archive, is placed between the two lists. */
     Command readBy(List<String> before, List<String> after) {
         String name = file.getFileName().toString();
         List<String> words = new ArrayList<>();
@@ -50,7 +50,7 @@ record ImageArchive(Path file) {
                 .output();
         SortedSet<String> names = new TreeSet<>();
         try {
-            // The documents follow each other without a separator; JSON's grammar tells where each ends.
+            // The documents are concatenated without a separator.
             JSON.readerFor(JsonNode.class)
                     .<JsonNode>readValues(JSON.createParser(indexes))
                     .forEachRemaining(document -> {

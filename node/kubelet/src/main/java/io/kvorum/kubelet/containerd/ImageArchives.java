@@ -18,8 +18,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The image archives in {@code agent/images}: each is imported once and again when it changes. What was imported is
- * noted beside containerd's data, so that a fresh containerd imports all. One thread at a time but for {@link #bring}.
+ * Imports each image archive in {@code agent/images} once, and again when it changes. The record of imports is stored with containerd's
+ * data, so that a fresh containerd imports them all. Not thread-safe, except for {@link #bring}.
  */
 public final class ImageArchives {
     private static final Logger LOG = LoggerFactory.getLogger(ImageArchives.class);
@@ -27,7 +27,7 @@ public final class ImageArchives {
     /** Before an archive's name: the note of what was in it. */
     private static final String CONTENT = "images of ";
 
-    /** What an archive on demand is tagged with that stands for all tags of its image. */
+    /** The tag of an on-demand archive that matches every tag of its image. */
     private static final String ANY = ":any";
 
     private static final Pattern TAG = Pattern.compile(":[^:/@]+$");
@@ -39,7 +39,7 @@ public final class ImageArchives {
     private final Path socket;
     private final List<String> importCommand;
 
-    /** @param onDemand a folder of archives that few nodes need, see {@link #bring} */
+    /** @param onDemand a directory of archives that few nodes need; see {@link #bring} */
     public ImageArchives(ContainerdSettings settings, Path onDemand) {
         this.folder = settings.paths().images();
         this.onDemand = onDemand;
@@ -76,10 +76,10 @@ public final class ImageArchives {
     }
 
     /**
-     * Imports the archive that holds the image from the folder of those that wait until a pod asks for one: a start is not to wait
-     * for them, nor the disk to be filled. Any thread.
+     * Imports the on-demand archive that contains the image. These archives wait for a pod's request, to save startup time and disk
+     * space. Thread-safe.
      *
-     * @return false when none has it
+     * @return false if no archive contains the image
      */
     public boolean bring(String image) {
         String name = ImageArchive.fullName(image);
@@ -97,9 +97,9 @@ public final class ImageArchives {
     }
 
     /**
-     * Imports an archive of {@code agent/images} once more whose image somebody has removed. Any thread.
+     * Imports an archive in {@code agent/images} again after its image was removed. Thread-safe.
      *
-     * @return false when none that is there had it
+     * @return false if no existing archive contained the image
      */
     public boolean bringBack(String image) {
         String name = ImageArchive.fullName(image);
@@ -123,7 +123,7 @@ public final class ImageArchives {
         }
     }
 
-    /** Gives an image that is there one more name, with the tag that was asked for. */
+    /** Adds the requested tag to an imported image. */
     private boolean name(String known, String image) {
         String tag = image.substring(image.lastIndexOf(':'));
         List<String> words = new ArrayList<>(ctr("tag", "--force", known));
@@ -147,7 +147,7 @@ public final class ImageArchives {
                 .toList();
     }
 
-    /** Has the next import bring everything once more. */
+    /** Makes the next scan import all archives again. */
     public void importAgain() {
         try {
             Files.deleteIfExists(notes);

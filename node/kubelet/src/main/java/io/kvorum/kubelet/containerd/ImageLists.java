@@ -14,26 +14,26 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The lists in {@code agent/images}: {@code .txt} files with an image a line, which are pulled before pods ask for them, once
- * and again when a list changes. What fails is tried again at every look. One thread at a time.
+ * Pre-pulls the images listed in the {@code .txt} files of {@code agent/images}, one per line: once, and again when a list changes.
+ * Failed pulls are retried at every scan. Not thread-safe.
  */
 public final class ImageLists {
     private static final Logger LOG = LoggerFactory.getLogger(ImageLists.class);
 
     private final Path folder;
     private final Consumer<String> puller;
-    /** By list: the text that was pulled. */
+    /** The content of each list when it was last pulled. */
     private final Map<Path, String> pulled = new HashMap<>();
-    /** Whose failure was told, which is not done each time. */
+    /** The lists whose failure has been logged already. */
     private final Set<Path> failed = new HashSet<>();
 
-    /** @param puller brings an image from where it comes from, or throws */
+    /** @param puller pulls an image from its registry, or throws */
     public ImageLists(Path folder, Consumer<String> puller) {
         this.folder = folder;
         this.puller = puller;
     }
 
-    /** Those that the lists name now. */
+    /** The images that the lists currently contain. */
     public Set<String> images() {
         Set<String> images = new HashSet<>();
         for (Path list : lists()) {

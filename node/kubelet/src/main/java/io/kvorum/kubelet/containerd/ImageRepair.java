@@ -13,14 +13,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Removes images that a power cut may have left incomplete, so that they come again whole. As long as anything uses one of
- * their layers containerd takes it for good, so all that was made of them goes too. Only for the thread that starts
- * containerd, after the machine's start, when no container runs.
+ * Removes images that a power failure may have left incomplete, so that they are pulled or imported again. containerd reuses a layer as
+ * long as anything references it, so everything created from these images is removed too. Used only by the thread that starts
+ * containerd, after a reboot, when no container runs.
  */
 public final class ImageRepair {
     private static final Logger LOG = LoggerFactory.getLogger(ImageRepair.class);
     private static final Duration DEADLINE = Duration.ofMinutes(2);
-    /** Of leases that end by themselves: each is of a pull or an import. */
+    /** Marks expiring leases, each of which belongs to a pull or an import. */
     private static final String EXPIRY = "containerd.io/gc.expire";
 
     private final ContainerdSettings settings;
@@ -54,7 +54,7 @@ public final class ImageRepair {
         images.forEach(cri::removeImage);
     }
 
-    /** Lets go of what pulls had brought when the machine stopped: they would take up layers that are not on the disk. */
+    /** Releases the pulls that were in progress when the host stopped, which would otherwise reuse unsynced layers. */
     public void removeInterruptedPulls() {
         List<String> leases = ctr("leases", "list")
                 .lines()

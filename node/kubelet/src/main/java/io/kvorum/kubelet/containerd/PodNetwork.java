@@ -1,8 +1,8 @@
 package io.kvorum.kubelet.containerd;
 
-/** Whose network pods are in. */
+/** The provider of the pod network. */
 public enum PodNetwork {
-    /** Ours: a bridge on each node, and ways between them. */
+    /** The built-in network: a bridge on each node, and routes between them. */
     BUILT_IN,
     /** Another CNI network, such as Calico or Cilium, which the cluster's administrator installs. */
     INSTALLED

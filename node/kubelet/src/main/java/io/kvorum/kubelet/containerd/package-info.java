@@ -1,4 +1,4 @@
-/** The containerd that this node runs, and the image archives it is given. */
+/** Configures and supervises containerd, and imports image archives. */
 @NullMarked
 package io.kvorum.kubelet.containerd;
 

@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/** Waits until a volume is attached to this node, which the cluster's controller and the driver's attacher see to. Any thread. */
+/** Waits until the attach/detach controller and the driver's attacher have attached a volume to this node. Thread-safe. */
 final class Attachments {
     private static final Duration LOOK = Duration.ofMillis(300);
 
@@ -19,7 +19,7 @@ final class Attachments {
         this.objects = objects;
     }
 
-    /** What attaching it brought. */
+    /** Returns the attachment metadata. */
     Map<String, String> await(DriverVolume volume, String node, Duration longest) throws InterruptedException {
         String name = volume.attachmentName(node);
         long until = System.nanoTime() + longest.toNanos();

@@ -3,7 +3,7 @@ package io.kvorum.kubelet.csi;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** A volume's record that says nothing any more, as a power cut leaves what K3s wrote. */
+/** A volume record is empty or corrupt, as a power failure can leave one that K3s wrote. */
 final class DamagedRecord extends IOException {
     private static final long serialVersionUID = 1L;
 

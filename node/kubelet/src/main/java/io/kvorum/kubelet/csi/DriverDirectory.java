@@ -2,9 +2,9 @@ package io.kvorum.kubelet.csi;
 
 import io.kvorum.kubelet.plugin.PluginRefused;
 
-/** Where the cluster learns which drivers this node has. May block; any thread. */
+/** Publishes this node's CSI drivers to the cluster. Thread-safe; may block. */
 public interface DriverDirectory {
-    /** @throws PluginRefused when the node cannot be what the driver says it is */
+    /** @throws PluginRefused if the driver's node information conflicts with the Node */
     void add(String driver, NodeInfo info);
 
     void remove(String driver);

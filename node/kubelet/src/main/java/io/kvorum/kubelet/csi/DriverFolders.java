@@ -9,26 +9,26 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** The places below {@code /var/lib/kubelet} where drivers bring volumes, as upstream's kubelet names them. Stateless. */
+/** The paths of CSI volumes under {@code /var/lib/kubelet}, the same as in upstream's kubelet. Stateless. */
 record DriverFolders(NodePaths paths) {
     private static final String KIND = "kubernetes.io~csi";
 
-    /** A driver's volume as a pod has it: a folder, or a block device. */
+    /** A CSI volume of a pod: a directory or a block device. */
     record InPod(String podUid, String volume, boolean isDevice) {}
 
-    /** Where its record is. */
+    /** The directory of the volume's record. */
     Path of(InPod volume) {
         return all(volume.podUid(), volume.isDevice()).resolve(volume.volume());
     }
 
-    /** What the driver makes for the pod. */
+    /** The target path, which the driver creates. */
     Path target(InPod volume) {
         return volume.isDevice()
                 ? devices().resolve("publish").resolve(volume.volume()).resolve(volume.podUid())
                 : of(volume).resolve("mount");
     }
 
-    /** The volume that a driver made in this folder for a pod. */
+    /** The CSI volume whose target path is this directory. */
     Optional<InPod> at(Path folder) {
         if (!folder.startsWith(paths.pods())) {
             return Optional.empty();
@@ -41,14 +41,14 @@ record DriverFolders(NodePaths paths) {
                 .filter(volume -> target(volume).equals(folder));
     }
 
-    /** Where the record is of a volume that was made ready for all its pods of this node. */
+    /** The directory of a staged volume's node-level record. */
     Path ofNode(InPod volume, String driver, String handle) {
         return volume.isDevice()
                 ? devices().resolve(volume.volume()).resolve("data")
                 : drivers().resolve(driver).resolve(Sha256.hex(handle));
     }
 
-    /** All places where the record of a volume may be that was made ready here, whatever its driver. */
+    /** All possible directories of a staged volume's record, for any driver. */
     List<Path> ofNode(InPod volume) throws IOException {
         if (volume.isDevice()) {
             return List.of(ofNode(volume, "", ""));
@@ -61,7 +61,7 @@ record DriverFolders(NodePaths paths) {
         return places;
     }
 
-    /** The folder in which the driver makes it ready. */
+    /** The staging directory. */
     Path staging(InPod volume, String driver, String handle) {
         return volume.isDevice()
                 ? devices().resolve("staging").resolve(volume.volume())

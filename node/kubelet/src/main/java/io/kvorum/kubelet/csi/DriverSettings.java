@@ -12,7 +12,7 @@ import java.util.Optional;
 import tools.jackson.databind.ObjectMapper;
 import tools.jackson.databind.node.ObjectNode;
 
-/** How a driver wants to be used, as its CSIDriver object says; without one, by the defaults. Immutable. */
+/** The settings from a driver's CSIDriver object, or the defaults if it has none. Immutable. */
 record DriverSettings(CSIDriverSpec spec) {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final String PREFIX = "csi.storage.k8s.io/";
@@ -35,7 +35,7 @@ record DriverSettings(CSIDriverSpec spec) {
         return spec.getVolumeLifecycleModes().contains("Ephemeral");
     }
 
-    /** Whether files are given to the pod's group, if it has one. */
+    /** Returns true if the pod's fsGroup, if any, applies to the volume. */
     boolean isForGroup(DriverVolume volume) {
         return !volume.readOnly()
                 && !volume.isDevice()
@@ -46,7 +46,7 @@ record DriverSettings(CSIDriverSpec spec) {
                 };
     }
 
-    /** What the driver is told about the pod. */
+    /** The pod information that is passed to the driver. */
     Map<String, String> podFacts(Pod pod, boolean isInline) {
         if (!Boolean.TRUE.equals(spec.getPodInfoOnMount())) {
             return Map.of();
@@ -67,7 +67,7 @@ record DriverSettings(CSIDriverSpec spec) {
         return Boolean.TRUE.equals(spec.getServiceAccountTokenInSecrets());
     }
 
-    /** Fresh tokens of the pod's service account, under the name by which drivers look for them. */
+    /** Fresh service account tokens of the pod, under the key that drivers expect. */
     Map<String, String> tokens(Pod pod, ClusterObjects objects) {
         if (spec.getTokenRequests().isEmpty()) {
             return Map.of();

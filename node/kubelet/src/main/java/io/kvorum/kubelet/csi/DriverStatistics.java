@@ -14,7 +14,7 @@ import java.util.TreeMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What storage drivers tell of the volumes that they brought to pods of this node. Any thread; blocks for seconds. */
+/** Gets the statistics of this node's CSI volumes from their drivers. Thread-safe; may block for seconds. */
 public final class DriverStatistics {
     private static final Logger LOG = LoggerFactory.getLogger(DriverStatistics.class);
 
@@ -26,7 +26,7 @@ public final class DriverStatistics {
         this.drivers = drivers;
     }
 
-    /** How full the volume is that a pod has in this folder; empty when it is no driver's, or the driver does not tell. */
+    /** The usage of the volume in this directory; empty if it is not a CSI volume or the driver does not report it. */
     public Optional<VolumeStatistics> of(Path folder) {
         return folders.at(folder)
                 .flatMap(volume -> ask(volume, Ability.TELL_STATISTICS))
@@ -34,7 +34,7 @@ public final class DriverStatistics {
                 .filter(statistics -> statistics.bytes().isPresent());
     }
 
-    /** What drivers find wrong with the volumes of a pod, by the volume's name. */
+    /** The abnormal conditions that drivers report for a pod's volumes, by volume name. */
     public SortedMap<String, String> troubles(String podUid) {
         SortedMap<String, String> troubles = new TreeMap<>();
         try {

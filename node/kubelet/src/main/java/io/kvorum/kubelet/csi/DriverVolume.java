@@ -15,12 +15,12 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A volume of a storage driver as a pod wants it.
+ * A CSI volume as a pod requests it.
  *
- * @param name the persistent volume's, or the pod's own for an inline one
- * @param isDevice whether the pod gets it as a block device
- * @param accessModes as Kubernetes names them
- * @param attributes the driver's own settings
+ * @param name the name of the PersistentVolume, or of the pod's volume if it is inline
+ * @param isDevice true if the pod uses it as a block device
+ * @param accessModes by their Kubernetes names
+ * @param attributes driver-specific settings
  */
 record DriverVolume(
         String name,
@@ -35,7 +35,7 @@ record DriverVolume(
         Map<String, String> attributes,
         Secrets secrets) {
 
-    /** Where the driver's credentials are, by the call that needs them. */
+    /** The Secrets with the driver's credentials, by CSI call. */
     record Secrets(
             Optional<SecretReference> stage, Optional<SecretReference> publish, Optional<SecretReference> expand) {}
 
@@ -88,7 +88,7 @@ record DriverVolume(
         return attributes == null ? Map.of() : attributes;
     }
 
-    /** How the VolumeAttachment of this volume on a node is called. */
+    /** The name of this volume's VolumeAttachment on a node. */
     String attachmentName(String node) {
         return DriverVolumeNames.attachment(driver, handle, node);
     }

@@ -30,18 +30,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Brings volumes of storage drivers to pods and gives them back. What a pod has is on disk, so that a later life of this agent
- * can give it back, too. Any thread, but one pod on one thread at a time.
+ * Stages and publishes CSI volumes for pods, and releases them. The state is on disk, so that the kubelet can also release them after a
+ * restart. Thread-safe, with one thread per pod at a time.
  */
 public final class DriverVolumes {
     private static final Logger LOG = LoggerFactory.getLogger(DriverVolumes.class);
     private static final String REASON = "FailedMount";
     private static final Duration LONGEST_TURN = Duration.ofMinutes(2);
 
-    /** @param isForGroup whether its files have still to be given to the pod's group */
-    public record Place(Path path, boolean isForGroup) {}
+    /**
+     * A published volume.
+     *
+     * @param isForGroup true if the kubelet still has to apply the pod's fsGroup
+     */
+    public record MountedVolume(Path path, boolean isForGroup) {}
 
-    /** A volume, its driver and its pod, as the calls need them. */
+    /** The volume, driver and pod of a CSI call. */
     private record Job(
             Pod pod,
             DriverVolume volume,
@@ -63,7 +67,7 @@ public final class DriverVolumes {
     private final VolumeTurns turns = new VolumeTurns(LONGEST_TURN);
     private final VolumeReturns returns;
 
-    /** @param patience how long a pod waits for a driver, and for a volume to be attached, before it says so */
+    /** @param patience the time that a pod waits for a driver or an attachment before it reports an error */
     public DriverVolumes(
             NodePaths paths, ClusterObjects objects, StorageDrivers drivers, Mounts mounts, Duration patience) {
         this.objects = objects;
@@ -75,20 +79,20 @@ public final class DriverVolumes {
         this.returns = new VolumeReturns(folders, drivers, turns, mounts);
     }
 
-    /** Brings the volume that a claim has. */
-    public Place mount(Pod pod, ClaimedVolume claimed, boolean readOnly) throws IOException {
+    /** Mounts the volume of a claim. */
+    public MountedVolume mount(Pod pod, ClaimedVolume claimed, boolean readOnly) throws IOException {
         Job job = job(pod, DriverVolume.of(claimed.volume(), readOnly), patience);
-        Place place = mount(job);
+        MountedVolume place = mount(job);
         expand(job, claimed);
         return place;
     }
 
-    /** Brings a volume that lives and dies with the pod. */
-    public Place mountInline(Pod pod, Volume volume) throws IOException {
+    /** Mounts an inline ephemeral volume. */
+    public MountedVolume mountInline(Pod pod, Volume volume) throws IOException {
         return mount(job(pod, DriverVolume.inline(pod, volume), patience));
     }
 
-    /** Where the volume is that the pod got; a driver that wants to hear of it again does, and a volume that grew is grown. */
+    /** Returns the path of a mounted volume. Republishes it if the driver requires that, and expands it if it has grown. */
     public Path refresh(Pod pod, ClaimedVolume claimed, boolean readOnly) {
         DriverVolume volume = DriverVolume.of(claimed.volume(), readOnly);
         refresh(pod, volume, Optional.of(claimed));
@@ -155,12 +159,12 @@ public final class DriverVolumes {
                 .flatMap(context -> Optional.ofNullable(context.getFsGroup()));
     }
 
-    private Place mount(Job job) throws IOException {
+    private MountedVolume mount(Job job) throws IOException {
         DriverVolume volume = job.volume();
         Path target = folders.target(job.inPod());
         VolumeRecord record = record(job);
         turns.take(record, () -> {
-            // From here on the driver may have something to give back, whatever it answers.
+            // From here on the volume must be released later, even if the driver returns an error.
             record.write(folders.of(job.inPod()));
             if (!mounts.isMounted(target)) {
                 stage(job);
@@ -169,7 +173,7 @@ public final class DriverVolumes {
         });
         boolean isForGroup = !job.abilities().contains(Ability.MOUNT_FOR_GROUP)
                 && job.settings().isForGroup(volume);
-        return new Place(target, isForGroup);
+        return new MountedVolume(target, isForGroup);
     }
 
     private static VolumeRecord record(Job job) {
@@ -196,7 +200,7 @@ public final class DriverVolumes {
         Optional<Path> staging = staging(job);
         if (staging.isPresent()) {
             Files.createDirectories(staging.get());
-            // K3s's own kubelet looks for it there, should it come back.
+            // K3s's kubelet expects the record there after a migration back to K3s.
             record(job)
                     .write(folders.ofNode(
                             job.inPod(), job.volume().driver(), job.volume().handle()));
@@ -241,7 +245,7 @@ public final class DriverVolumes {
         return plain;
     }
 
-    /** A pod that runs goes on with what it has, whatever the driver says now. */
+    /** A running pod keeps its volume even if the driver returns an error. */
     private void refresh(Pod pod, DriverVolume volume, Optional<ClaimedVolume> claimed) {
         DriverSettings settings = DriverSettings.of(objects.storageDriver(volume.driver()));
         boolean grew = claimed.filter(each -> growth(each).isPresent()).isPresent();
@@ -265,7 +269,7 @@ public final class DriverVolumes {
         }
     }
 
-    /** How large the volume is, if its file system does not know that yet. */
+    /** The volume's new size, if its file system still has to be expanded. */
     private static Optional<Quantity> growth(ClaimedVolume claimed) {
         PersistentVolumeClaim claim = claimed.claim();
         Quantity known = claim.getStatus() == null || claim.getStatus().getCapacity() == null
@@ -304,7 +308,7 @@ public final class DriverVolumes {
         }
     }
 
-    /** Gives back all volumes of a pod whose containers are gone; safe to repeat. */
+    /** Releases all volumes of a pod whose containers have been removed. Idempotent. */
     public void release(String podUid) throws IOException {
         returns.release(podUid);
     }

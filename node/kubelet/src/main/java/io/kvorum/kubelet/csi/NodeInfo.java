@@ -7,11 +7,11 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * What a driver says of this node.
+ * The result of a driver's NodeGetInfo call.
  *
- * @param id how the driver calls the node
- * @param mostVolumes how many of its volumes the node can have at a time, if there is a limit
- * @param topology where the node is, as far as it matters for which volumes it reaches
+ * @param id the driver's ID for the node
+ * @param mostVolumes the maximum number of its volumes on the node, if there is a limit
+ * @param topology the labels that determine which volumes the node can access
  */
 public record NodeInfo(String id, Optional<Integer> mostVolumes, SortedMap<String, String> topology) {
     public NodeInfo {

@@ -29,8 +29,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes up the plugins that put a socket into {@code plugins_registry}, or whose registrars do, and drops them when it is gone. A
- * socket that was made anew is asked anew. One thread of its own from {@link #start} to {@link #close}; closing drops nothing.
+ * Registers the plugins that have a socket in {@code plugins_registry}, and deregisters them when it disappears. A recreated socket is
+ * registered again. Its thread runs from {@link #start} to {@link #close}; closing deregisters nothing.
  */
 public final class PluginRegistry implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PluginRegistry.class);
@@ -40,7 +40,7 @@ public final class PluginRegistry implements AutoCloseable {
     private static final Backoff RETRY = new Backoff(Duration.ofSeconds(1), Duration.ofMinutes(1));
     private static final int DEEPEST = 3;
 
-    /** A driver by its handler, for drivers of different types may have the same name. */
+    /** Identifies a driver by handler and name, because drivers of different types may have the same name. */
     private record Driver(PluginHandler handler, String name) {
         void remove() {
             handler.remove(name);
@@ -49,11 +49,11 @@ public final class PluginRegistry implements AutoCloseable {
     }
 
     /**
-     * A socket as far as it is dealt with.
+     * The registration state of a socket.
      *
-     * @param file tells it from a later one of the same name
-     * @param driver which it brought
-     * @param settled whether there is nothing more to do for it
+     * @param file distinguishes it from a later socket of the same name
+     * @param driver the driver that it registered
+     * @param settled true if it needs no further work
      */
     private record Plugin(String file, Optional<Driver> driver, boolean settled, int failures, Instant retryAt) {
         static Plugin found(String file, Optional<Driver> driver) {
@@ -89,11 +89,11 @@ public final class PluginRegistry implements AutoCloseable {
         });
     }
 
-    /** Brings the drivers in line with the sockets that are there now. */
+    /** Reconciles the registered drivers with the existing sockets. */
     void look() {
         String node = nodeUid.get();
         if (!toldNode.isEmpty() && !toldNode.equals(node)) {
-            // What the cluster knew of them went with the Node that somebody deleted.
+            // The published driver information was deleted with the Node.
             plugins.replaceAll((_, plugin) -> Plugin.found(plugin.file(), plugin.driver()));
         }
         toldNode = node;
@@ -168,7 +168,11 @@ public final class PluginRegistry implements AutoCloseable {
         }
     }
 
-    /** @param endpoint where the driver itself listens */
+    /**
+     * A plugin's registration request.
+     *
+     * @param endpoint the socket of the driver itself
+     */
     private record Offer(Driver driver, Path endpoint, List<String> versions) {}
 
     private Offer ask(PluginSocket socket) {

@@ -12,9 +12,9 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** The node's calls to one storage driver. Any thread; blocks; a failed call is a {@link PluginFailed}. */
+/** Client of one CSI driver's node service. A failed call throws {@link PluginFailed}. Thread-safe; blocks. */
 final class StorageDriver {
-    /** What a driver may be able to do, by the numbers of the protocol. */
+    /** The node capabilities of a driver, with their CSI numbers. */
     enum Ability {
         STAGE(1),
         TELL_STATISTICS(2),
@@ -37,9 +37,9 @@ final class StorageDriver {
 
     private static final long FILES = 2;
     private static final Duration QUICK = Duration.ofSeconds(15);
-    /** Of a question that comes again by itself. */
+    /** The timeout of periodic calls. */
     private static final Duration BRIEF = Duration.ofSeconds(2);
-    /** Formatting or checking a large file system takes its time; repeating it does not make it shorter. */
+    /** Formatting or checking a large file system is slow, and a retry would not be faster. */
     private static final Duration SLOW = Duration.ofMinutes(2);
 
     private final PluginSocket socket;
@@ -67,11 +67,11 @@ final class StorageDriver {
     }
 
     /**
-     * A volume in the driver's own terms.
+     * A volume in CSI terms.
      *
-     * @param access how it is used: {@link #access}
-     * @param attachment what attaching it brought
-     * @param settings of the volume, and of its pod where the driver wants to know it
+     * @param access the volume capability from {@link #access}
+     * @param attachment the publish context
+     * @param settings the volume context, with pod information if the driver requests it
      */
     record Subject(String handle, WireMessage access, Map<String, String> attachment, Map<String, String> settings) {
         Subject with(Map<String, String> more) {
@@ -81,7 +81,7 @@ final class StorageDriver {
         }
     }
 
-    /** @param group whose the files shall be, where the driver sees to that */
+    /** @param group the fsGroup, if the driver applies it */
     static WireMessage access(DriverVolume volume, Set<Ability> abilities, Optional<Long> group) {
         WireMessage mount = WireMessage.EMPTY
                 .with(1, volume.fsType())
@@ -104,7 +104,7 @@ final class StorageDriver {
         };
     }
 
-    /** Makes the volume ready for all its pods of this node, in an empty folder that is there. */
+    /** Stages the volume for all its pods on this node, in an existing empty directory. */
     void stage(Subject volume, Path folder, Map<String, String> secrets) {
         WireMessage request = WireMessage.EMPTY
                 .with(1, volume.handle())
@@ -120,7 +120,7 @@ final class StorageDriver {
         socket.call(NODE, "NodeUnstageVolume", WireMessage.EMPTY.with(1, handle).with(2, folder.toString()), SLOW);
     }
 
-    /** @param target which the driver makes itself, in a folder that is there */
+    /** @param target created by the driver; its parent directory must exist */
     void publish(Subject volume, Optional<Path> staged, Path target, boolean readOnly, Map<String, String> secrets) {
         WireMessage request = WireMessage.EMPTY
                 .with(1, volume.handle())
@@ -151,14 +151,18 @@ final class StorageDriver {
         socket.call(NODE, "NodeExpandVolume", request, SLOW);
     }
 
-    /** @param trouble in the driver's words; empty when the volume is fine */
+    /**
+     * The result of NodeGetVolumeStats.
+     *
+     * @param trouble the driver's message; empty if the volume is healthy
+     */
     record Report(VolumeStatistics statistics, Optional<String> trouble) {}
 
     /**
-     * What the driver knows of a volume that a pod has.
+     * The statistics and condition of a published volume.
      *
-     * @param staging where it is made ready, if the driver does that
-     * @param needed without which the driver is not asked
+     * @param staging the staging path, if the driver stages volumes
+     * @param needed the capability without which the driver is not called
      */
     Optional<Report> report(String handle, Path target, Optional<Path> staging, Ability needed) {
         Set<Ability> abilities = abilities(BRIEF);

@@ -5,7 +5,7 @@ import io.kvorum.kubelet.plugin.PluginRefused;
 import java.nio.file.Path;
 import java.util.List;
 
-/** Storage drivers as plugins: pods of this node can use them, and the cluster learns of them. */
+/** Registers CSI drivers: makes them available to this node's pods and publishes them to the cluster. */
 public final class StorageDriverPlugins implements PluginHandler {
     private final StorageDrivers drivers;
     private final DriverDirectory directory;
@@ -26,7 +26,7 @@ public final class StorageDriverPlugins implements PluginHandler {
             throw new PluginRefused("driver %s supports CSI %s, but this node requires 1.x; upgrade the driver"
                     .formatted(name, versions));
         }
-        // Its pods' volumes work from here on, even while no server hears of it.
+        // Pods can use the driver from here on, even while the API server is unreachable.
         drivers.add(name, endpoint);
         directory.add(name, new StorageDriver(name, endpoint).info());
     }

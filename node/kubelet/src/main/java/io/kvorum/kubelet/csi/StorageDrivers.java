@@ -6,7 +6,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/** The storage drivers that run on this node, by name; filled by {@link PluginRegistry}, read from any thread. */
+/** The CSI drivers registered on this node, by name. {@link PluginRegistry} updates it; reads are thread-safe. */
 public final class StorageDrivers {
     private final Map<String, StorageDriver> drivers = new HashMap<>();
 

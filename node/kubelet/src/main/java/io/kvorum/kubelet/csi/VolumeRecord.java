@@ -13,17 +13,17 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ObjectMapper;
 
 /**
- * What is needed to give a pod's volume back to its driver, in upstream's format: {@code vol_data.json} in the volume's folder,
- * from before the driver is first asked until it has let go.
+ * The state needed to release a pod's CSI volume: upstream's {@code vol_data.json} in the volume's directory. It is written before the
+ * first driver call and kept until the driver has released the volume.
  *
- * @param volume the persistent volume's name, or the pod's own for an inline one
- * @param attachment the VolumeAttachment's name; empty for none
+ * @param volume the name of the PersistentVolume, or of the pod's volume if it is inline
+ * @param attachment the name of the VolumeAttachment; empty for none
  */
 record VolumeRecord(String driver, String handle, String volume, String node, String attachment, boolean isInline) {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final String FILE = "vol_data.json";
 
-    /** @throws DamagedRecord when nobody can read it */
+    /** @throws DamagedRecord if the record is corrupt */
     static Optional<VolumeRecord> in(Path folder) throws IOException {
         try {
             JsonNode data = JSON.readTree(Files.readString(folder.resolve(FILE)));
@@ -63,7 +63,7 @@ record VolumeRecord(String driver, String handle, String volume, String node, St
         Files.deleteIfExists(folder.resolve(FILE));
     }
 
-    /** Tells volumes apart, and is how a Node's status names them. */
+    /** The volume's unique name, as in a Node's status. */
     String uniqueName() {
         return DriverVolumeNames.onNode(driver, handle);
     }

@@ -9,7 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/** Gives volumes back to their drivers, by the records on disk alone. Any thread. */
+/** Unpublishes and unstages CSI volumes, using only the records on disk. Thread-safe. */
 final class VolumeReturns {
     private final DriverFolders folders;
     private final StorageDrivers drivers;
@@ -32,7 +32,7 @@ final class VolumeReturns {
         }
     }
 
-    /** Empty also where the record is damaged and nothing is left to be given back, as after a power cut. */
+    /** Also empty if the record is corrupt and nothing is left to release, as after a power failure. */
     private Optional<VolumeRecord> recordOf(InPod volume) throws IOException {
         try {
             return VolumeRecord.in(folders.of(volume));
@@ -45,7 +45,7 @@ final class VolumeReturns {
         }
     }
 
-    /** What was noted when the volume was made ready for all pods. */
+    /** The record that was written when the volume was staged. */
     private Optional<VolumeRecord> recordOfNode(InPod volume) throws IOException {
         for (Path place : folders.ofNode(volume)) {
             try {
@@ -55,7 +55,7 @@ final class VolumeReturns {
                     return record;
                 }
             } catch (DamagedRecord _) {
-                // says nothing of this volume either
+                // This record does not identify the volume either.
             }
         }
         return Optional.empty();
@@ -93,7 +93,7 @@ final class VolumeReturns {
         }
     }
 
-    /** Whether another pod of this node has the volume, too. */
+    /** Returns true if another pod on this node also uses the volume. */
     private boolean isElsewhere(VolumeRecord record, InPod volume) throws IOException {
         for (InPod other : folders.ofAllPods()) {
             if (!other.equals(volume) && isOf(other, record)) {
@@ -108,7 +108,9 @@ final class VolumeReturns {
             return VolumeRecord.in(folders.of(other))
                     .filter(each -> each.uniqueName().equals(record.uniqueName()))
                     .isPresent();
-        } catch (IOException damaged) { // its folder has the volume's name, and other volumes do not wait for it
+        } catch (
+                IOException
+                        damaged) { // Compare by directory name, so that a corrupt record does not block other volumes.
             return other.volume().equals(record.volume());
         }
     }

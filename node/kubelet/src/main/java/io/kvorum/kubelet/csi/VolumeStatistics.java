@@ -2,8 +2,12 @@ package io.kvorum.kubelet.csi;
 
 import java.util.Optional;
 
-/** How full a volume is, as far as anybody tells. */
+/** The byte and inode usage of a volume, where known. */
 public record VolumeStatistics(Optional<Usage> bytes, Optional<Usage> files) {
-    /** @param available to who is not root */
+    /**
+     * The usage of bytes or inodes.
+     *
+     * @param available to unprivileged users
+     */
     public record Usage(long total, long used, long available) {}
 }

@@ -7,9 +7,9 @@ import java.time.Duration;
 import java.util.HashSet;
 import java.util.Set;
 
-/** One caller at a time for each volume, as drivers may expect; those of other volumes do not wait. Any thread. */
+/** A lock per volume, because CSI drivers may expect one call at a time for each volume. Thread-safe. */
 public final class VolumeTurns {
-    /** What is done to a volume in one turn. */
+    /** An operation that runs under a volume's lock. */
     @FunctionalInterface
     interface Act {
         void run() throws IOException;
@@ -18,7 +18,7 @@ public final class VolumeTurns {
     private final Duration longest;
     private final Set<String> taken = new HashSet<>();
 
-    /** @param longest that anybody waits */
+    /** @param longest the maximum wait for the lock */
     public VolumeTurns(Duration longest) {
         this.longest = longest;
     }

@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
-/** The attached volumes that pods of this node have or are about to get: none of them may be detached. Any thread. */
+/** The attached volumes that this node's pods use or are about to use, and which must not be detached. Thread-safe. */
 public final class VolumesInUse {
     private final DriverFolders folders;
 
@@ -17,7 +17,7 @@ public final class VolumesInUse {
         this.folders = new DriverFolders(paths);
     }
 
-    /** As a Node's status names them. */
+    /** The volume names as in a Node's status. */
     public List<String> names() {
         SortedSet<String> names = new TreeSet<>();
         try {
@@ -32,7 +32,7 @@ public final class VolumesInUse {
         return List.copyOf(names);
     }
 
-    /** A damaged one would keep the whole node away; whoever gives the volume back says what is to be done. */
+    /** Skips a corrupt record, which would block the whole node status. Releasing the volume reports the error. */
     private Optional<VolumeRecord> record(InPod volume) {
         try {
             return VolumeRecord.in(folders.of(volume));

@@ -1,4 +1,4 @@
-/** Storage drivers (CSI): how they register on this node, and the calls that bring their volumes to pods. */
+/** Container Storage Interface (CSI): registers drivers on this node and mounts their volumes for pods. */
 @NullMarked
 package io.kvorum.kubelet.csi;
 

@@ -3,5 +3,5 @@ package io.kvorum.kubelet.desired;
 import io.fabric8.kubernetes.api.model.PersistentVolume;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 
-/** A claim and the volume that its spec names. */
+/** A PersistentVolumeClaim and the PersistentVolume that it is bound to. */
 public record ClaimedVolume(PersistentVolumeClaim claim, PersistentVolume volume) {}

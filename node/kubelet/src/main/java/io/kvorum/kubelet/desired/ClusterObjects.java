@@ -13,21 +13,21 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/** What pods need from the API besides themselves. May block; any thread. */
+/** Reads the API objects that pods reference. Thread-safe; may block. */
 public interface ClusterObjects {
     Optional<ConfigMap> configMap(String namespace, String name);
 
     Optional<Secret> secret(String namespace, String name);
 
-    /** Empty while the claim or its volume is not there, or the claim names none yet. */
+    /** Empty if the claim or its volume does not exist, or the claim is unbound. */
     Optional<ClaimedVolume> claim(String namespace, String name);
 
     Optional<ResourceClaim> resourceClaim(String namespace, String name);
 
-    /** The node's agent has made a claimed volume's file system as large as the volume. */
+    /** Reports that the kubelet has expanded the file system of a claim's volume. */
     void tellCapacity(PersistentVolumeClaim claim, Quantity capacity);
 
-    /** What a storage driver says of itself; empty when it does not. */
+    /** The CSIDriver object, if it exists. */
     Optional<CSIDriver> storageDriver(String name);
 
     Optional<VolumeAttachment> attachment(String name);

@@ -20,7 +20,7 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Works out a container's environment; what is missing in the API is a {@link SetupFailed}. Stateless; may block. */
+/** Computes a container's environment variables. A missing API object is a {@link SetupFailed}. Stateless; may block. */
 public final class ContainerEnvironment {
     private static final String REASON = "CreateContainerConfigError";
 

@@ -54,7 +54,10 @@ public record PodFields(
         };
     }
 
-    /** With the two that a kubelet adds to its own copy of a pod. The creation time stays the same across kubelet restarts. */
+    /**
+     * Includes the two annotations that a kubelet adds to its own copy of a pod. The creation time stays the same across kubelet
+     * restarts.
+     */
     private Map<String, String> annotations() {
         Map<String, String> annotations =
                 new TreeMap<>(Objects.requireNonNullElse(pod.getMetadata().getAnnotations(), Map.of()));

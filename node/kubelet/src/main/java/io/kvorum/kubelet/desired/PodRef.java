@@ -2,7 +2,7 @@ package io.kvorum.kubelet.desired;
 
 import io.fabric8.kubernetes.api.model.Pod;
 
-/** Which pod: its names and the uid that tells it from a later one of the same name. */
+/** Identifies a pod by namespace, name and UID. */
 public record PodRef(String namespace, String name, String uid) {
     public static PodRef of(Pod pod) {
         return new PodRef(
@@ -11,7 +11,7 @@ public record PodRef(String namespace, String name, String uid) {
                 pod.getMetadata().getUid());
     }
 
-    /** As log folders and messages name a pod. */
+    /** The pod's name in log directories and messages. */
     public String fullName() {
         return namespace + "_" + name + "_" + uid;
     }

@@ -8,10 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/**
- * What a pod may use as a whole, and each of its containers: {@code spec.resources} comes before what the containers add up
- * to. Pure.
- */
+/** Computes the requests and limits of a pod and of its containers. {@code spec.resources} overrides the sum of the containers. Pure. */
 public final class PodResources {
     private final List<Container> inits;
     private final List<Container> mains;
@@ -31,7 +28,7 @@ public final class PodResources {
         return ResourceAmounts.of(both);
     }
 
-    /** Of the pod's cgroup, with what the runtime itself takes; limited by the containers only if each of them is. */
+    /** The amounts of the pod's cgroup, including overhead. Container limits apply only if every container has one. */
     public ResourceAmounts total() {
         ResourceAmounts sum = sumOfContainers().under(declared);
         return sum.plus(overhead)

@@ -3,7 +3,7 @@ package io.kvorum.kubelet.desired;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.util.Map;
 
-/** Tells whether a pod comes from a manifest file or from the API. Pure. */
+/** Distinguishes static pods from pods of the API server. Pure. */
 public final class PodSource {
     private PodSource() {}
 

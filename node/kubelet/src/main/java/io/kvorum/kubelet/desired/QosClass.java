@@ -6,13 +6,13 @@ import io.fabric8.kubernetes.api.model.PodStatus;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** How a pod's requests and limits rank it when memory runs out. */
+/** A pod's QoS class, which ranks it when memory runs out. */
 public enum QosClass {
     GUARANTEED("Guaranteed"),
     BURSTABLE("Burstable"),
     BEST_EFFORT("BestEffort");
 
-    /** Of the class system-node-critical. */
+    /** The priority of the class system-node-critical. */
     private static final int NODE_CRITICAL_PRIORITY = 2_000_001_000;
 
     private final String text;
@@ -21,12 +21,12 @@ public enum QosClass {
         this.text = text;
     }
 
-    /** As {@code status.qosClass} has it. */
+    /** The value of {@code status.qosClass}. */
     public String text() {
         return text;
     }
 
-    /** The one that the pod was made with, whatever becomes of its resources. */
+    /** The class that the pod was created with, which a resize does not change. */
     public static QosClass of(Pod pod) {
         return Optional.ofNullable(pod.getStatus())
                 .map(PodStatus::getQosClass)
@@ -36,7 +36,7 @@ public enum QosClass {
                 .orElseGet(() -> byResources(pod));
     }
 
-    /** By the resources of the pod as a whole where it has some, otherwise by those of its containers. */
+    /** Computed from the pod-level resources if there are any, otherwise from the containers. */
     private static QosClass byResources(Pod pod) {
         ResourceAmounts whole = ResourceAmounts.of(pod.getSpec().getResources());
         if (whole.isSet()) {
@@ -66,7 +66,7 @@ public enum QosClass {
         return cgroup() + "/pod" + podUid;
     }
 
-    /** How eagerly the kernel kills a container of this pod that requests this share of the machine's memory. */
+    /** The OOM score adjustment of a container that requests this share of the host's memory. */
     public static int oomScoreAdjustment(Pod pod, long memoryRequestBytes, long machineBytes) {
         QosClass ranked = isNodeCritical(pod) ? GUARANTEED : of(pod);
         return ranked.oomScoreAdjustment(memoryRequestBytes, machineBytes);

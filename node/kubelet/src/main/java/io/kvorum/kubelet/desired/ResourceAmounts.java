@@ -9,7 +9,7 @@ import java.math.RoundingMode;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** CPU in thousandths of a core and memory in bytes that are requested and allowed; zero where nothing was said. */
+/** Requests and limits: CPU in millicores and memory in bytes; zero if unset. */
 public record ResourceAmounts(long cpuRequestMilli, long cpuLimitMilli, long memoryRequest, long memoryLimit) {
     public static final ResourceAmounts NONE = new ResourceAmounts(0, 0, 0, 0);
 
@@ -63,7 +63,7 @@ public record ResourceAmounts(long cpuRequestMilli, long cpuLimitMilli, long mem
                 Math.max(memoryLimit, other.memoryLimit));
     }
 
-    /** What has room for either; no limit is the widest. */
+    /** The larger of each amount; no limit counts as the largest. */
     public ResourceAmounts wider(ResourceAmounts other) {
         ResourceAmounts most = max(other);
         return most.withLimits(
@@ -71,7 +71,7 @@ public record ResourceAmounts(long cpuRequestMilli, long cpuLimitMilli, long mem
                 memoryLimit == 0 || other.memoryLimit == 0 ? 0 : most.memoryLimit);
     }
 
-    /** These, where the other ones say nothing. */
+    /** Uses these amounts where the other ones are unset. */
     ResourceAmounts under(ResourceAmounts other) {
         return new ResourceAmounts(
                 other.cpuRequestMilli > 0 ? other.cpuRequestMilli : cpuRequestMilli,

@@ -11,7 +11,7 @@ import java.util.TreeMap;
 final class ServiceVariables {
     private ServiceVariables() {}
 
-    /** Those of the pod's namespace if it wants links, and always those of {@code default/kubernetes}. */
+    /** The variables of {@code default/kubernetes}, and of the pod's namespace if service links are enabled. */
     static SortedMap<String, String> of(List<Service> services, String namespace, boolean links) {
         SortedMap<String, String> variables = new TreeMap<>();
         for (Service service : services) {

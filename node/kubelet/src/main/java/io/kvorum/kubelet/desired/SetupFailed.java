@@ -1,6 +1,6 @@
 package io.kvorum.kubelet.desired;
 
-/** A container or volume cannot be set up yet; {@code reason} is the one kubectl shows, and it is tried again. */
+/** A container or volume cannot be set up yet, and the kubelet will retry. kubectl shows {@code reason}. */
 public final class SetupFailed extends RuntimeException {
     private final String reason;
 

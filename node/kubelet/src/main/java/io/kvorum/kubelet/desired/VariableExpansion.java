@@ -4,9 +4,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** Kubernetes' {@code $(NAME)} in commands, arguments and environment: unknown names stay as written, {@code $$} is a dollar. */
+/**
+ * Expands {@code $(NAME)} in commands, arguments and environment variables. Unknown names stay as written, and {@code $$} is a dollar
+ * sign.
+ */
 public final class VariableExpansion {
-    /** Linux starts no program with a longer argument or variable. */
+    /** The Linux limit for one argument or variable. */
     private static final int MAX_STRING_CHARS = 128 << 10;
     /** For the environment, and for the command and the arguments each. Linux allows 2 MiB for all together by default. */
     private static final int MAX_TOTAL_CHARS = 4 << 20;

@@ -1,4 +1,4 @@
-/** What a Pod asks for, worked out: resources, environment, fields; no runtime, no threads. */
+/** Computes a pod's resources, environment and downward API fields from its spec, without the runtime or threads. */
 @NullMarked
 package io.kvorum.kubelet.desired;
 

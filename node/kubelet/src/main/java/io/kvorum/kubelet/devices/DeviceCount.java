@@ -1,4 +1,4 @@
 package io.kvorum.kubelet.devices;
 
-/** How many devices of a resource there are, and how many of them work. */
+/** The total and the healthy number of devices of a resource. */
 public record DeviceCount(int all, int healthy) {}

@@ -12,7 +12,7 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-/** Which container has which devices. No device is ever two containers'. Any thread. */
+/** Tracks which devices are allocated to which container. No device is allocated twice. Thread-safe. */
 final class DeviceHoldings {
     /** One container's devices of one resource. */
     record Holder(String podUid, String container, String resource) implements Comparable<Holder> {
@@ -29,14 +29,14 @@ final class DeviceHoldings {
     private final Map<Holder, List<String>> held = new TreeMap<>();
     private boolean isRecalled;
     private int recalls;
-    /** The pods that ended during a recall, whose containers its answer may still name. */
+    /** The pods that terminated during {@link #recall}, whose containers its list may still include. */
     private final Set<String> endedMeanwhile = new HashSet<>();
 
     /**
-     * Takes up what containers have that were there before this agent, once: what was given since then is newer. Pods that end while
-     * this is asked for have nothing any more.
+     * Restores, once, the allocations of containers that predate this kubelet process. Newer allocations take precedence, and pods that
+     * terminate meanwhile are skipped.
      *
-     * @param before may take its time; other threads go on meanwhile
+     * @param before may be slow; other threads are not blocked
      */
     void recall(Supplier<Map<Holder, List<String>>> before) {
         if (!beginRecall()) {
@@ -74,7 +74,7 @@ final class DeviceHoldings {
         }
     }
 
-    /** Those of the usable devices that the container has, which it keeps when it starts again. */
+    /** The usable devices that the container already has, which it keeps across a restart. */
     synchronized List<String> kept(Holder holder, Set<String> usable, int count) {
         return held.getOrDefault(holder, List.of()).stream()
                 .filter(usable::contains)
@@ -93,9 +93,9 @@ final class DeviceHoldings {
     }
 
     /**
-     * Gives the container as many devices as it wants: those it has, then the preferred ones, then any.
+     * Allocates devices to the container: those that it has, then the preferred ones, then any.
      *
-     * @return empty when too few are free, in which case it keeps what it has
+     * @return empty if too few are free; the container then keeps its devices
      */
     synchronized Optional<List<String>> take(Holder holder, int count, Set<String> usable, List<String> preferred) {
         List<String> taken = new ArrayList<>(kept(holder, usable, count));
@@ -115,7 +115,7 @@ final class DeviceHoldings {
         return Optional.of(taken);
     }
 
-    /** Gives back all that the pod has, which has ended. */
+    /** Releases all devices of a terminated pod. */
     synchronized void release(String podUid) {
         release(podUid, _ -> true);
         if (recalls > 0) {
@@ -123,7 +123,7 @@ final class DeviceHoldings {
         }
     }
 
-    /** Gives back what the pod's containers of these names have. */
+    /** Releases the devices of the pod's matching containers. */
     synchronized void release(String podUid, Predicate<String> containers) {
         held.keySet().removeIf(holder -> holder.podUid().equals(podUid) && containers.test(holder.container()));
     }

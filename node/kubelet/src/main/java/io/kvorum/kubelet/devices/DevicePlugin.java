@@ -13,10 +13,10 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * The calls to one device plugin. Any thread; they block.
+ * Client of one device plugin. Thread-safe; blocks.
  *
- * @param mustPrepare whether it wants to be told before each start of a container
- * @param hasPreferences whether it can say which devices go well together
+ * @param mustPrepare true if it requires PreStartContainer before each container start
+ * @param hasPreferences true if it supports GetPreferredAllocation
  */
 record DevicePlugin(PluginSocket socket, boolean mustPrepare, boolean hasPreferences) {
     static final String SERVICE = "v1beta1.DevicePlugin";
@@ -28,7 +28,7 @@ record DevicePlugin(PluginSocket socket, boolean mustPrepare, boolean hasPrefere
                 new PluginSocket(socket, "device plugin of " + resource), options.flag(1), options.flag(2));
     }
 
-    /** With the options that the plugin tells when it is asked: to Kubernetes' kubelet these count, not those of the registration. */
+    /** Queries the plugin's options. As in upstream, these apply instead of those in the registration. */
     DevicePlugin asked() {
         try {
             WireMessage options = call("GetDevicePluginOptions", WireMessage.EMPTY);
@@ -39,9 +39,9 @@ record DevicePlugin(PluginSocket socket, boolean mustPrepare, boolean hasPrefere
     }
 
     /**
-     * Tells of all devices by their ids, and whether each is well, at once and at every change.
+     * Reports the health of all devices by ID, immediately and at every change.
      *
-     * @throws PluginFailed when the plugin ends
+     * @throws PluginFailed when the plugin disconnects
      */
     void follow(Consumer<SortedMap<String, Boolean>> listener) {
         socket.follow(SERVICE, "ListAndWatch", answer -> {
@@ -53,7 +53,7 @@ record DevicePlugin(PluginSocket socket, boolean mustPrepare, boolean hasPrefere
         });
     }
 
-    /** Which of the free devices it would take, with those that the container has already; none where it does not mind. */
+    /** The plugin's preferred devices, including those that the container has; empty if it has no preference. */
     List<String> preferred(Set<String> free, List<String> kept, int count) {
         if (!hasPreferences) {
             return List.of();
@@ -66,7 +66,7 @@ record DevicePlugin(PluginSocket socket, boolean mustPrepare, boolean hasPrefere
                 .toList();
     }
 
-    /** How a container gets at these devices. */
+    /** Returns the container settings for these devices. */
     WireMessage allocate(List<String> ids) {
         WireMessage request = WireMessage.EMPTY.with(1, ids);
         return call("Allocate", WireMessage.EMPTY.with(1, request)).message(1).orElse(WireMessage.EMPTY);

@@ -38,15 +38,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The devices that plugins offer on this node. Plugins register at a socket of this class; containers get their devices by
- * {@link #give}. Any thread, from {@link #start} to {@link #close}.
+ * The device manager: serves the socket on which device plugins register, and allocates their devices to containers in {@link #give}.
+ * Thread-safe from {@link #start} to {@link #close}.
  */
 public final class DevicePlugins implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(DevicePlugins.class);
     private static final String VERSION = "v1beta1";
     private static final String REASON = "CreateContainerConfigError";
 
-    /** What one registration brought. */
+    /** One registration of a plugin, with its devices. */
     private static final class Offer {
         private volatile DevicePlugin plugin;
         private volatile SortedMap<String, Boolean> isHealthy;
@@ -190,7 +190,7 @@ public final class DevicePlugins implements AutoCloseable {
         }
     }
 
-    /** By resource; those whose plugin is gone have no healthy devices. */
+    /** By resource. A resource whose plugin has disconnected has no healthy devices. */
     public SortedMap<String, DeviceCount> counts() {
         SortedMap<String, DeviceCount> counts = new TreeMap<>();
         for (String resource : resources) {
@@ -206,9 +206,9 @@ public final class DevicePlugins implements AutoCloseable {
     }
 
     /**
-     * The devices that a container asks for, which it has until {@link #release}. One that starts again keeps its own.
+     * Allocates the devices that a container requests, until {@link #release}. A restarted container keeps its devices.
      *
-     * @throws SetupFailed when they are not there
+     * @throws SetupFailed if they are not available
      */
     public GivenDevices give(Pod pod, Container container) {
         String podUid = pod.getMetadata().getUid();
@@ -282,7 +282,7 @@ public final class DevicePlugins implements AutoCloseable {
                 !name.equals(next.getName()) && (initial.contains(name) || (isInitial && lasting.contains(name)));
     }
 
-    /** What containers have that an earlier life of the agent started. */
+    /** The allocations of containers that were started before the kubelet restarted. */
     private Map<Holder, List<String>> noted() {
         Map<Holder, List<String>> noted = new TreeMap<>();
         containers.get().stream()
@@ -291,7 +291,7 @@ public final class DevicePlugins implements AutoCloseable {
         return noted;
     }
 
-    /** The pod's containers have ended for good. */
+    /** Releases the devices of a pod that has terminated. */
     public void release(String podUid) {
         holdings.release(podUid);
     }

@@ -20,10 +20,10 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * The devices of one container, and how it gets at them. Immutable.
+ * The devices allocated to one container. Immutable.
  *
  * @param ids by resource
- * @param access what the plugins say is needed
+ * @param access the container settings that the plugins require
  */
 public record GivenDevices(
         String podUid, String container, SortedMap<String, List<String>> ids, List<WireMessage> access) {
@@ -31,7 +31,7 @@ public record GivenDevices(
     private static final String ANNOTATION = "kvorum.io/devices";
 
     private static final JsonMapper JSON = new JsonMapper();
-    /** Of {@code ContainerConfig}; runtimes that know nothing of it leave it alone. */
+    /** The field number in {@code ContainerConfig}. Runtimes without CDI support ignore it. */
     private static final int CDI_DEVICES = 17;
 
     public GivenDevices {
@@ -76,7 +76,7 @@ public record GivenDevices(
                 .build();
     }
 
-    /** By its name in the machine's CDI files. */
+    /** Adds a device by its CDI name. */
     private static void addByName(ContainerConfig.Builder config, WireMessage device) {
         Field more = Field.newBuilder()
                 .addLengthDelimited(device.fields().toByteString())
@@ -93,7 +93,7 @@ public record GivenDevices(
         return note.toString();
     }
 
-    /** Who holds what, by the annotations of a container that is there. */
+    /** Reads the allocations from the annotations of an existing container. */
     static Map<Holder, List<String>> noted(Map<String, String> annotations) {
         Map<Holder, List<String>> held = new TreeMap<>();
         String text = annotations.get(ANNOTATION);

@@ -1,4 +1,4 @@
-/** Devices such as graphics cards and cameras, which plugins offer to pods (the device plugin API, v1beta1). */
+/** The device plugin API (v1beta1), through which plugins offer devices such as GPUs and cameras to pods. */
 @NullMarked
 package io.kvorum.kubelet.devices;
 

@@ -1,6 +1,6 @@
 package io.kvorum.kubelet.disk;
 
-/** A disk is not there, or cannot be used as it is. */
+/** A disk is missing or unusable. */
 public class DiskFailed extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

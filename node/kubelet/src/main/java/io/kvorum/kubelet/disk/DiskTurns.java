@@ -7,14 +7,14 @@ import io.kvorum.network.CommandFailed;
 import java.io.IOException;
 import java.time.Duration;
 
-/** The work on a disk, one pod at a time; it may take long and holds no other disk up. Any thread. */
+/** A lock per disk. An operation may take long and blocks no other disk. Thread-safe. */
 public final class DiskTurns {
     private static final String REASON = "FailedMount";
     private static final Duration LONGEST_WAIT = Duration.ofMinutes(2);
 
     private final VolumeTurns turns = new VolumeTurns(LONGEST_WAIT);
 
-    /** What is done in one turn. */
+    /** An operation that runs under a disk's lock. */
     @FunctionalInterface
     public interface Act {
         void run() throws IOException, InterruptedException;

@@ -23,15 +23,15 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Block devices and the file systems on them, by the operating system's programs. Any thread; blocks. */
+/** Formats, checks and resizes the file systems of block devices with the host's tools. Thread-safe; blocks. */
 public class Disks {
     private static final Logger LOG = LoggerFactory.getLogger(Disks.class);
     private static final Duration QUICK = Duration.ofSeconds(30);
-    /** Making or checking a file system on a large disk takes its time. */
+    /** Creating or checking a file system on a large disk is slow. */
     private static final Duration SLOW = Duration.ofMinutes(10);
-    /** Of blkid(8): there is nothing on the disk that it knows. */
+    /** The exit status of blkid(8) if it recognizes nothing on the disk. */
     private static final int BLANK = 2;
-    /** Of fsck(8): errors were left. */
+    /** The exit status of fsck(8) if errors remain. */
     private static final int DAMAGED = 4;
 
     private static final int LOOKED_AT_BYTES = 1 << 20;
@@ -39,8 +39,8 @@ public class Disks {
     private static final Path BLOCK = Path.of("/sys/class/block");
 
     /**
-     * The disk that these devices lead to. Where multipathd does not join several, it is the one in use: the kernel takes
-     * them for several disks, and a file system mounted by two of them is lost.
+     * The device to use among these paths to one disk. Without multipathd it is the one already in use, because the kernel treats each
+     * path as a separate disk, and mounting two of them corrupts the file system.
      */
     public Optional<Path> disk(List<String> devices) throws IOException {
         SortedSet<Path> ways = new TreeSet<>();
@@ -57,7 +57,7 @@ public class Disks {
         return ways.stream().findFirst();
     }
 
-    /** The device that joins several ways to the same disk, if there is one. */
+    /** The multipath device that contains this path, if any. */
     public Path whole(String device) throws IOException {
         for (String holder : holders(device)) {
             Path uuid = BLOCK.resolve(holder).resolve("dm/uuid");
@@ -77,7 +77,7 @@ public class Disks {
         return names;
     }
 
-    /** @param place an empty folder */
+    /** @param place an empty directory */
     public void mount(Path device, FileSystem wanted, Path place, Mounts mounts) {
         prepare(device, wanted.type(), wanted.readOnly());
         List<String> options = new ArrayList<>(wanted.mountOptions());
@@ -90,7 +90,7 @@ public class Disks {
         }
     }
 
-    /** Makes a file system on a blank disk, and checks one that is there. */
+    /** Formats a blank disk, or checks its existing file system. */
     protected void prepare(Path device, String type, boolean readOnly) {
         askForSize(device);
         forgetWhatWasRead(device);
@@ -118,7 +118,7 @@ public class Disks {
         }
     }
 
-    /** The kernel asks a SCSI disk for its size once, and the storage may have made it larger since. */
+    /** The kernel reads a SCSI disk's size once, and the disk may have grown since. */
     private static void askForSize(Path device) {
         Path ask = BLOCK.resolve(device.getFileName()).resolve("device/rescan");
         try {
@@ -134,8 +134,8 @@ public class Disks {
     }
 
     /**
-     * The kernel keeps it as long as any program has the disk open, and another node may have written since: a disk that was
-     * blank would still look so.
+     * The kernel caches a disk's blocks while any process has it open. If another node has written since, a formatted disk would still
+     * look blank.
      */
     private static void forgetWhatWasRead(Path device) {
         if (!BlockDevices.isHeld(device)) {
@@ -163,7 +163,7 @@ public class Disks {
         }
     }
 
-    /** blkid(8) says the same of a disk that cannot be read, and of data that it does not know. */
+    /** blkid(8) returns the same status for an unreadable disk and for unrecognized data. */
     private static void requireBlank(Path device, boolean readOnly) {
         if (readOnly) {
             throw new DiskFailed("the disk is unformatted and the volume is read-only");
@@ -197,7 +197,7 @@ public class Disks {
         return true;
     }
 
-    /** A file system lives on after its last mount as long as somebody has a file open, and then writes what is left. */
+    /** An unmounted file system stays active while a file is open, and flushes its data when that is closed. */
     public boolean isAnyHeld(List<String> devices) throws IOException {
         for (String device : devices) {
             if (BlockDevices.isHeld(whole(device))) {

@@ -5,9 +5,9 @@ import java.util.List;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** What is on a volume's disk, or made there if it is blank. */
+/** The file system of a volume's disk, which is created if the disk is unformatted. */
 public record FileSystem(String type, boolean readOnly, List<String> mountOptions) {
-    /** It becomes a part of a program's name. */
+    /** The type becomes part of a command name. */
     private static final Pattern TYPE = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]*");
 
     public FileSystem {
@@ -17,7 +17,7 @@ public record FileSystem(String type, boolean readOnly, List<String> mountOption
         }
     }
 
-    /** As volumes say it, which need say nothing. */
+    /** From a volume's fields, which are optional. */
     public static FileSystem of(@Nullable String type, @Nullable Boolean readOnly, List<String> mountOptions) {
         return new FileSystem(
                 type == null || type.isEmpty() ? "ext4" : type, Boolean.TRUE.equals(readOnly), mountOptions);

@@ -1,4 +1,4 @@
-/** Disks that storage networks bring to the node, whichever network it is: what is on them, and who has them in turn. */
+/** File systems and locks of the disks that iSCSI and Fibre Channel attach to the node. */
 @NullMarked
 package io.kvorum.kubelet.disk;
 

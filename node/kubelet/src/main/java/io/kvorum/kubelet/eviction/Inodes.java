@@ -9,14 +9,14 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 
-/** Counts the inodes of file systems, which Java cannot: by the program {@code stat}. Stateless. */
+/** Counts the inodes of file systems with {@code stat}, because Java has no API for it. Stateless. */
 final class Inodes {
     private static final Duration DEADLINE = Duration.ofSeconds(10);
     private static final Level UNKNOWN = new Level(0, 0);
 
     private Inodes() {}
 
-    /** In the order of the folders; file systems without a fixed number of inodes say nothing. */
+    /** In the order of the directories. The level is unknown for file systems without a fixed number of inodes. */
     static List<Level> of(List<Path> folders) {
         List<String> words = new ArrayList<>(List.of("stat", "-f", "-c", "%d %c"));
         folders.forEach(folder -> words.add(folder.toString()));

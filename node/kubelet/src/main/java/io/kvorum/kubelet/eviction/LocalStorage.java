@@ -16,8 +16,8 @@ import java.util.Optional;
 import java.util.function.ToLongFunction;
 
 /**
- * Holds what a pod has on this machine's disk against the limits that it set itself. Measures no more than these limits
- * need, for it costs time on weak disks. Any thread.
+ * Checks a pod's ephemeral storage usage against its limits. Measures only what the limits require, because that is slow on slow disks.
+ * Thread-safe.
  */
 final class LocalStorage {
     private static final String RESOURCE = "ephemeral-storage";
@@ -26,7 +26,7 @@ final class LocalStorage {
     private final NodePaths paths;
     private final ToLongFunction<Path> usedBytes;
 
-    /** @param usedBytes measures a folder with all below it; 0 if there is none */
+    /** @param usedBytes measures a directory recursively; 0 if it does not exist */
     LocalStorage(NodePaths paths, ToLongFunction<Path> usedBytes) {
         this.paths = paths;
         this.usedBytes = usedBytes;
@@ -37,9 +37,9 @@ final class LocalStorage {
     }
 
     /**
-     * Why the pod has to go, in the words that tools know; empty while it keeps to its limits.
+     * Upstream's eviction message if the pod exceeds a limit; otherwise empty.
      *
-     * @param layerBytes by container, what it wrote to its own root
+     * @param layerBytes the size of each container's writable layer
      */
     Optional<String> excess(Pod pod, Map<String, Long> layerBytes) {
         long podLimit = limitOf(pod);
@@ -91,7 +91,7 @@ final class LocalStorage {
                 .orElse(0L);
     }
 
-    /** All containers together, as far as they have a limit; zero for none. */
+    /** The sum of the containers' limits; zero for none. */
     private static long limitOf(Pod pod) {
         return pod.getSpec().getContainers().stream()
                 .mapToLong(LocalStorage::limitOf)

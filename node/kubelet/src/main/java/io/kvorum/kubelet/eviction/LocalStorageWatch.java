@@ -15,8 +15,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Looks again and again whether pods keep to their limits of local storage, and evicts those that do not. One thread of
- * its own, which rests twenty times as long as it measured.
+ * Periodically evicts the pods that exceed their ephemeral storage limits. Its thread sleeps twenty times as long as a measurement took.
  */
 public final class LocalStorageWatch implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LocalStorageWatch.class);
@@ -89,13 +88,13 @@ public final class LocalStorageWatch implements AutoCloseable {
         }
     }
 
-    /** By du, which counts blocks and not the holes of sparse files, and which no link leads astray. */
+    /** Uses du, which counts allocated blocks and follows no symbolic links. */
     private static long usedBytes(Path folder) {
         if (!Files.exists(folder)) {
             return 0;
         }
         Command du = Command.of(LONGEST_MEASUREMENT, "nice", "-n", "19", "du", "-skx", folder.toString());
-        // A bad status means that files went away meanwhile; the sum is still the last line.
+        // A non-zero status means that files were deleted meanwhile; the total is still printed.
         String sum = du.run().output().strip().replaceFirst("(?s)\\s.*", "");
         return sum.isEmpty() ? 0 : Long.parseLong(sum) * 1024;
     }

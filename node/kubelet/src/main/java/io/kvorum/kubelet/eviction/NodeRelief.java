@@ -13,14 +13,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gives a node back what it is short of: unused images go first, then one pod after the other, each only when the one before
- * has ended. One thread.
+ * Node-pressure eviction: removes unused images first, then evicts pods one at a time, each after the previous one has terminated. Not
+ * thread-safe.
  */
 public final class NodeRelief {
     private static final Logger LOG = LoggerFactory.getLogger(NodeRelief.class);
-    /** How long an evicted pod is waited for before the next one goes. */
+    /** The maximum wait for an evicted pod before the next eviction. */
     private static final Duration LONGEST_END = Duration.ofSeconds(30);
-    /** Who holds less than this on the disk is no help in going. */
+    /** Evicting a pod that uses less disk space than this does not help. */
     private static final long WORTHWHILE_BYTES = 1 << 20;
 
     private final EvictionSettings settings;
@@ -28,16 +28,16 @@ public final class NodeRelief {
     private Optional<Leaving> leaving = Optional.empty();
     private boolean isHelplessTold;
 
-    /** A pod that was evicted and is on its way out. */
+    /** An evicted pod that is terminating. */
     private record Leaving(String uid, Instant until) {}
 
     /**
-     * What relief is made of.
+     * The dependencies of eviction.
      *
-     * @param images removes all images that nobody uses
-     * @param pods those of this node that the API knows, without mirrors
-     * @param usage what pods use of something
-     * @param news gets events of the node by reason and message
+     * @param images removes all unused images
+     * @param pods this node's pods from the API server, without mirror pods
+     * @param usage measures the pods' usage of a resource
+     * @param news records node events by reason and message
      */
     public record Parts(
             Supplier<Pressure> pressure,
@@ -47,13 +47,13 @@ public final class NodeRelief {
             PodEvictor evictor,
             News news) {}
 
-    /** Measures pods. */
+    /** Measures the pods' usage of a resource. */
     @FunctionalInterface
     public interface Usage {
         List<PodUsage> of(Signal signal, List<Pod> pods);
     }
 
-    /** Takes warnings about the node. */
+    /** Records warning events about the node. */
     @FunctionalInterface
     public interface News {
         void warn(String reason, String message);
@@ -83,7 +83,7 @@ public final class NodeRelief {
         worst.ifPresent(shortage -> evictOne(shortage, now));
     }
 
-    /** Processes are left to people: the runtime does not tell whose they are. */
+    /** PID pressure causes no eviction, because the runtime does not report processes by pod. */
     private Optional<Shortage> worst() {
         return parts.pressure().get().due().stream()
                 .filter(shortage -> shortage.signal() != Signal.PIDS)
@@ -143,7 +143,7 @@ public final class NodeRelief {
         return !signal.isInBytes() || signal == Signal.MEMORY || usage.used() >= WORTHWHILE_BYTES;
     }
 
-    /** None where it cannot wait. */
+    /** Zero for a hard threshold. */
     private Duration grace(Shortage shortage, Pod pod) {
         if (shortage.threshold().grace().isEmpty()) {
             return Duration.ZERO;

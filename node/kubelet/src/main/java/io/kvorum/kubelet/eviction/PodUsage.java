@@ -10,11 +10,11 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** A pod beside what it uses of something that is short, and what it asked for. */
+/** A pod's usage and request of a resource that is under pressure. */
 record PodUsage(Pod pod, long used, long requested) {
     private static final int CRITICAL = 2_000_000_000;
 
-    /** Who goes first: who uses more than was asked for, then who matters less, then who uses most beyond the request. */
+    /** The eviction order: pods above their request first, then lower priority, then higher usage above the request. */
     static final Comparator<PodUsage> FIRST_TO_GO = Comparator.comparing(PodUsage::isWithinRequest)
             .thenComparingInt(PodUsage::priority)
             .thenComparing(Comparator.comparingLong(PodUsage::beyondRequest).reversed());
@@ -53,7 +53,7 @@ record PodUsage(Pod pod, long used, long requested) {
         return used - requested;
     }
 
-    /** Whether a pod may go at all: the cluster's own most important ones may not, and those that are over need not. */
+    /** Returns false for critical pods and for terminated pods. */
     static boolean isEvictable(Pod pod) {
         String phase = pod.getStatus() == null ? "" : pod.getStatus().getPhase();
         return priorityOf(pod) < CRITICAL

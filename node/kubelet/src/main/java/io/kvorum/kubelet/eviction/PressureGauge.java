@@ -13,9 +13,9 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 
-/** Looks what this node is short of. Any thread; cheap enough to be asked every second. */
+/** Measures the node's resource pressure. Thread-safe, and cheap enough to call every second. */
 public final class PressureGauge {
-    /** Counting inodes takes a process, and they run out slowly. */
+    /** Counting inodes starts a process, and they run out slowly. */
     private static final Duration INODE_LOOK = Duration.ofMinutes(1);
 
     private final NodePaths paths;
@@ -37,7 +37,7 @@ public final class PressureGauge {
         Map<Signal, Level> levels = new EnumMap<>(Signal.class);
         levels.put(Signal.MEMORY, new Level(machine.memoryAvailableBytes(), machine.memoryBytes()));
         levels.put(Signal.PIDS, new Level(machine.largestPid() - machine.processes(), machine.largestPid()));
-        // The data folder may be on a disk of its own, and etcd dies with it.
+        // The data directory may be on a separate disk, and etcd fails when that is full.
         levels.put(Signal.NODE_DISK, disk(paths.kubelet()).scarcer(disk(paths.agent())));
         levels.put(Signal.IMAGE_DISK, disk(paths.containerdRoot()));
         if (!now.isBefore(inodesRead.plus(INODE_LOOK))) {

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Judges levels by the settings and by what was seen before. No clock, no machine; one thread at a time. */
+/** Evaluates observed levels against the eviction thresholds and earlier observations. Uses no clock or I/O. Not thread-safe. */
 final class PressureHistory {
     private final EvictionSettings settings;
     /** Since when each threshold has been crossed. */

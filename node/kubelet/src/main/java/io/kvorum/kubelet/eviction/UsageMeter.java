@@ -19,7 +19,7 @@ import java.util.Map;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
-/** Measures what pods use of something that is short. It walks through their files: only for a node in need. Any thread. */
+/** Measures the pods' usage of a resource. It walks their files, so use it only under pressure. Thread-safe. */
 public final class UsageMeter implements NodeRelief.Usage {
     private final CriClient cri;
     private final NodePaths paths;
@@ -55,7 +55,7 @@ public final class UsageMeter implements NodeRelief.Usage {
         };
     }
 
-    /** Of logs and of volumes that go with the pod. */
+    /** The usage of the pod's logs and ephemeral volumes. */
     private long ofFiles(Signal signal, PodRef pod) {
         ToLongFunction<BasicFileAttributes> count = switch (signal) {
             case MEMORY, PIDS -> file -> 0;
@@ -68,7 +68,7 @@ public final class UsageMeter implements NodeRelief.Usage {
                         + sum(paths.podLogs().resolve(pod.fullName()), count);
     }
 
-    /** Not beyond the folder's own file system, for memory is not disk; what vanishes meanwhile is not counted. */
+    /** Stays on the directory's file system, so that tmpfs is not counted. Files deleted meanwhile are skipped. */
     private static long sum(Path folder, ToLongFunction<BasicFileAttributes> count) {
         if (!Files.isDirectory(folder)) {
             return 0;

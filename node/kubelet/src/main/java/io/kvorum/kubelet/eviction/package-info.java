@@ -1,4 +1,4 @@
-/** What happens when the node runs short of memory, disk or processes: images go first, then pods. */
+/** Eviction under memory, disk or PID pressure, and for exceeded ephemeral storage limits. */
 @NullMarked
 package io.kvorum.kubelet.eviction;
 

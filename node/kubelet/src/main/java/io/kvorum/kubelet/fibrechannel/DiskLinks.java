@@ -14,11 +14,11 @@ import java.util.TreeSet;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The links that udev makes to this machine's disks. Any thread; blocks. */
+/** Finds disks by their udev links. Thread-safe; blocks. */
 final class DiskLinks {
     private static final Logger LOG = LoggerFactory.getLogger(DiskLinks.class);
     private static final String IDENTIFIED = "scsi-";
-    /** Of the device by which multipathd joins the ways to one disk. */
+    /** The link prefix of multipath devices. */
     private static final String JOINED = "dm-uuid-mpath-";
 
     private final Path links;
@@ -34,9 +34,9 @@ final class DiskLinks {
     }
 
     /**
-     * The devices, as {@code sda}, that are the disk of this name; several where the node has several ways to it.
+     * The devices of the disk with this name, such as {@code sda}: one for each path to it.
      *
-     * @param name of a {@link FibreChannelDisk}
+     * @param name a name of a {@link FibreChannelDisk}
      */
     List<String> devices(String name) throws IOException {
         List<Path> found = new ArrayList<>();
@@ -57,7 +57,7 @@ final class DiskLinks {
         return List.copyOf(devices);
     }
 
-    /** Empty also for a disk that has just gone. */
+    /** Also empty if the disk has just been removed. */
     private static Optional<String> device(Path link) throws IOException {
         try {
             return Optional.of(link.toRealPath().getFileName().toString());
@@ -66,7 +66,7 @@ final class DiskLinks {
         }
     }
 
-    /** Asks the machine's SCSI hosts to look for disks that they do not know yet; links to them follow a little later. */
+    /** Rescans the SCSI hosts for new disks. Their udev links appear shortly afterwards. */
     void scan() throws IOException {
         for (String host : Folders.names(hosts)) {
             try {

@@ -8,9 +8,9 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * One disk, as a volume describes it.
+ * A Fibre Channel disk as a volume specifies it.
  *
- * @param names at least one of {@link FibreChannelNames}; each is enough to find the disk
+ * @param names at least one of {@link FibreChannelNames}; each identifies the disk
  */
 public record FibreChannelDisk(List<String> names, FileSystem fileSystem) {
     /** In udev's words and letters; above 255 it writes a lun otherwise, by how the storage numbers its disks. */

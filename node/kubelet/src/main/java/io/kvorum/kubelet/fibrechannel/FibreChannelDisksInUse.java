@@ -11,7 +11,9 @@ import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
-/** The disks that pods of this node have or are about to get, as folders of their names in those of the pods. Any thread. */
+/**
+ * Records the disks that this node's pods use or are about to use, as directories named after them in each pod's directory. Thread-safe.
+ */
 public final class FibreChannelDisksInUse {
     private final NodePaths paths;
 
@@ -42,7 +44,7 @@ public final class FibreChannelDisksInUse {
         Folders.delete(of(podUid).resolve(name));
     }
 
-    /** As a Node's status names them: no other node may mount one. */
+    /** The disk names as in a Node's status. No other node may mount them. */
     public List<String> names() {
         SortedSet<String> disks = new TreeSet<>();
         try {

@@ -16,8 +16,8 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Brings disks to pods that the host's Fibre Channel adapters show. Nothing is logged in to and nothing to log out of: a disk
- * stays with the machine, and pods take turns. Any thread, but one pod on one thread at a time.
+ * Provides Fibre Channel disks to pods. There is no login or logout: a disk stays attached to the host, and a lock serializes the pods.
+ * Thread-safe, with one thread per pod at a time.
  */
 public final class FibreChannelVolumes {
     private static final Duration PATIENCE = Duration.ofSeconds(15);
@@ -27,7 +27,7 @@ public final class FibreChannelVolumes {
     private final Mounts mounts;
     private final DiskLinks links;
     private final Disks disks;
-    /** How long a disk may take to appear once it is looked for, and to be written after it was unmounted. */
+    /** The time allowed for a disk to appear after a scan, and to be flushed after an unmount. */
     private final Duration patience;
 
     private final FibreChannelDisksInUse inUse;
@@ -52,7 +52,7 @@ public final class FibreChannelVolumes {
         Files.createDirectories(place);
         inUse.add(podUid, disk);
         if (!mounts.isMounted(place)) {
-            // With the search, for which of several ways is in use shows only once it is mounted.
+            // The lock includes the search, because the path in use is visible only once it is mounted.
             turns.take(disk.names().getFirst(), () -> {
                 Path device = find(disk);
                 turns.take(device.toString(), () -> disks.mount(device, disk.fileSystem(), place, mounts));
@@ -61,13 +61,13 @@ public final class FibreChannelVolumes {
         return place;
     }
 
-    /** The disk itself, for containers that want a block device. */
+    /** The raw block device. */
     public Path device(String podUid, FibreChannelDisk disk) throws IOException {
         inUse.add(podUid, disk);
         return find(disk);
     }
 
-    /** Where a pod's are mounted. */
+    /** The directory in which a pod's disks are mounted. */
     public Path places(String podUid) {
         return paths.pod(podUid).resolve("volumes/kubernetes.io~fc");
     }
@@ -101,11 +101,11 @@ public final class FibreChannelVolumes {
         return disks.disk(devices);
     }
 
-    /** Lets other nodes have the disks of a pod that are unmounted, once they are written; safe to repeat. */
+    /** Releases a pod's unmounted disks for other nodes, once they are flushed. Idempotent. */
     public void letGo(String podUid) throws IOException {
         for (String name : inUse.names(podUid)) {
             try {
-                // In turn, for of two pods that end at once, one has to wait for the disk.
+                // Under the lock, because if two pods terminate together, one of them must wait for the flush.
                 turns.take(name, () -> letGo(podUid, name));
             } catch (SetupFailed failure) {
                 throw new IOException(failure.message(), failure);

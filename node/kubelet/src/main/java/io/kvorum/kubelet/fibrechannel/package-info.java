@@ -1,4 +1,4 @@
-/** Disks that Fibre Channel brings to the node: how they are found among its devices, and come to pods. */
+/** Fibre Channel volumes: finds their disks among the host's devices and provides them to pods. */
 @NullMarked
 package io.kvorum.kubelet.fibrechannel;
 

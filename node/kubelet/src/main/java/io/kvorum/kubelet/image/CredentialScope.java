@@ -7,8 +7,8 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * The images that a key of a Docker configuration is for: a host, in each of whose parts {@code *} stands for anything, a port,
- * and the beginning of a path. Such as {@code *.registry.local:5000/team}.
+ * The images that a key of a Docker configuration matches: a host with {@code *} wildcards in its labels, a port and a path prefix, such
+ * as {@code *.registry.local:5000/team}.
  */
 record CredentialScope(List<String> hostParts, String port, String path) {
     /** The closest match first. */
@@ -19,7 +19,7 @@ record CredentialScope(List<String> hostParts, String port, String path) {
 
     private static final Set<String> DOCKER_HUB = Set.of("index.docker.io", "registry-1.docker.io");
 
-    /** Of a key as people and {@code docker login} write it, with a scheme and an API's version or without. */
+    /** Parses a key as users and {@code docker login} write it, with an optional scheme and API version. */
     static CredentialScope ofKey(String key) {
         CredentialScope scope = of(key.strip().replaceFirst("^https?://", ""));
         return new CredentialScope(
@@ -28,7 +28,7 @@ record CredentialScope(List<String> hostParts, String port, String path) {
                 scope.path.replaceFirst("^/v[12](/|$)", "/").replaceFirst("/$", ""));
     }
 
-    /** Of an image; a name without a registry is one of Docker Hub. */
+    /** The scope of an image. A name without a registry refers to Docker Hub. */
     static CredentialScope ofImage(String image) {
         int slash = image.indexOf('/');
         String first = slash < 0 ? "" : image.substring(0, slash);

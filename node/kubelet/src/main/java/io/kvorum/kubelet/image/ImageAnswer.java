@@ -3,17 +3,17 @@ package io.kvorum.kubelet.image;
 import java.time.Instant;
 import java.util.List;
 
-/** What became of the wish for an image. */
+/** Result of requesting an image. */
 public sealed interface ImageAnswer {
-    /** It is on the node; {@code how} is the text of the Pulled event. */
+    /** The image is on the node; {@code how} is the message of the Pulled event. */
     record Ready(String how) implements ImageAnswer {}
 
-    /** It is being pulled; the asker is told when that ends. */
+    /** The image is being pulled; the caller is notified when the pull finishes. */
     record Underway() implements ImageAnswer {}
 
-    /** It is not there; ask again after {@code retryAt}. */
+    /** The image is unavailable; retry after {@code retryAt}. */
     record Missing(String reason, String message, Instant retryAt) implements ImageAnswer {
-        /** What is told of it, in the words and the order that people know. */
+        /** The events for this result, with upstream's messages and order. */
         public List<Told> told(String image) {
             Told error = new Told(true, "Failed", "Error: " + reason);
             return switch (reason) {
@@ -29,6 +29,6 @@ public sealed interface ImageAnswer {
         }
     }
 
-    /** One event. */
+    /** An event to record for the pod. */
     record Told(boolean warning, String reason, String message) {}
 }

@@ -14,8 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Removes images that nobody uses, the longest unused first, when the disk fills up. What was imported stays, for no registry
- * might bring it back. One thread.
+ * Image garbage collection: removes unused images, least recently used first, when the disk fills up. Imported images stay, because no
+ * registry may have them. Not thread-safe.
  */
 public final class ImageCleaner {
     private static final Logger LOG = LoggerFactory.getLogger(ImageCleaner.class);
@@ -26,7 +26,7 @@ public final class ImageCleaner {
     private final StoredImages images;
     private final ImageRules rules;
     private final InstantSource clock;
-    /** By image id; forgotten with the image. */
+    /** By image ID; removed with the image. */
     private final Map<String, History> histories = new HashMap<>();
 
     private Instant looked = Instant.MIN;
@@ -39,7 +39,7 @@ public final class ImageCleaner {
         this.clock = clock;
     }
 
-    /** To be called often; looks every five minutes. */
+    /** Call frequently; it checks the disk every five minutes. */
     public void step() {
         Instant now = clock.instant();
         if (now.isBefore(looked.plus(LOOK))) {
@@ -59,12 +59,12 @@ public final class ImageCleaner {
         }
     }
 
-    /** For a node in need. */
+    /** For a node under disk pressure. */
     public void removeAllUnused() {
         remove(unused(clock.instant()), () -> true);
     }
 
-    /** Those that may go, the longest unused first. */
+    /** The removable images, least recently used first. */
     private List<StoredImage> unused(Instant now) {
         Set<String> used = images.used();
         // what is there at the start is not new

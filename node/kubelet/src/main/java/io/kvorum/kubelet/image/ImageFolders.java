@@ -5,20 +5,20 @@ import io.fabric8.kubernetes.api.model.Volume;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** Shows the files of images in folders. Any thread, but one pod on one thread at a time. */
+/** Mounts images as volumes. Thread-safe, with one thread per pod at a time. */
 public interface ImageFolders {
     /**
-     * Brings the image that a volume names, and mounts its files.
+     * Pulls a volume's image and mounts it.
      *
-     * @param place an empty folder
-     * @throws io.kvorum.kubelet.desired.SetupFailed when the image is not there yet
+     * @param place an empty directory
+     * @throws io.kvorum.kubelet.desired.SetupFailed if the image is not available yet
      */
     void mount(Pod pod, Volume volume, Path place);
 
     /**
-     * Lets go of an image whose files are unmounted; safe to repeat.
+     * Releases an unmounted image. Idempotent.
      *
-     * @throws IOException when the runtime does not let go of it
+     * @throws IOException if the runtime fails to release it
      */
     void release(String podUid, String volume) throws IOException;
 }

@@ -19,9 +19,9 @@ import java.util.concurrent.TimeUnit;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** {@link ImageFolders} of the container runtime's images. */
+/** {@link ImageFolders} backed by the container runtime. */
 public final class ImageMounts implements ImageFolders {
-    /** Of the keys of views, by which a node that starts knows them. */
+    /** The key prefix of our views, which identifies them after a restart. */
     public static final String KEY = "kvorum-volume-";
 
     private static final String REASON = "FailedMount";
@@ -33,7 +33,7 @@ public final class ImageMounts implements ImageFolders {
     private final Mounts mounts;
     private final Duration patience;
 
-    /** @param patience how long a pod waits for a pull before it says so; the pull goes on */
+    /** @param patience the time that a pod waits for a pull before it reports an error; the pull continues */
     public ImageMounts(CriClient cri, ImagePulls pulls, Mounts mounts, Duration patience) {
         this.cri = cri;
         this.pulls = pulls;
@@ -92,7 +92,7 @@ public final class ImageMounts implements ImageFolders {
             ended.countDown();
         }
 
-        /** Also for a pull that somebody else began, of whose end nothing is heard here. */
+        /** Also covers a pull started elsewhere, whose completion is not signalled here. */
         void await() {
             try {
                 ended.await(LOOK_MILLIS, TimeUnit.MILLISECONDS);
@@ -112,7 +112,7 @@ public final class ImageMounts implements ImageFolders {
                         REASON, "the runtime did not report the layers of image \"%s\"".formatted(image)));
     }
 
-    /** Where containerd keeps what it unpacks. */
+    /** The snapshotter that containerd unpacks images into. */
     private String snapshotter() {
         return info(cri.statusOf(true).getInfoMap().get("config"))
                 .path("containerd")

@@ -3,7 +3,7 @@ package io.kvorum.kubelet.image;
 import java.util.Locale;
 import java.util.regex.Pattern;
 
-/** The grammar of image names: an optional registry, a path of lower-case parts, an optional tag and digest. Pure. */
+/** Parses image references: an optional registry, a lower-case path, and an optional tag and digest. Pure. */
 final class ImageName {
     private static final String HOST =
             "(?:[a-zA-Z0-9](?:[a-zA-Z0-9-]*[a-zA-Z0-9])?(?:\\.[a-zA-Z0-9](?:[a-zA-Z0-9-]*[a-zA-Z0-9])?)*"

@@ -22,18 +22,18 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Brings images to the node as each container's pull policy wants it. Any thread; pulls run on threads of their own, two at
- * a time, so that a slow registry never blocks a pod.
+ * Pulls images according to each container's pull policy. Pulls run on separate threads, two at a time, so that a slow registry never
+ * blocks a pod worker. Thread-safe.
  */
 public final class ImagePulls {
     private static final Duration FIRST_BACKOFF = Duration.ofSeconds(10);
     private static final Duration LONGEST_BACKOFF = Duration.ofMinutes(5);
-    /** How long a registry may take when the image is on the node anyway. */
+    /** The registry timeout if the image is already on the node. */
     private static final Duration PATIENCE_WITH_SPARE = Duration.ofSeconds(10);
 
     private record Request(String podUid, String container, String image) {}
 
-    /** Where a pull stands; {@code failures} counts those in a row. */
+    /** The state of a pull; {@code failures} counts consecutive failures. */
     private sealed interface Pull {
         record Running(int failures) implements Pull {}
 
@@ -50,25 +50,25 @@ public final class ImagePulls {
     private final Duration deadline;
     private final InstantSource clock;
     private final Semaphore turns = new Semaphore(2);
-    /** One per container of this node's pods at most; dropped when answered or with the pod. */
+    /** At most one per container on this node; removed when its result is read or with the pod. */
     private final Map<Request, Pull> pulls = new ConcurrentHashMap<>();
 
-    /** What this node itself knows for a registry, whatever its pods say. */
+    /** The node's own registry credentials, independent of pods. */
     @FunctionalInterface
     public interface NodeCredentials {
         List<AuthConfig> of(String registry);
     }
 
-    /** Images that are on this machine, but not with its containers' runtime yet. */
+    /** Images that are in archives on this host but not imported yet. */
     @FunctionalInterface
     public interface SpareImages {
         /** @return false when there is no such image */
         boolean bring(String image);
 
         /**
-         * Brings one back that somebody gave this machine in an archive, and that was removed since.
+         * Imports a removed image again from the administrator's archives.
          *
-         * @return false when there is no such image
+         * @return false if no archive has the image
          */
         default boolean bringBack(String image) {
             return false;
@@ -112,7 +112,7 @@ public final class ImagePulls {
         };
     }
 
-    /** Told when a pull begins and ends. */
+    /** Notified when a pull starts and finishes. */
     public interface PullListener {
         void began(String message);
 
@@ -192,7 +192,7 @@ public final class ImagePulls {
                         "The registry of image \"%s\" is unavailable; using the image imported on this node"
                                 .formatted(image));
             }
-            // Not before: who removes an image may want the registry's.
+            // Only as a fallback: a user who removed the image may want the registry's version.
             if (present.isEmpty() && spare.bringBack(image)) {
                 return new Pull.Done(
                         "Image \"%s\" could not be pulled and was imported again from this node's image archives"
@@ -251,7 +251,7 @@ public final class ImagePulls {
                 .toList();
     }
 
-    /** One attempt after the other, as long as a registry refuses rather than being out of reach. */
+    /** Tries the credentials in order, as long as the registry is reachable and rejects them. */
     private Optional<AuthConfig> bring(String image, List<Optional<AuthConfig>> attempts, Duration time) {
         for (Optional<AuthConfig> attempt : attempts.subList(0, attempts.size() - 1)) {
             try {

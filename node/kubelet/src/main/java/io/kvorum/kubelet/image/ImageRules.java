@@ -3,11 +3,11 @@ package io.kvorum.kubelet.image;
 import java.time.Duration;
 
 /**
- * When images that nobody uses are removed.
+ * The image garbage collection policy.
  *
- * @param highPercent how full the disk must be for it
- * @param lowPercent how full it may be afterwards
- * @param minimumAge younger ones are kept: a pod may be about to use them
+ * @param highPercent the disk usage that starts a collection
+ * @param lowPercent the disk usage that a collection aims for
+ * @param minimumAge younger images are kept, because a pod may be about to use them
  */
 public record ImageRules(int highPercent, int lowPercent, Duration minimumAge) {
     public ImageRules {
@@ -17,7 +17,7 @@ public record ImageRules(int highPercent, int lowPercent, Duration minimumAge) {
         }
     }
 
-    /** As upstream. */
+    /** Upstream's defaults. */
     public static ImageRules usual() {
         return new ImageRules(85, 80, Duration.ofMinutes(2));
     }

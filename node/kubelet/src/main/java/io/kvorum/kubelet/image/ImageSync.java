@@ -13,12 +13,12 @@ import java.util.TreeSet;
 import java.util.function.Supplier;
 
 /**
- * Knows which images are on the disk for sure. The runtime notes an image as complete before its files are written: after a
- * power cut it starts containers with empty programs, and pulling the image again mends nothing. So new ones are written
- * soon after they came, and what was not can be told after the machine's next start. One thread at a time.
+ * Syncs new images to disk and records which ones are durable. The runtime marks an image complete before its files are synced, so after
+ * a power failure it starts containers with empty files, and a new pull does not repair them. The record identifies such images after
+ * the next boot. Not thread-safe.
  */
 public final class ImageSync {
-    /** An empty file, which only a power cut can leave, says nothing. */
+    /** Distinguishes an empty list from an empty file, which only a power failure can leave. */
     private static final String FIRST_LINE = "# images whose files are on the disk";
 
     private final Path list;
@@ -37,7 +37,7 @@ public final class ImageSync {
         this.sync = sync;
     }
 
-    /** For a runtime that has no image yet: each that comes is unsure until it is written. */
+    /** Starts the record for a runtime without images. Each new image is unsynced until it is recorded. */
     public void begin() {
         write(Set.of());
     }
@@ -55,7 +55,7 @@ public final class ImageSync {
         synced = Optional.of(now);
     }
 
-    /** Images that may not be whole if the machine has lost its power since; none where nothing was noted. */
+    /** The images that a power failure may have left incomplete; empty if there is no record. */
     public Set<String> unsure() {
         return listed().map(whole -> {
                     Set<String> unsure = new HashSet<>(images.get());

@@ -23,7 +23,7 @@ final class PullCredentials {
 
     private record Entry(CredentialScope scope, AuthConfig credentials) {}
 
-    /** Where secrets come from. */
+    /** Reads Secrets. */
     @FunctionalInterface
     interface Secrets {
         Optional<Secret> find(String namespace, String name);
@@ -33,7 +33,7 @@ final class PullCredentials {
         this.secrets = secrets;
     }
 
-    /** All that may be meant for it, of all the pod's secrets, the closest match first. */
+    /** All matching credentials in the pod's secrets, the most specific first. */
     List<AuthConfig> of(Pod pod, String image) {
         List<LocalObjectReference> names =
                 Optional.ofNullable(pod.getSpec().getImagePullSecrets()).orElse(List.of());

@@ -15,7 +15,7 @@ import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** {@link StoredImages} of the container runtime. Any thread. */
+/** {@link StoredImages} backed by the container runtime. Thread-safe. */
 public final class RuntimeImages implements StoredImages {
     private final CriClient cri;
     private final Path folder;
@@ -24,9 +24,9 @@ public final class RuntimeImages implements StoredImages {
     private final MachineFacts machine = new MachineFacts();
 
     /**
-     * @param folder where the runtime keeps them
-     * @param kept names of images that stay whatever happens
-     * @param pods those of this node
+     * @param folder the runtime's image directory
+     * @param kept the names of images that are never removed
+     * @param pods this node's pods
      */
     public RuntimeImages(CriClient cri, Path folder, Supplier<Set<String>> kept, Supplier<List<Pod>> pods) {
         this.cri = cri;

@@ -3,22 +3,22 @@ package io.kvorum.kubelet.image;
 import java.util.List;
 import java.util.Set;
 
-/** The images on this node. Blocks shortly. */
+/** The images on this node. Calls block briefly. */
 public interface StoredImages {
     /**
      * One image.
      *
-     * @param isReplaceable whether a registry is known to have it
+     * @param isReplaceable true if it is known to be available from a registry
      */
     record StoredImage(String id, List<String> names, boolean isReplaceable) {}
 
     List<StoredImage> all();
 
-    /** By id, those that containers were made from, that pods of this node name, or that are to stay whatever happens. */
+    /** The IDs of images that containers use, that this node's pods reference, or that are never removed. */
     Set<String> used();
 
     void remove(String id);
 
-    /** How full the disk is that they lie on. */
+    /** The usage of the image file system. */
     double usedPercent();
 }

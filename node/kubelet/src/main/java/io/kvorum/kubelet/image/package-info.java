@@ -1,4 +1,4 @@
-/** Images: pull policy, pulls with back-off, credentials. */
+/** Images: pull policy, pulls with back-off, credentials and garbage collection. */
 @NullMarked
 package io.kvorum.kubelet.image;
 

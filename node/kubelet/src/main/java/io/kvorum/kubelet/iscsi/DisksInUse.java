@@ -12,8 +12,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * The disks of iSCSI targets that pods of this node have or are about to get, as folders TARGET/LUN in those of the pods. Any
- * thread.
+ * Records the iSCSI disks that this node's pods use or are about to use, as directories TARGET/LUN in each pod's directory. Thread-safe.
  */
 public final class DisksInUse {
     private final NodePaths paths;
@@ -46,7 +45,7 @@ public final class DisksInUse {
         Folders.delete(of(podUid).resolve(target));
     }
 
-    /** As a Node's status names them: no other node may mount one. */
+    /** The disk names as in a Node's status. No other node may mount them. */
     public List<String> names() {
         SortedSet<String> disks = new TreeSet<>();
         try {

@@ -11,12 +11,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One disk of a target, as a volume describes it.
+ * An iSCSI disk as a volume specifies it.
  *
- * @param portals each is a way to the same disk
- * @param initiatorName as whom the node logs in, if not as it always does
+ * @param portals alternative paths to the same disk
+ * @param initiatorName overrides the node's initiator name
  * @param interfaceName the open-iscsi interface to log in through; an initiator name takes precedence
- * @param secret where user and password are that the target wants
+ * @param secret holds the CHAP credentials
  */
 public record IscsiDisk(
         List<Portal> portals,
@@ -26,10 +26,10 @@ public record IscsiDisk(
         Optional<String> interfaceName,
         Optional<SecretName> secret,
         FileSystem fileSystem) {
-    /** open-iscsi makes folders of such names. */
+    /** open-iscsi uses these names as directory names. */
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9.:_-]*");
 
-    /** A Secret that is there when the volume is. */
+    /** A reference to a Secret. */
     public record SecretName(String namespace, String name) {}
 
     public IscsiDisk {
@@ -57,7 +57,7 @@ public record IscsiDisk(
                 FileSystem.of(source.getFsType(), source.getReadOnly(), List.of()));
     }
 
-    /** @param namespace the pod's, where the Secret is unless the volume says otherwise */
+    /** @param namespace the pod's namespace, which is the default for the Secret */
     public static IscsiDisk of(ISCSIPersistentVolumeSource source, List<String> mountOptions, String namespace) {
         return new IscsiDisk(
                 portals(source.getTargetPortal(), source.getPortals()),

@@ -2,7 +2,7 @@ package io.kvorum.kubelet.iscsi;
 
 import io.kvorum.kubelet.disk.DiskFailed;
 
-/** A target, or this node's open-iscsi, refused. */
+/** An iSCSI target or open-iscsi rejected an operation. */
 final class IscsiFailed extends DiskFailed {
     private static final long serialVersionUID = 1L;
 

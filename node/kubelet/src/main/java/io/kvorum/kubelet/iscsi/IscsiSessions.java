@@ -15,10 +15,10 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** This machine's sessions with targets: made by iscsiadm(8), found in the kernel's own list. Any thread; blocks. */
+/** The host's iSCSI sessions, created with iscsiadm(8) and listed by the kernel. Thread-safe; blocks. */
 final class IscsiSessions {
     private static final Duration DEADLINE = Duration.ofMinutes(1);
-    /** Of iscsiadm(8): there is such a session already, and there is none. */
+    /** The exit statuses of iscsiadm(8) for an existing and for a missing session. */
     private static final int EXISTS = 15;
 
     private static final int NONE = 21;
@@ -41,8 +41,8 @@ final class IscsiSessions {
     }
 
     /**
-     * @param secret the data of the Secret that the disk names
-     * @return false when somebody else has logged in there already
+     * @param secret the data of the disk's Secret
+     * @return false if the session already existed
      */
     boolean login(IscsiDisk disk, Portal portal, Map<String, String> secret) throws IOException {
         String through = disk.initiatorName()
@@ -54,7 +54,7 @@ final class IscsiSessions {
             return false;
         }
         set(node, "node.startup", "manual");
-        // Each try takes a quarter of a minute, and the pod comes again.
+        // Each attempt takes 15 seconds, and the pod worker retries anyway.
         set(node, "node.session.initial_login_retry_max", "1");
         if (disk.secret().isPresent()) {
             SortedMap<String, String> login = new TreeMap<>(secret);
@@ -98,7 +98,7 @@ final class IscsiSessions {
         }
     }
 
-    /** Ends all sessions with a target, and forgets it; fine if there is none. */
+    /** Closes all sessions with a target and deletes its record. Succeeds if there are none. */
     void logout(String iqn) {
         List<String> target = List.of("-m", "node", "-T", iqn);
         for (String[] act : new String[][] {{"--logout"}, {"-o", "delete"}}) {

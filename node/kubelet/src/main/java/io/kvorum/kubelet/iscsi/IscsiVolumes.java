@@ -17,8 +17,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Mounts disks of iSCSI targets for pods. The sessions that were begun for it are on disk by their targets' names, and end
- * once nothing of their target is mounted; others are nobody's here to end. Any thread.
+ * Mounts iSCSI disks for pods. It records on disk the sessions that it opens, by target name, and closes each when nothing of its target
+ * is mounted. It never closes other sessions. Thread-safe.
  */
 public final class IscsiVolumes {
     private static final String SESSIONS = "sessions";
@@ -29,10 +29,10 @@ public final class IscsiVolumes {
     private final Disks disks;
     private final Mounts mounts;
     private final Path records;
-    /** How long a disk may take to appear after a login, and to be written after it was unmounted. */
+    /** The time allowed for a disk to appear after a login, and to be flushed after an unmount. */
     private final Duration patience;
 
-    /** Of logins and logouts, and of each disk. */
+    /** Locks logins and logouts, and each disk. */
     private final DiskTurns turns = new DiskTurns();
 
     /** How many pods are about to mount a disk, by its {@link #name}. */
@@ -60,8 +60,8 @@ public final class IscsiVolumes {
     }
 
     /**
-     * @param secret the data of the Secret that the disk names
-     * @param place an empty folder
+     * @param secret the data of the disk's Secret
+     * @param place an empty directory
      */
     public void mount(IscsiDisk disk, Map<String, String> secret, Path place) throws IOException {
         if (!sessions.isInstalled()) {
@@ -82,12 +82,12 @@ public final class IscsiVolumes {
         return iqn + " " + lun;
     }
 
-    /** By every portal that answers: together they are the ways of one disk, which multipathd joins. */
+    /** Logs in through every reachable portal; multipathd joins the resulting paths. */
     private void login(IscsiDisk disk, Map<String, String> secret) throws IOException {
         Path record = recordOf(disk.iqn());
         boolean isOurs = Files.exists(record);
         Files.createDirectories(records);
-        // first, for nobody else would end the session if this agent stopped right after the login
+        // Written first, or the session would leak if the kubelet stopped right after the login.
         AtomicFile.write(record, disk.iqn(), "rw-------");
         Optional<IscsiFailed> failure = Optional.empty();
         boolean isIn = false;
@@ -124,9 +124,9 @@ public final class IscsiVolumes {
     }
 
     /**
-     * Ends the sessions with a target that were begun here, unless another pod still needs them; safe to repeat.
+     * Closes the sessions that the kubelet opened to a target, unless another pod needs them. Idempotent.
      *
-     * @param luns of the disks that the pod had; other nodes may mount them afterwards, whoever ends the sessions
+     * @param luns the pod's disks, which other nodes may mount afterwards even if the sessions stay open
      */
     public void letGo(String iqn, List<Integer> luns) throws IOException {
         turns.take(SESSIONS, () -> {

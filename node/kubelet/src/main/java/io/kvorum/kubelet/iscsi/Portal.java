@@ -6,9 +6,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Where a target listens.
+ * The address of an iSCSI target.
  *
- * @param address a name, or an address without brackets
+ * @param address a host name, or an IP address without brackets
  */
 record Portal(String address, int port) {
     private static final int USUAL_PORT = 3260;
@@ -16,7 +16,7 @@ record Portal(String address, int port) {
             "(?:\\[(?<bracketed>[0-9A-Fa-f:]+)]|(?<bare>[0-9A-Fa-f]*(?::[0-9A-Fa-f]*){2,})|(?<other>[A-Za-z0-9][A-Za-z0-9._-]*))"
                     + "(?::(?<port>\\d{1,5}))?");
 
-    /** As volumes name it: the port may be missing, and then also the brackets of an IPv6 address. */
+    /** Parses a volume's portal. The port is optional; without it, so are the brackets of an IPv6 address. */
     static Portal parse(String text) {
         Matcher form = FORM.matcher(text);
         if (!form.matches()) {
@@ -32,7 +32,7 @@ record Portal(String address, int port) {
                 Optional.ofNullable(form.group("port")).map(Integer::parseInt).orElse(USUAL_PORT));
     }
 
-    /** As iscsiadm(8) takes it. */
+    /** The format of iscsiadm(8). */
     @Override
     public String toString() {
         return (address.contains(":") ? "[%s]:%d" : "%s:%d").formatted(address, port);

@@ -11,10 +11,10 @@ import java.util.SortedMap;
 import java.util.stream.Stream;
 
 /**
- * What open-iscsi keeps of targets, in files that root alone may read. Passwords are written there: the words of a command
- * show in the list of processes. Any thread, but one at a time.
+ * Edits open-iscsi's target records, which only root can read. Passwords are written there directly, because command arguments are
+ * visible in the process list. Not thread-safe.
  *
- * @param folders where they may be, which depends on the distribution
+ * @param folders the possible locations, which depend on the Linux distribution
  */
 record TargetSettings(List<Path> folders) {
     TargetSettings {
@@ -22,9 +22,9 @@ record TargetSettings(List<Path> folders) {
     }
 
     /**
-     * Changes what is kept of a target that iscsiadm knows.
+     * Updates the record of a target that iscsiadm knows.
      *
-     * @param through open-iscsi's interface
+     * @param through the open-iscsi interface
      */
     void change(String iqn, Portal portal, String through, SortedMap<String, String> settings) throws IOException {
         List<Path> files = files(iqn, portal, through);
@@ -48,7 +48,7 @@ record TargetSettings(List<Path> folders) {
         return setting.getKey() + " = " + value;
     }
 
-    /** A file by the portal's name or, where its group is known, one for each interface in a folder. */
+    /** One file named after the portal or, if its portal group is known, a directory with one file per interface. */
     private List<Path> files(String iqn, Portal portal, String through) throws IOException {
         String name = "%s,%d".formatted(portal.address(), portal.port());
         List<Path> files = new ArrayList<>();

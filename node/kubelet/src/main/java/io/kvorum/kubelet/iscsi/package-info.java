@@ -1,4 +1,4 @@
-/** Disks of iSCSI targets, by the host's open-iscsi: how the node logs in to them, and brings their file systems to pods. */
+/** iSCSI volumes: logs in to targets with the host's open-iscsi and mounts their file systems for pods. */
 @NullMarked
 package io.kvorum.kubelet.iscsi;
 

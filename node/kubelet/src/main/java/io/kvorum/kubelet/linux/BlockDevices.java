@@ -2,14 +2,14 @@ package io.kvorum.kubelet.linux;
 
 import java.nio.file.Path;
 
-/** What the kernel tells of block devices. Any thread. */
+/** Reads information about block devices from the kernel. Thread-safe. */
 public final class BlockDevices {
     private static final int O_EXCL = 0200;
     private static final int EBUSY = 16;
 
     private BlockDevices() {}
 
-    /** Whether a file system, or something else in the kernel, still has it; also one whose last mount is gone. */
+    /** Returns true if the kernel still uses the device, for example for a file system after its last unmount. */
     public static boolean isHeld(Path device) {
         int result = Descriptors.tryOpen(device, O_EXCL);
         if (result >= 0) {

@@ -25,7 +25,7 @@ public record CgroupValues(
         hugePageLimitBytes = Collections.unmodifiableSortedMap(new TreeMap<>(hugePageLimitBytes));
     }
 
-    /** From a CPU request and limit in thousandths of a core and a memory limit in bytes. */
+    /** Converts a CPU request and limit in millicores and a memory limit in bytes. */
     public static CgroupValues of(long cpuRequestMilli, long cpuLimitMilli, long memoryLimitBytes) {
         return new CgroupValues(
                 shares(cpuRequestMilli), quota(cpuLimitMilli), PERIOD_MICROS, memoryLimitBytes, 0, new TreeMap<>());
@@ -43,7 +43,7 @@ public record CgroupValues(
         return milliCpu == 0 ? 0 : Math.max(SHORTEST_QUOTA_MICROS, milliCpu * PERIOD_MICROS / 1000);
     }
 
-    /** The weight that cgroup v2 has in place of shares. */
+    /** The cgroup v2 equivalent of CPU shares. */
     public long cpuWeight() {
         return 1 + (cpuShares - 2) * 9999 / 262_142;
     }

@@ -50,7 +50,7 @@ public final class Cgroups {
         return Collections.indexOfSubList(events, List.of("populated", "1")) >= 0;
     }
 
-    /** Creates or updates a cgroup. Values for controllers that the kernel lacks are left out. */
+    /** Creates or updates a cgroup. Values for controllers that the kernel lacks are skipped. */
     public void create(String path, CgroupValues values) {
         for (Path hierarchy : hierarchies()) {
             Path directory = hierarchy.resolve(path.substring(1));
@@ -197,7 +197,7 @@ public final class Cgroups {
                     for (Path each : folders) {
                         Files.deleteIfExists(each);
                     }
-                } catch (IOException | UncheckedIOException busy) { // some end by themselves meanwhile
+                } catch (IOException | UncheckedIOException busy) { // Some are removed concurrently.
                     LOG.atDebug().addKeyValue("cgroup", folder).log("failed to remove a cgroup, will retry");
                 }
             }

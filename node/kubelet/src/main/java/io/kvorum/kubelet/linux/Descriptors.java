@@ -15,7 +15,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 
-/** Files and folders opened as the kernel counts them, by number: for calls that Java has no words for. Any thread. */
+/** Opens files and directories as raw file descriptors, for system calls that Java does not expose. Thread-safe. */
 final class Descriptors {
     static final int O_PATH = 010000000;
     static final int O_NOFOLLOW = System.getProperty("os.arch").equals("aarch64") ? 0100000 : 0400000;
@@ -46,7 +46,7 @@ final class Descriptors {
                 FunctionDescriptor.of(ValueLayout.JAVA_INT, ValueLayout.JAVA_INT));
     }
 
-    /** For reading, unless the flags say otherwise. */
+    /** Opens for reading, unless the flags specify otherwise. */
     static int open(Path path, int flags) throws IOException {
         int result = tryOpen(path, flags);
         if (result < 0) {
@@ -57,7 +57,7 @@ final class Descriptors {
         return result;
     }
 
-    /** As {@link #open}, but a failure is its errno, negative. */
+    /** Like {@link #open}, but returns the negated errno on failure. */
     static int tryOpen(Path path, int flags) {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment state = arena.allocate(CALL_STATE);
@@ -78,13 +78,13 @@ final class Descriptors {
         }
     }
 
-    /** The very bytes of a name that a container chose, though this process's locale may not know them. */
+    /** The exact bytes of a name that a container chose, even if they are invalid in this process's locale. */
     private static MemorySegment text(Arena arena, Path path) {
         String text = path.toString();
         if (text.chars().allMatch(each -> each < 0x80)) {
             return arena.allocateFrom(text);
         }
-        // An address has each other byte as %XX, and a slash behind a folder.
+        // A URI encodes other bytes as %XX, and has a trailing slash for a directory.
         String address = path.toUri().getRawPath().replaceFirst("/$", "").replace("+", "%2B");
         return arena.allocateFrom(URLDecoder.decode(address, StandardCharsets.ISO_8859_1), StandardCharsets.ISO_8859_1);
     }

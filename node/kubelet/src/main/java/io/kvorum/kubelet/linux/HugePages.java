@@ -12,9 +12,9 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Large pages of memory that the machine's administrator has set aside. Stateless; any thread. */
+/** Reads the host's preallocated huge pages. Stateless. */
 public final class HugePages {
-    /** Begins the names of their resources; the size of a page follows. */
+    /** The prefix of huge page resource names, before the page size. */
     public static final String RESOURCE = "hugepages-";
 
     private static final Logger LOG = LoggerFactory.getLogger(HugePages.class);
@@ -24,7 +24,7 @@ public final class HugePages {
 
     private HugePages() {}
 
-    /** KiB in all, by the resource's name such as {@code hugepages-2Mi}; 0 for a size that the processor knows and nobody uses. */
+    /** The total KiB by resource name, such as {@code hugepages-2Mi}; 0 for a supported size without pages. */
     public static SortedMap<String, Long> kibibytes() {
         return kibibytes(OF_KERNEL);
     }
@@ -54,7 +54,7 @@ public final class HugePages {
         return resource.substring(RESOURCE.length()).replace('i', 'B');
     }
 
-    /** As Kubernetes writes it: 2048 are {@code 2Mi}. */
+    /** Formats as a Kubernetes quantity: 2048 is {@code 2Mi}. */
     public static String text(long kibibytes) {
         int unit = 0;
         long amount = kibibytes;

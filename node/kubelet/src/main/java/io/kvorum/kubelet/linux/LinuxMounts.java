@@ -23,7 +23,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** {@link Mounts} by mount(2) and umount2(2), and by mount(8) for what is on other machines. Any thread. */
+/** {@link Mounts} that uses mount(2) and umount2(2), and mount(8) for network file systems. Thread-safe. */
 public final class LinuxMounts implements Mounts {
     private static final int MOST_OPTION_BYTES = 4096;
     private static final long MS_RDONLY = 1L;
@@ -31,7 +31,7 @@ public final class LinuxMounts implements Mounts {
     private static final long MS_REC = 1L << 14;
     private static final long MS_PRIVATE = 1L << 18;
     private static final long MS_SLAVE = 1L << 19;
-    /** A server that does not answer is tried again later. */
+    /** A mount from an unresponsive server is retried later. */
     private static final Duration LONGEST_MOUNT = Duration.ofMinutes(2);
 
     private static final int MNT_DETACH = 2;
@@ -118,7 +118,7 @@ public final class LinuxMounts implements Mounts {
         mount(kind, source, target, options);
     }
 
-    /** By the operating system's program, which knows more options than the kernel. */
+    /** Uses mount(8), which supports more options than the system call. */
     private static void mount(String kind, String source, Path target, List<String> options) {
         List<String> words = new ArrayList<>(List.of("mount", "-t", kind));
         if (!options.isEmpty()) {
@@ -166,7 +166,7 @@ public final class LinuxMounts implements Mounts {
             return List.of(); // saves reading a table that grows with the pods
         }
         try {
-            // Not every name there need be UTF-8, and the kernel names mount points without links.
+            // The table may contain names that are not UTF-8, and it lists mount points with symbolic links resolved.
             String table = new String(Files.readAllBytes(Path.of("/proc/self/mountinfo")), StandardCharsets.UTF_8);
             Path real = Files.exists(folder) ? folder.toRealPath() : folder;
             return MountTable.below(table, real).stream()
@@ -179,7 +179,7 @@ public final class LinuxMounts implements Mounts {
 
     @Override
     public void unmount(Path target) {
-        // Else whatever is mounted below it would be detached at the place that it shows, too.
+        // Otherwise the unmount of submounts would propagate to the source.
         spread(target, MS_PRIVATE);
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment state = arena.allocate(CALL_STATE);

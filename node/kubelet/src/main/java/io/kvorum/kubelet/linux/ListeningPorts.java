@@ -14,9 +14,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** Ports of this machine at which programs of its own answer callers from outside. Stateless. */
+/** Lists the ports on which the host's processes accept external connections. Stateless. */
 public final class ListeningPorts {
-    /** Above are node ports, and ports that the kernel gives to whoever asks. */
+    /** Node ports and ephemeral ports start here. */
     private static final int FIRST_OF_OTHERS = 30_000;
 
     private static final int MOST = 200;
@@ -31,10 +31,10 @@ public final class ListeningPorts {
     private ListeningPorts() {}
 
     /**
-     * Such as {@code TCP/22,TCP/80,UDP/123}. What listens on another address alone, as cluster DNS does and the name server of a
-     * bridge, is in nobody's way.
+     * Such as {@code TCP/22,TCP/80,UDP/123}. Sockets bound only to other addresses, such as those of cluster DNS or a bridge's name
+     * server, cause no conflict and are omitted.
      *
-     * @param addresses that others reach the node by
+     * @param addresses the addresses at which other hosts reach the node
      */
     public static String text(Path procNet, List<String> addresses) {
         Set<String> own = addresses.stream()
@@ -100,7 +100,11 @@ public final class ListeningPorts {
                 .forEach(ports::add);
     }
 
-    /** @param address in the table's notation */
+    /**
+     * A listening socket.
+     *
+     * @param address in the notation of the kernel's socket table
+     */
     private record Socket(String address, int port) {}
 
     private static List<Socket> sockets(Path table) {

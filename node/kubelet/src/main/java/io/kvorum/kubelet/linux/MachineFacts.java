@@ -10,9 +10,9 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** What /proc, /sys and /etc say about this machine. Stateless; any thread. */
+/** Reads information about the host from /proc, /sys and /etc. Stateless. */
 public final class MachineFacts {
-    /** As Kubernetes writes it: amd64, arm64. */
+    /** The Kubernetes name: amd64 or arm64. */
     public String architecture() {
         String name = System.getProperty("os.arch", "").toLowerCase(Locale.ROOT);
         return switch (name) {
@@ -56,7 +56,7 @@ public final class MachineFacts {
         return read("/proc/sys/kernel/random/boot_id").orElse("");
     }
 
-    /** The machine's, of which this process may be allowed fewer. */
+    /** The host's CPUs, even if this process may use fewer. */
     public int processors() {
         return read("/sys/devices/system/cpu/online")
                 .map(MachineFacts::count)
@@ -64,7 +64,7 @@ public final class MachineFacts {
                 .orElseGet(() -> Runtime.getRuntime().availableProcessors());
     }
 
-    /** Of a list such as {@code 0-3,5}. */
+    /** Counts the entries of a list such as {@code 0-3,5}. */
     static int count(String list) {
         int count = 0;
         for (String range : list.split(",")) {
@@ -86,12 +86,12 @@ public final class MachineFacts {
         return meminfo("MemAvailable:");
     }
 
-    /** How many processes the machine may have. */
+    /** The host's PID limit. */
     public long largestPid() {
         return read("/proc/sys/kernel/pid_max").map(Long::parseLong).orElse(32768L);
     }
 
-    /** How many processes and threads there are. */
+    /** The number of processes and threads. */
     public long processes() {
         return read("/proc/loadavg")
                 .map(text -> text.split(" ")[3])
@@ -99,7 +99,7 @@ public final class MachineFacts {
                 .orElse(0L);
     }
 
-    /** How long the processors have worked since the machine started. */
+    /** The total busy CPU time since boot. */
     public long busyNanos() {
         return read("/proc/stat")
                 .map(text -> text.lines().findFirst().orElse("").split("\\s+"))
@@ -114,14 +114,14 @@ public final class MachineFacts {
                 .orElse(0L);
     }
 
-    /** Since the machine started. */
+    /** The time since boot. */
     public Duration uptime() {
         return read("/proc/uptime")
                 .map(text -> Duration.ofMillis((long) (1000 * Double.parseDouble(text.split(" ")[0]))))
                 .orElse(Duration.ZERO);
     }
 
-    /** The interface by which this machine reaches others; empty where it has none. */
+    /** The interface of the default route; empty if there is none. */
     public String defaultInterface() {
         return read("/proc/net/route").stream()
                 .flatMap(String::lines)
@@ -132,18 +132,20 @@ public final class MachineFacts {
                 .orElse("");
     }
 
-    /** 0 where there is none; one question to the kernel, where a file store would read the table of all mounts. */
+    /**
+     * The size of the file system; 0 if the path does not exist. Needs one system call, whereas a FileStore reads the whole mount table.
+     */
     public long diskBytes(Path folder) {
         return folder.toFile().getTotalSpace();
     }
 
-    /** The part of the file system that pods may use: all but the 5 % at which eviction begins. */
+    /** The part of the file system that pods may use: all but the 5% at which eviction starts. */
     public long podDiskBytes(Path directory) {
         long bytes = diskBytes(directory);
         return bytes - bytes / 20;
     }
 
-    /** As {@link #diskBytes}, of what everybody may still write. */
+    /** Like {@link #diskBytes}, for the space available to unprivileged users. */
     public long diskAvailableBytes(Path folder) {
         return folder.toFile().getUsableSpace();
     }

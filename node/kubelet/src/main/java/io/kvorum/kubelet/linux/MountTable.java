@@ -15,14 +15,14 @@ final class MountTable {
 
     private MountTable() {}
 
-    /** Mount points at or below a folder, outer ones first. */
+    /** The mount points at or under a directory, outer ones first. */
     static List<Path> below(String table, Path folder) {
         return table.lines()
                 .filter(line -> line.contains(folder.toString()) || line.indexOf('\\') >= 0)
                 .map(line -> line.split(" ", MOUNT_POINT + 2))
                 .filter(fields -> fields.length > MOUNT_POINT + 1)
                 .map(fields -> plain(fields[MOUNT_POINT]))
-                // Foreign names may be such that no path can be made of them.
+                // Filter first, because other names may not be valid paths.
                 .filter(point -> point.startsWith(folder.toString()))
                 .map(Path::of)
                 .filter(point -> point.startsWith(folder))

@@ -3,19 +3,19 @@ package io.kvorum.kubelet.linux;
 import java.nio.file.Path;
 import java.util.List;
 
-/** Mounting and unmounting; called from any thread. */
+/** Mounts and unmounts file systems. Thread-safe. */
 public interface Mounts {
     /** Mounts a fresh file system in memory. */
     void mountTmpfs(Path target, Tmpfs options);
 
     /**
-     * Shows a file or folder, with what is mounted below it, at a second place.
+     * Bind-mounts a file or directory recursively.
      *
-     * @param shared whether what is mounted at the second place later shows at the first one too
+     * @param shared true if later mounts under the target propagate to the source
      */
     void bind(Path source, Path target, boolean shared);
 
-    /** Shows the layers of an image as one folder that nobody can write to; the options name them, as overlayfs wants it. */
+    /** Mounts the layers of an image as a read-only overlayfs. The options list the layers. */
     void mountLayers(Path target, List<String> options);
 
     /**
@@ -26,19 +26,19 @@ public interface Mounts {
     void mountDisk(String kind, Path device, Path target, List<String> options);
 
     /**
-     * Mounts what another machine serves, by the operating system's programs.
+     * Mounts a network file system with the host's mount helpers.
      *
-     * @param kind of file system, such as {@code nfs}
+     * @param kind the file system type, such as {@code nfs}
      */
     void mountShare(String kind, String source, Path target, List<String> options);
 
-    /** Where something is mounted at or below a folder, as often as mounts are stacked there; outer ones first. */
+    /** The mount points at or under a directory, outer ones first. Stacked mounts appear once each. */
     List<Path> below(Path folder);
 
     /** Detaches what was mounted there last, with all below it; nothing mounted is fine. */
     void unmount(Path target);
 
-    /** Whether something is mounted exactly there. */
+    /** Returns true if this exact path is a mount point. */
     default boolean isMounted(Path target) {
         return below(target).stream().anyMatch(target::equals);
     }

@@ -5,8 +5,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * A file or folder held by an open descriptor ({@code O_PATH}): whatever becomes of its name, {@link #path} leads to this
- * one. For folders that others write, where a name may be exchanged between two looks. Any thread.
+ * A file or directory held by an {@code O_PATH} descriptor, so that {@link #path} refers to it even after a rename. Prevents races in
+ * directories that other processes can modify. Thread-safe.
  */
 public final class PinnedFile implements AutoCloseable {
     private static final int TYPE_BITS = 0170000;
@@ -22,12 +22,12 @@ public final class PinnedFile implements AutoCloseable {
         this.mode = (int) Files.getAttribute(path(), "unix:mode");
     }
 
-    /** Follows links: for paths that only this process and the machine's administrator write. */
+    /** Follows symbolic links, so use it only for paths that only this process and the administrator can write. */
     public static PinnedFile of(Path trusted) throws IOException {
         return new PinnedFile(Descriptors.open(trusted, Descriptors.O_PATH));
     }
 
-    /** What lies in this folder by that name, a link itself and not what it names. */
+    /** The entry with this name, without following a symbolic link. */
     public PinnedFile child(Path name) throws IOException {
         return new PinnedFile(Descriptors.open(path().resolve(name), Descriptors.O_PATH | Descriptors.O_NOFOLLOW));
     }

@@ -17,11 +17,11 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * How much a folder may hold, kept by the kernel: ext4 and xfs count a folder's files as a project and hold it to a limit when
- * they are mounted with {@code prjquota}. Any thread; a file system that does not answer holds up its own callers alone.
+ * Limits the size of a directory with a project quota, on ext4 or xfs mounted with {@code prjquota}. Thread-safe; an unresponsive file
+ * system blocks only its own callers.
  */
 public final class ProjectQuota {
-    /** Projects that people number by hand in {@code /etc/projects} lie below. */
+    /** Above the project IDs that administrators assign in {@code /etc/projects}. */
     private static final int FIRST = 1 << 24;
 
     private static final int MOST_TRIES = 10_000;
@@ -98,10 +98,10 @@ public final class ProjectQuota {
     }
 
     /**
-     * Holds an empty folder, or one that was held before, to so many bytes with all that comes into it.
+     * Sets the quota of a directory that is empty or already has one.
      *
-     * @return false where nothing can: the file system keeps no such limits, the folder has files that nobody counted, or is
-     *     part of a project of the administrator's
+     * @return false if the file system has no project quotas, or the directory has unaccounted files or belongs to an administrator's
+     *     project
      */
     public static boolean limit(Path folder, long bytes) throws IOException {
         try (Opened opened = new Opened(folder)) {
@@ -109,7 +109,7 @@ public final class ProjectQuota {
         }
     }
 
-    /** One at a time: two folders must not get one number. */
+    /** Synchronized so that two directories never get the same project ID. */
     private static synchronized boolean limit(Opened opened, Path folder, long bytes) throws IOException {
         Optional<Integer> known = opened.ownProject();
         if (known.isEmpty() && (opened.project() != 0 || !Folders.isEmpty(folder))) {
@@ -123,7 +123,7 @@ public final class ProjectQuota {
         return true;
     }
 
-    /** Gives up the limit of a folder that is about to be deleted. */
+    /** Removes the quota of a directory that is about to be deleted. */
     public static void release(Path folder) throws IOException {
         if (Files.isDirectory(folder, LinkOption.NOFOLLOW_LINKS)) {
             try (Opened opened = new Opened(folder)) {
@@ -137,7 +137,7 @@ public final class ProjectQuota {
         }
     }
 
-    /** A folder under the kernel's eye. */
+    /** An open directory on which quota calls are made. */
     private static final class Opened implements AutoCloseable {
         private final Path folder;
         private final int descriptor;
@@ -161,7 +161,7 @@ public final class ProjectQuota {
             return (int) PROJECT.get(attributes(), 0L);
         }
 
-        /** The project that is this folder's alone, not one that it shares with the folder around it. */
+        /** The directory's own project ID, not one inherited from its parent. */
         Optional<Integer> ownProject() throws IOException {
             int project = project();
             if (project < FIRST) {

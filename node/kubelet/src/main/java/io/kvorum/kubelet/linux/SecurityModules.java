@@ -1,4 +1,4 @@
 package io.kvorum.kubelet.linux;
 
-/** Which of the kernel's security modules are on; both may be off. */
+/** The Linux security modules that are enabled; both may be disabled. */
 public record SecurityModules(boolean appArmor, boolean seLinux) {}

@@ -2,7 +2,7 @@ package io.kvorum.kubelet.linux;
 
 import java.util.Optional;
 
-/** How a file system in memory begins: zero bytes of size mean the kernel's default; {@code swappable} is for what is no secret. */
+/** The mount options of a tmpfs. A size of zero means the kernel's default; {@code swappable} must be false for secrets. */
 public record Tmpfs(long sizeBytes, int mode, Optional<Long> group, boolean swappable) {
     String text() {
         return "mode=%o%s%s"

@@ -1,4 +1,4 @@
-/** What the node asks of Linux directly: mounts, cgroups, machine facts. */
+/** Direct access to Linux: mounts, cgroups, quotas and host information. */
 @NullMarked
 package io.kvorum.kubelet.linux;
 

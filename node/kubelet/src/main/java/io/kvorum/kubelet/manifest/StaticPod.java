@@ -8,7 +8,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 
-/** A pod from a file of this node, named and marked as upstream does it. Pure. */
+/** Builds a static pod from its manifest, with upstream's name and annotations. Pure. */
 final class StaticPod {
     static final String MIRROR = "kubernetes.io/config.mirror";
     private static final String HASH = "kubernetes.io/config.hash";
@@ -17,7 +17,7 @@ final class StaticPod {
 
     private StaticPod() {}
 
-    /** The pod of a manifest; its uid follows from file name, text and node, so that a restarted agent knows it again. */
+    /** Builds the pod of a manifest. Its UID is derived from the file name, content and node, so that it survives a kubelet restart. */
     static Pod of(Pod written, String file, String text, String nodeName, Instant now) {
         if (written.getMetadata() == null
                 || written.getMetadata().getName() == null
@@ -67,7 +67,7 @@ final class StaticPod {
                 && mirror.getMetadata().getDeletionTimestamp() == null;
     }
 
-    /** What stands for the pod in the API; it belongs to its node. */
+    /** The mirror pod, owned by its Node. */
     static Pod mirrorOf(Pod pod, Node node) {
         return new PodBuilder(pod)
                 .editMetadata()

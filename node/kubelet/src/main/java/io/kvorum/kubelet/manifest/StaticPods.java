@@ -22,13 +22,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The pods of the folder of manifests: run as long as their file is there, whatever the API says, and shown there by
- * mirrors. {@link #look} on one thread; as a sink of statuses, any thread.
+ * Runs the static pods of the manifest directory as long as their files exist, regardless of the API server, and maintains their mirror
+ * pods. One thread calls {@link #look}; status updates are thread-safe.
  */
 public final class StaticPods implements PodStatusSink {
     private static final Logger LOG = LoggerFactory.getLogger(StaticPods.class);
 
-    /** What happens to pods that appear and vanish. */
+    /** The callbacks for added and removed pods. */
     public record Runner(Consumer<Pod> desire, Consumer<Pod> vanish) {}
 
     private final Path folder;
@@ -36,13 +36,13 @@ public final class StaticPods implements PodStatusSink {
     private final ObjectApi api;
     private final PodStatusSink sink;
     private final InstantSource clock;
-    /** By uid; replaced as a whole value when its status changes. */
+    /** By UID. A pod is replaced as a whole when its status changes. */
     private final Map<String, Pod> pods = new ConcurrentHashMap<>();
 
     private volatile Runner runner = new Runner(pod -> {}, pod -> {});
     private String complaint = "";
 
-    /** {@code sink} takes the statuses of all other pods, and of the mirrors. */
+    /** {@code sink} receives the statuses of mirror pods and of all pods that are not static. */
     public StaticPods(Path folder, String nodeName, ObjectApi api, PodStatusSink sink, InstantSource clock) {
         this.folder = folder;
         this.nodeName = nodeName;
@@ -51,17 +51,17 @@ public final class StaticPods implements PodStatusSink {
         this.clock = clock;
     }
 
-    /** From now on pods are run by this one. */
+    /** Sets the runner of the static pods. */
     public void runBy(Runner newRunner) {
         runner = newRunner;
     }
 
-    /** Whether a pod of the API only stands for one of a file. */
+    /** Returns true if the pod is a mirror pod. */
     public static boolean isMirror(Pod pod) {
         return StaticPod.isMirror(pod);
     }
 
-    /** Runs what is new in the folder and ends what is gone from it. */
+    /** Starts the pods of new manifests and terminates those of removed ones. */
     public void look() {
         Map<String, Pod> wanted = read();
         wanted.forEach((uid, pod) -> {
@@ -88,7 +88,7 @@ public final class StaticPods implements PodStatusSink {
             }
         } catch (IOException failure) {
             complain(folder, failure);
-            pods.forEach(found::putIfAbsent); // what cannot be looked at is not gone
+            pods.forEach(found::putIfAbsent); // An unreadable file does not count as removed.
         }
         return found;
     }
@@ -111,7 +111,7 @@ public final class StaticPods implements PodStatusSink {
         }
     }
 
-    /** Once for each trouble, not with every look. */
+    /** Logs each problem once, not at every scan. */
     private void complain(Path file, Exception why) {
         String text = file + ": " + why.getMessage();
         if (!text.equals(complaint)) {
@@ -123,7 +123,7 @@ public final class StaticPods implements PodStatusSink {
         }
     }
 
-    /** Brings the mirrors among the API's pods of this node to what is run. */
+    /** Reconciles this node's mirror pods with its static pods. */
     public void mirror(List<Pod> known) {
         for (Pod pod : known) {
             if (StaticPod.isMirror(pod) && pods.values().stream().noneMatch(each -> StaticPod.isMirrorOf(pod, each))) {

@@ -1,4 +1,4 @@
-/** Pods that stand in files of this node, and their mirrors in the API. */
+/** Static pods and their mirror pods. */
 @NullMarked
 package io.kvorum.kubelet.manifest;
 

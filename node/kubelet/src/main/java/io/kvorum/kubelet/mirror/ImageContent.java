@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** Manifests and layers that this node has, in containerd's content store, which keeps each in a file of its own. Any thread. */
+/** Finds manifests and layers in containerd's content store, which keeps each in a separate file. Thread-safe. */
 final class ImageContent {
     private static final String DOCKER = "application/vnd.docker.distribution.manifest.";
     private static final String OCI = "application/vnd.oci.image.";
@@ -22,7 +22,11 @@ final class ImageContent {
         this.records = records;
     }
 
-    /** @param mediaType of a manifest; of others it does not matter */
+    /**
+     * A file of the content store.
+     *
+     * @param mediaType relevant only for manifests
+     */
     record Found(Path file, String digest, String mediaType) {}
 
     Optional<Found> find(ImageRequest request) throws IOException {
@@ -48,7 +52,7 @@ final class ImageContent {
                 .filter(Files::isRegularFile);
     }
 
-    /** Only OCI's documents may leave out what they are; a list names the types of others too. */
+    /** Only OCI documents may omit their media type; an index also contains the types of other documents. */
     static String manifestType(String document) {
         if (document.contains(DOCKER + "list.v2+json")) {
             return DOCKER + "list.v2+json";

@@ -23,9 +23,12 @@ import javax.net.ssl.SSLContext;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** This node's part in sharing images: a registry at port 5001, of which containerd is told. One owner starts and closes it. */
+/**
+ * The embedded registry mirror: serves this node's images on port 5001 and configures containerd to use it. One owner starts and closes
+ * it.
+ */
 public final class ImageMirror implements AutoCloseable {
-    /** As K3s's nodes have it between them. */
+    /** The port of K3s's embedded registry. */
     public static final int PORT = 5001;
 
     private static final Logger LOG = LoggerFactory.getLogger(ImageMirror.class);
@@ -40,12 +43,12 @@ public final class ImageMirror implements AutoCloseable {
     private final HttpsServer door;
 
     /**
-     * Who this node is to others.
+     * This node's identity towards other nodes.
      *
-     * @param address where they reach it
-     * @param door what it shows to those who ask, and whom it believes
-     * @param identity what it shows when it asks
-     * @param serverAuthorities in PEM, for containerd
+     * @param address the address at which they reach it
+     * @param door the server certificate and the trusted client CAs
+     * @param identity the client certificate
+     * @param serverAuthorities the server CAs in PEM, for containerd
      */
     public record NodeIdentity(String address, Tls door, SSLContext identity, String serverAuthorities) {}
 
@@ -55,11 +58,11 @@ public final class ImageMirror implements AutoCloseable {
     }
 
     /**
-     * Begins to share images, if {@code registries.yaml} names any registry for that.
+     * Starts sharing images, if {@code registries.yaml} lists any mirrors.
      *
-     * @param records what containerd has under an image's full name
-     * @param nodes of the cluster, as this one knows them
-     * @throws io.kvorum.http.BindFailed when the port is taken
+     * @param records looks up an image in containerd by its full name
+     * @param nodes the cluster's nodes, from the cache
+     * @throws io.kvorum.http.BindFailed if the port is in use
      */
     public static Optional<ImageMirror> start(
             NodeIdentity self,
@@ -93,7 +96,7 @@ public final class ImageMirror implements AutoCloseable {
         }
     }
 
-    /** Those that may answer: each layer of an image would wait for one that is off. */
+    /** Excludes nodes that are down, because each layer of an image would wait for them. */
     static List<String> others(List<Node> nodes, String own) {
         return nodes.stream()
                 .filter(node -> NodeState.isReady(node) && node.getStatus().getAddresses() != null)

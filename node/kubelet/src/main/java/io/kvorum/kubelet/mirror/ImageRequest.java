@@ -5,9 +5,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * What a puller asks a registry for.
+ * A registry request for a manifest or blob.
  *
- * @param registry that the image is named after, such as {@code docker.io}
+ * @param registry the registry in the image's name, such as {@code docker.io}
  * @param repository such as {@code library/nginx}
  * @param reference a digest, or the tag of a manifest
  */
@@ -15,7 +15,7 @@ record ImageRequest(String registry, String repository, boolean isManifest, Stri
     private static final Pattern PATH = Pattern.compile("/v2/([a-z0-9][a-z0-9._/-]*)/(manifests|blobs)/([\\w.:+-]+)");
     private static final Pattern SHA256 = Pattern.compile("sha256:[0-9a-f]{64}");
 
-    /** @param registry what containerd adds as {@code ns} when it asks a mirror */
+    /** @param registry the {@code ns} parameter that containerd sends to a mirror */
     static Optional<ImageRequest> parse(String path, Optional<String> registry) {
         Matcher match = PATH.matcher(path);
         if (registry.isEmpty() || !match.matches()) {
@@ -30,7 +30,7 @@ record ImageRequest(String registry, String repository, boolean isManifest, Stri
         return SHA256.matcher(reference).matches();
     }
 
-    /** As containerd keeps the image of a tag. */
+    /** The name under which containerd stores the tagged image. */
     String imageName() {
         return registry + "/" + repository + ":" + reference;
     }

@@ -18,8 +18,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A registry to read from, in OCI's protocol. Other nodes get what is here; this node's containerd gets what others have, so
- * that a tag is never answered with the very image that it is compared with.
+ * A read-only OCI registry. Other nodes get this node's content. The local containerd gets the content of other nodes, so that a tag
+ * never resolves to the local image that containerd is checking for updates.
  */
 final class MirrorEndpoint implements Endpoint {
     /** Marks a question of another node, which is not passed on. */
@@ -29,16 +29,16 @@ final class MirrorEndpoint implements Endpoint {
     private static final Pattern RANGE = Pattern.compile("bytes=(\\d{1,15})-(\\d{0,15})");
     private static final List<String> PASSED_ON = List.of("Content-Type", "Content-Length", "Content-Range", DIGEST);
     private static final String NODES = "system:nodes";
-    /** Which image that means changes from day to day, and only the registry knows. */
+    /** This tag changes often, so only the registry can resolve it. */
     private static final String LATEST = "latest";
-    /** Of a node that gives an image; containerd then goes on with another one's. */
+    /** The read timeout for another node. containerd then continues from a different one. */
     private static final Duration LONGEST_SILENCE = Duration.ofSeconds(10);
 
     private final Predicate<String> isShared;
     private final ImageContent content;
     private final OtherNodes others;
 
-    /** @param isShared whether images of this registry are given and taken */
+    /** @param isShared tests whether nodes share the images of a registry */
     MirrorEndpoint(Predicate<String> isShared, ImageContent content, OtherNodes others) {
         this.isShared = isShared;
         this.content = content;

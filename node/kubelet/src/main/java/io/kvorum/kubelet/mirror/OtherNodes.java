@@ -20,7 +20,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 
-/** The mirrors of all other nodes. Any thread. */
+/** Client of the other nodes' registry mirrors. Thread-safe. */
 final class OtherNodes implements AutoCloseable {
     /** A node that is off costs a pull no more than this. */
     private static final Duration LONGEST_SEARCH = Duration.ofSeconds(2);
@@ -32,7 +32,7 @@ final class OtherNodes implements AutoCloseable {
     private final int port;
     private final HttpClient http;
 
-    /** @param identity a node's, which the others ask for */
+    /** @param identity the node's client certificate, which the other nodes require */
     OtherNodes(Supplier<List<String>> addresses, int port, SSLContext identity) {
         this.addresses = addresses;
         this.port = port;
@@ -45,10 +45,10 @@ final class OtherNodes implements AutoCloseable {
     }
 
     /**
-     * The answer of whichever node is the first to have it.
+     * The response of the first node that has the content.
      *
-     * @param query with the registry's name
-     * @param range as the puller asked; empty for all
+     * @param query includes the registry's name
+     * @param range the client's Range header; empty for the whole content
      */
     Optional<HttpResponse<InputStream>> get(String path, String query, String method, String range) throws IOException {
         Optional<URI> holder = holder(path + "?" + query);

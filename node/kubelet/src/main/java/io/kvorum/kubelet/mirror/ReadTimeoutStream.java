@@ -8,8 +8,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The body of a response, which Java's HTTP client waits for without end. Here it breaks off when nothing comes any more, as
- * after a power cut at the sender's. One reader.
+ * A response body with a read timeout, which Java's HTTP client lacks. Reads fail when the sender stalls, for example after a power
+ * failure. Not thread-safe.
  */
 final class ReadTimeoutStream extends InputStream {
     private final InputStream body;
@@ -39,7 +39,7 @@ final class ReadTimeoutStream extends InputStream {
         } catch (InterruptedException ended) {
             Thread.currentThread().interrupt();
         } catch (IOException broken) {
-            // its reader is told the same
+            // The reader gets the same failure.
             return;
         }
     }

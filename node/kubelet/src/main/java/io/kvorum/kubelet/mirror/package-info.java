@@ -1,4 +1,4 @@
-/** Images shared between nodes: each gives what it has, and containerd asks the others before any registry. */
+/** The embedded registry mirror: each node serves its images, and containerd tries the other nodes before any registry. */
 @NullMarked
 package io.kvorum.kubelet.mirror;
 

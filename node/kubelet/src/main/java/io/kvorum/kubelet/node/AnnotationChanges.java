@@ -6,12 +6,12 @@ import java.util.Collections;
 import java.util.SortedMap;
 
 /**
- * Says when a Node's changed annotations are to be written: at once, but not again for a while, for a program that opens a port for
- * each question it asks would change them all the time. One thread.
+ * Rate-limits updates of a Node's annotations: the first change is written immediately, further ones after a delay. Otherwise a process
+ * that opens a port for each query would cause constant updates. Not thread-safe.
  */
 final class AnnotationChanges {
     private static final Duration PAUSE = Duration.ofSeconds(30);
-    /** The kernel takes milliseconds to write down all sockets, which is too much for each look at the node's health. */
+    /** Listing all sockets takes milliseconds, which is too slow for every health check. */
     private static final Duration LOOK = Duration.ofSeconds(10);
 
     private SortedMap<String, String> known = Collections.emptySortedMap();
@@ -23,7 +23,7 @@ final class AnnotationChanges {
         known = annotations;
     }
 
-    /** Whether it is time to find out what they are; whoever asks does so then. */
+    /** Returns true if the annotations should be computed again, which the caller must then do. */
     boolean isLookDue(Instant now) {
         boolean isRecent =
                 !now.isBefore(lookedAt) && now.isBefore(lookedAt.plus(LOOK)); // the clock may have been set back

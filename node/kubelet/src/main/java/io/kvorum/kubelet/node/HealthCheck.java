@@ -17,7 +17,7 @@ import java.util.SortedMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
-/** Looks whether this node can run pods: runtime, network, memory, disk, processes. Any thread; blocks shortly. */
+/** Checks that this node can run pods: runtime, network, memory, disk and PIDs. Thread-safe; blocks briefly. */
 public final class HealthCheck {
     /** Since 1.7, containerd also has a condition that is false while its configuration uses deprecated settings. */
     private static final List<String> REQUIRED_CONDITIONS = List.of("RuntimeReady", "NetworkReady");
@@ -58,7 +58,7 @@ public final class HealthCheck {
                 runtimeStatus);
     }
 
-    /** From now on the node is not Ready. */
+    /** Marks the node as not Ready from now on. */
     public void shutDown() {
         isShuttingDown = true;
     }
@@ -105,7 +105,7 @@ public final class HealthCheck {
         return images;
     }
 
-    /** As the Node shows it, such as {@code containerd://1.6.20}. */
+    /** As in the Node's status, such as {@code containerd://1.6.20}. */
     public String runtimeVersion() {
         if (runtimeVersion.endsWith("unknown")) {
             try {

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Tells of this node's start and of each change of its conditions, by upstream's names; used by one thread. */
+/** Records events for the kubelet's start and for each change of a node condition, with upstream's reasons. Not thread-safe. */
 final class NodeEvents {
     private static final Map<String, String> REASONS = Map.of(
             "Ready/True", "NodeReady",
@@ -22,7 +22,7 @@ final class NodeEvents {
             "PIDPressure/True", "NodeHasInsufficientPID",
             "PIDPressure/False", "NodeHasSufficientPID");
 
-    /** Takes an event about the node. */
+    /** Records an event about the node. */
     @FunctionalInterface
     interface Sink {
         void record(String type, String reason, String message);
@@ -36,7 +36,7 @@ final class NodeEvents {
         this.sink = sink;
     }
 
-    /** The node's name stands for its uid, as in all events of upstream's kubelet: kubectl looks for both. */
+    /** Uses the node's name as its UID, as upstream's kubelet does in events; kubectl searches for both. */
     static NodeEvents to(EventRecorder recorder, String node) {
         ObjectReference about = new ObjectReferenceBuilder()
                 .withKind("Node")

@@ -9,11 +9,11 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * What of a Node's status may change at any moment.
+ * The parts of a Node's status that can change at any time.
  *
- * @param trouble why no pods can be run, if so
- * @param volumesInUse attached ones, as the status names them
- * @param devices of plugins, by resource
+ * @param trouble the reason why the node is not ready, if any
+ * @param volumesInUse the attached volumes, by their names in the status
+ * @param devices the devices of plugins, by resource
  */
 public record NodeHealth(
         Optional<String> trouble,

@@ -35,8 +35,8 @@ import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * Keeps this node present in the API: registers it, renews its lease, every 10 s as a rule, and reports its status when it changes,
- * after a silence, or every 5 minutes. {@link #register} blocks its caller; the rest happens on threads of its own until {@link #close}.
+ * Registers the Node, renews its lease (by default every 10 s), and updates its status on a change, after missed heartbeats, and every 5
+ * minutes. {@link #register} blocks; everything else runs on background threads until {@link #close}.
  */
 public final class NodePresence implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NodePresence.class);
@@ -85,7 +85,7 @@ public final class NodePresence implements AutoCloseable {
         this.silence = new Silence(clock.instant());
     }
 
-    /** Returns when the Node object stands in the API with its first status; false when closed before. */
+    /** Waits until the Node exists with its first status. Returns false if closed before that. */
     public boolean register() {
         while (closing.getCount() > 0) {
             try {
@@ -107,7 +107,7 @@ public final class NodePresence implements AutoCloseable {
         return false;
     }
 
-    /** Of the Node as it was registered last; empty before. Any thread. */
+    /** The UID of the most recently registered Node; empty before registration. Thread-safe. */
     public String nodeUid() {
         return nodeUid;
     }
@@ -130,7 +130,7 @@ public final class NodePresence implements AutoCloseable {
         return node;
     }
 
-    /** A provider's id, once given, stays for good: one that is there may be somebody else's wish. */
+    /** The provider ID is immutable, and another component may have set it. */
     private void identify(Node node) {
         boolean isKnown = Optional.ofNullable(node.getSpec())
                 .map(NodeSpec::getProviderID)
@@ -143,7 +143,7 @@ public final class NodePresence implements AutoCloseable {
         }
     }
 
-    /** The status comes first: a webhook that lets nobody change Nodes must not keep this one from getting ready. */
+    /** The status comes first: a webhook that rejects Node updates must not keep this node from becoming Ready. */
     private void refresh() {
         report();
         annotate();
@@ -164,13 +164,13 @@ public final class NodePresence implements AutoCloseable {
             return;
         }
         ObjectNode patch = JsonNodeFactory.instance.objectNode();
-        // What a patch does not name stays: the last volume's end has to be said.
+        // A merge patch keeps omitted fields, so an empty volumesInUse must be set to null.
         ObjectNode changed = patch.putObject("status").putNull("volumesInUse");
         changed.setAll((ObjectNode)
                 JSON.readTree(api.client().getKubernetesSerialization().asJson(status)));
         extended.forEach(changed.withObjectProperty("allocatable")::put);
         if (config.identity().awaitsCloud() && hasAddresses(reported)) {
-            changed.remove("addresses"); // the cloud's controller knows more of them
+            changed.remove("addresses"); // The cloud controller manager sets the addresses.
         }
         ObjectKey key = ObjectKey.ofCluster(config.identity().name());
         if (api.mergePatchStatus(Node.class, key, JSON.writeValueAsString(patch))
@@ -236,7 +236,7 @@ public final class NodePresence implements AutoCloseable {
         }
     }
 
-    /** So that the lease goes with its Node. */
+    /** Makes the lease be deleted with its Node. */
     private OwnerReference owner() {
         return new OwnerReferenceBuilder()
                 .withApiVersion("v1")
@@ -267,7 +267,7 @@ public final class NodePresence implements AutoCloseable {
         }
     }
 
-    /** @param wait returns true to end the repetition */
+    /** @param wait returns true to stop */
     private void repeat(BooleanSupplier wait, Runnable act) {
         while (!wait.getAsBoolean()) {
             try {

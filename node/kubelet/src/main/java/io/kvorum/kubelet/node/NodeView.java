@@ -29,7 +29,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** The Node object as this machine is. Reads machine facts; otherwise pure. */
+/** Builds the Node object of this host. Reads host information; otherwise pure. */
 final class NodeView {
     private static final int MOST_IMAGES = 50;
 
@@ -43,7 +43,7 @@ final class NodeView {
         this.hostName = hostName;
     }
 
-    /** For its first registration. */
+    /** The Node for the first registration. */
     Node fresh() {
         List<Taint> taints = new ArrayList<>(config.identity().taints().stream()
                 .map(taint -> new Taint(
@@ -247,7 +247,7 @@ final class NodeView {
                 .findFirst();
     }
 
-    /** Whether two statuses differ in more than heartbeats. */
+    /** Returns true if two statuses differ in more than their heartbeat times. */
     static boolean differ(NodeStatus one, NodeStatus other) {
         return !withoutHeartbeats(one).equals(withoutHeartbeats(other));
     }

@@ -2,18 +2,18 @@ package io.kvorum.kubelet.node;
 
 import io.fabric8.kubernetes.client.KubernetesClientException;
 
-/** Why a call to the API failed, in a line for the log; any thread. */
+/** Formats a failed API request as one line for the log. Stateless. */
 final class Reason {
     private Reason() {}
 
-    /** The server's own words alone where it answered: the client repeats them twice between the request and the object. */
+    /** Uses only the server's message if there is one, because the client's exception repeats it with the request and the object. */
     static String of(Throwable failure) {
         if (failure instanceof KubernetesClientException refused
                 && refused.getStatus() != null
                 && refused.getStatus().getMessage() != null) {
             return refused.getStatus().getMessage();
         }
-        // what the client says of a lost connection is in the cause alone
+        // For a lost connection, only the cause has the details.
         Throwable root = failure;
         while (root.getCause() != null) {
             root = root.getCause();

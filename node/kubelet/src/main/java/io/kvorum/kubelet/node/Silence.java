@@ -4,8 +4,8 @@ import java.time.Duration;
 import java.time.Instant;
 
 /**
- * Notices that the cluster has not heard of this node for a while, as behind a cut cable or while the machine slept: it may have marked
- * the node as lost, which only a new report takes back. Any thread.
+ * Detects a gap in the node's heartbeats, as after a network partition or a suspend. The control plane may have marked the node
+ * unreachable, which only a status update reverts. Thread-safe.
  */
 final class Silence {
     private Instant heardAt;
@@ -15,13 +15,13 @@ final class Silence {
         this.heardAt = now;
     }
 
-    /** @param period in which the cluster hears of the node as a rule */
+    /** @param period the normal heartbeat interval */
     synchronized void heard(Instant now, Duration period) {
         isOver |= heardAt.plus(period.multipliedBy(2)).isBefore(now);
         heardAt = now;
     }
 
-    /** Whether one has ended since the last report. */
+    /** Returns true if a gap has ended since the last status update. */
     synchronized boolean isOver() {
         return isOver;
     }

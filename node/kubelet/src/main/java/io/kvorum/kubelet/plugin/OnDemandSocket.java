@@ -20,15 +20,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Listens at a unix socket for a server that is started when its first client comes, and passes on what both say: most nodes have
- * no plugin that registers there. Virtual threads of its own until {@link #close}.
+ * Listens on a Unix socket, starts a server for the first client, and proxies connections to it. Most nodes have no plugin and never
+ * need the server. Its virtual threads run until {@link #close}.
  */
 public final class OnDemandSocket implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(OnDemandSocket.class);
     private static final int BUFFER_BYTES = 8192;
     private static final Backoff RETRY = new Backoff(Duration.ofMillis(100), Duration.ofSeconds(5));
 
-    /** How the next client is waited for. */
+    /** Accepts the next connection. */
     @FunctionalInterface
     interface Acceptance {
         SocketChannel next(ServerSocketChannel door) throws IOException;
@@ -41,8 +41,8 @@ public final class OnDemandSocket implements AutoCloseable {
     private final Set<SocketChannel> open = ConcurrentHashMap.newKeySet();
 
     /**
-     * @param socket made anew
-     * @param server starts the server if need be, and says where it is; any thread
+     * @param socket recreated if it exists
+     * @param server starts the server if necessary and returns its socket; must be thread-safe
      */
     public OnDemandSocket(Path socket, Supplier<Path> server) {
         this(socket, server, ServerSocketChannel::accept);
@@ -62,7 +62,7 @@ public final class OnDemandSocket implements AutoCloseable {
         Thread.ofVirtual().name("plugin-door").start(this::accept);
     }
 
-    /** A client that cannot be taken in, as when this process has no descriptor left, must not be the last one. */
+    /** Continues after a failed accept, for example when the process is out of file descriptors. */
     private void accept() {
         int failures = 0;
         while (door.isOpen()) {
@@ -108,7 +108,7 @@ public final class OnDemandSocket implements AutoCloseable {
         }
     }
 
-    /** Until one side has no more to say; the other one hears of that. */
+    /** Copies until end of stream, and then shuts down the other side's output. */
     private static void pass(SocketChannel from, SocketChannel to) {
         try {
             ByteBuffer buffer = ByteBuffer.allocate(BUFFER_BYTES);

@@ -2,7 +2,7 @@ package io.kvorum.kubelet.plugin;
 
 import io.grpc.Status;
 
-/** A plugin did not do what it was asked for; the text has its words. */
+/** A call to a plugin failed. The message includes the plugin's error. */
 public final class PluginFailed extends RuntimeException {
     PluginFailed(String owner, String call, Status status) {
         super("%s: %s: %s".formatted(owner, call, words(status)));

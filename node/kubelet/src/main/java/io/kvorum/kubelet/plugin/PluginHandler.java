@@ -3,17 +3,17 @@ package io.kvorum.kubelet.plugin;
 import java.nio.file.Path;
 import java.util.List;
 
-/** Takes up the plugins of one type that register on this node, and drops them. One thread. */
+/** Registers and deregisters the plugins of one type. Not thread-safe. */
 public interface PluginHandler {
-    /** As such plugins call themselves when they register. */
+    /** The plugin type in the registration. */
     String type();
 
     /**
-     * Safe to repeat.
+     * Idempotent.
      *
-     * @param endpoint where the plugin itself listens
-     * @param versions of its protocol that it speaks
-     * @throws PluginRefused when it cannot be used until somebody changes something
+     * @param endpoint the socket of the plugin itself
+     * @param versions the protocol versions that it supports
+     * @throws PluginRefused if a retry cannot succeed
      */
     void add(String name, Path endpoint, List<String> versions);
 

@@ -1,6 +1,6 @@
 package io.kvorum.kubelet.plugin;
 
-/** A plugin cannot be used on this node until somebody changes something; the text goes to the plugin, too. */
+/** The kubelet rejects a plugin permanently. The message is also sent to the plugin. */
 public final class PluginRefused extends RuntimeException {
     public PluginRefused(String message) {
         super(message);

@@ -9,11 +9,11 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.function.UnaryOperator;
 
-/** One service of plugins behind a unix socket, which is made anew and goes with it. */
+/** Serves one plugin gRPC service on a Unix socket, which it recreates at start and deletes on close. */
 public final class PluginServer implements AutoCloseable {
     private final ServiceSocket socket;
 
-    /** @param calls by name; what they throw is the answer, too */
+    /** @param calls the handlers by method name; an exception becomes an error response */
     public PluginServer(Path socket, String service, Map<String, UnaryOperator<WireMessage>> calls) {
         this(socket, definition(service, calls));
     }

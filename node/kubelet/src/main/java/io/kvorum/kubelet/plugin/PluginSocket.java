@@ -12,13 +12,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Calls to the plugin behind a unix socket; any thread. Each has a connection of its own, for plugins restart whenever their
- * pods do, and a kept connection would look for them again only after a while.
+ * Makes gRPC calls to a plugin's Unix socket. Each call uses a new connection, because plugins restart with their pods and a long-lived
+ * channel would reconnect only after a back-off. Thread-safe.
  *
- * @param owner as messages name it
+ * @param owner the plugin's name in error messages
  */
 public record PluginSocket(Path path, String owner) {
-    /** A request or an answer, as it is. */
+    /** Marshals requests and responses without a schema. */
     public static final MethodDescriptor.Marshaller<WireMessage> MESSAGES = new MethodDescriptor.Marshaller<>() {
         @Override
         public InputStream stream(WireMessage message) {
@@ -35,7 +35,7 @@ public record PluginSocket(Path path, String owner) {
         return method(service, name, MethodDescriptor.MethodType.UNARY);
     }
 
-    /** A call with many answers. */
+    /** A server-streaming method. */
     public static MethodDescriptor<WireMessage, WireMessage> stream(String service, String name) {
         return method(service, name, MethodDescriptor.MethodType.SERVER_STREAMING);
     }
@@ -50,7 +50,7 @@ public record PluginSocket(Path path, String owner) {
                 .build();
     }
 
-    /** @throws PluginFailed when the plugin refuses, is not there, or takes too long */
+    /** @throws PluginFailed if the plugin returns an error, is unreachable, or times out */
     public WireMessage call(String service, String name, WireMessage request, Duration deadline) {
         try (RuntimeSocket socket = new RuntimeSocket(path)) {
             return ClientCalls.blockingUnaryCall(
@@ -64,9 +64,9 @@ public record PluginSocket(Path path, String owner) {
     }
 
     /**
-     * Hands on every answer of a call, for as long as the plugin has some or until this thread is interrupted.
+     * Delivers each response of a streaming call until the stream closes or this thread is interrupted.
      *
-     * @throws PluginFailed when the call breaks off
+     * @throws PluginFailed if the call fails
      */
     public void follow(String service, String name, Consumer<WireMessage> answers) {
         try (RuntimeSocket socket = new RuntimeSocket(path)) {

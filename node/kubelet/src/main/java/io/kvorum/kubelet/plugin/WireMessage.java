@@ -112,7 +112,7 @@ public record WireMessage(UnknownFieldSet fields) {
         return entries;
     }
 
-    /** Without its content, which may be secret. */
+    /** Omits the content, which may be secret. */
     @Override
     public String toString() {
         return "message of %d bytes".formatted(fields.getSerializedSize());

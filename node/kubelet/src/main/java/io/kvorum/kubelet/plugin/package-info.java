@@ -1,4 +1,4 @@
-/** How this node speaks with plugins that listen on unix sockets. */
+/** The gRPC transport for kubelet plugins on Unix sockets. */
 @NullMarked
 package io.kvorum.kubelet.plugin;
 

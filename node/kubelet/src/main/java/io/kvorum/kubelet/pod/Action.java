@@ -3,9 +3,9 @@ package io.kvorum.kubelet.pod;
 import java.time.Duration;
 import java.util.List;
 
-/** One thing to do for a pod. */
+/** One step of a {@link PodPlan}. */
 sealed interface Action {
-    /** Makes cgroup, volumes and a sandbox. */
+    /** Creates the pod's cgroup, volumes and sandbox. */
     record CreateSandbox(int attempt) implements Action {}
 
     record StopSandbox(String id) implements Action {}
@@ -13,16 +13,16 @@ sealed interface Action {
     /** Removes a stopped sandbox with its containers. */
     record RemoveSandbox(String id) implements Action {}
 
-    /** Creates and starts a container; {@code nextBackoff} is what its next end will wait. */
+    /** Creates and starts a container; {@code nextBackoff} is the restart delay after its next exit. */
     record StartContainer(String name, int attempt, String sandboxId, Duration nextBackoff) implements Action {}
 
-    /** Runs the preStop hook and stops a container; goes on while other things happen. */
+    /** Runs the preStop hook and stops a container, asynchronously. */
     record StopContainer(ObservedContainer container, Duration grace, String why) implements Action {}
 
-    /** Stops a container that is started again afterwards, for what it was started with has changed. */
+    /** Stops a container so that it restarts with its changed configuration. */
     record ReplaceContainer(StopContainer stop) implements Action {}
 
-    /** Gives running containers the resources that their pod is allocated now. */
+    /** Applies the pod's allocated resources to its running containers. */
     record ResizeContainers(List<ObservedContainer> containers) implements Action {
         public ResizeContainers {
             containers = List.copyOf(containers);
@@ -31,9 +31,9 @@ sealed interface Action {
 
     record RemoveContainer(ObservedContainer container) implements Action {}
 
-    /** Unmounts volumes and removes the pod's folder and cgroup. */
+    /** Unmounts the pod's volumes and removes its directory and cgroup. */
     record TearDown() implements Action {}
 
-    /** Says to the API that nothing of the pod is left, so that its object can go. */
+    /** Reports to the API server that the pod is cleaned up, so that its object is deleted. */
     record Conclude() implements Action {}
 }

@@ -19,8 +19,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Admits or rejects one pod before anything of it runs. A pod with a start time or a sandbox was admitted earlier and is
- * never rejected, whatever has changed since. Static pods need no API server and are not checked. Only the pod's thread.
+ * Admits or rejects one pod before it starts. A pod with a start time or a sandbox was admitted earlier and is never rejected, even if
+ * the node has changed. Static pods need no API server and are not checked. Used only by the pod worker's thread.
  */
 final class AdmissionGate {
     private final PodEnvironment environment;
@@ -47,7 +47,7 @@ final class AdmissionGate {
         }
     }
 
-    /** Returns false while the pod waits for its turn. */
+    /** Returns false while the pod waits in the admission queue. */
     boolean decide(PodPlan.Situation situation) {
         if (!isPending) {
             return true;

@@ -15,7 +15,10 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** The requests and limits of a pod's containers by their names; what a container lacks is left as its pod has it. */
+/**
+ * The requests and limits allocated to a pod's containers, by container name. Values that are missing here are taken from the pod's
+ * spec.
+ */
 record AllocatedResources(Map<String, ResourceRequirements> byContainer) {
     AllocatedResources {
         byContainer = Map.copyOf(byContainer);
@@ -25,7 +28,7 @@ record AllocatedResources(Map<String, ResourceRequirements> byContainer) {
         return of(pod, container -> Optional.of(resourcesOf(container)));
     }
 
-    /** As the pod's status tells them, which an agent that starts again goes on with; otherwise as its spec wants them. */
+    /** From the pod's status, so that a restarted kubelet resumes from it; otherwise from the spec. */
     static AllocatedResources publishedFor(Pod pod) {
         return of(pod, container -> published(pod, container.getName()).or(() -> Optional.of(resourcesOf(container))));
     }
@@ -52,7 +55,7 @@ record AllocatedResources(Map<String, ResourceRequirements> byContainer) {
                 .findFirst();
     }
 
-    /** Whether they come to the same amounts of CPU and memory. */
+    /** Returns true if both have the same total CPU and memory. */
     boolean equalAmounts(AllocatedResources other) {
         return byContainer.keySet().equals(other.byContainer.keySet())
                 && byContainer.entrySet().stream()

@@ -7,16 +7,16 @@ import io.kvorum.cri.runtime.SecurityProfile;
 import io.kvorum.cri.runtime.SecurityProfile.ProfileType;
 import java.util.Optional;
 
-/** The AppArmor profile of a container in the runtime's terms. Pure. */
+/** Converts a container's AppArmor profile to CRI. Pure. */
 final class AppArmor {
-    /** How profiles were given before there were fields; the container's name follows. */
+    /** The deprecated annotation prefix, followed by the container's name. */
     private static final String ANNOTATION = "container.apparmor.security.beta.kubernetes.io/";
 
     private static final String LOCALHOST = "localhost/";
 
     private AppArmor() {}
 
-    /** The container's own, else the pod's; empty when neither says anything and the runtime's default applies. */
+    /** The container's profile, otherwise the pod's; empty if the runtime's default applies. */
     static Optional<SecurityProfile> of(Pod pod, Container container) {
         return Optional.ofNullable(container.getSecurityContext())
                 .flatMap(context -> Optional.ofNullable(context.getAppArmorProfile()))

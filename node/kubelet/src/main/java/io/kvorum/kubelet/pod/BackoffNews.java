@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Tells once of each end of a container that is followed by a wait. Only the thread of that pod's life. */
+/** Records one BackOff event for each container exit that is followed by a back-off. Used only by the pod worker's thread. */
 final class BackoffNews {
     private final PodEvents events;
     private final Map<String, String> told = new HashMap<>();

@@ -3,7 +3,7 @@ package io.kvorum.kubelet.pod;
 import io.fabric8.kubernetes.api.model.Container;
 import java.util.zip.CRC32;
 
-/** A short mark of the parts of a container that may change while it runs; a new mark means a restart. Pure. */
+/** Hashes the fields of a container that may change while it runs. A different hash requires a restart. Pure. */
 final class ContainerDefinition {
     private ContainerDefinition() {}
 

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** The volumes that a container gets as block devices. Pure. */
+/** Computes the block device volumes of a container. Pure. */
 final class ContainerDevices {
     private ContainerDevices() {}
 

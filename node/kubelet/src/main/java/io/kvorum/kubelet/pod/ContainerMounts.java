@@ -26,7 +26,7 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Works out what is mounted into a container: volumes, /etc/hosts, the termination message file. One pod's thread. */
+/** Computes a container's mounts: volumes, /etc/hosts and the termination message file. Used only by the pod worker's thread. */
 final class ContainerMounts {
     private static final Logger LOG = LoggerFactory.getLogger(ContainerMounts.class);
     private static final String REASON = "CreateContainerConfigError";
@@ -37,7 +37,7 @@ final class ContainerMounts {
     private final Path podFolder;
     private final BooleanSupplier recursiveReadOnly;
 
-    /** @param recursiveReadOnly whether the runtime can make a mount read-only with all below it; asked when wanted */
+    /** @param recursiveReadOnly true if the runtime supports recursive read-only mounts; evaluated on demand */
     ContainerMounts(PodVolumes volumes, Path podFolder, BooleanSupplier recursiveReadOnly) {
         this.volumes = volumes;
         this.podFolder = podFolder;
@@ -60,7 +60,10 @@ final class ContainerMounts {
                             REASON,
                             "cannot find volume \"%s\" to mount into container \"%s\""
                                     .formatted(mount.getName(), container.getName())));
-            if (!Files.exists(volume.path())) { // the runtime would make it, and the container begin without its data
+            if (!Files.exists(
+                    volume
+                            .path())) { // The runtime would create the directory, and the container would start without
+                                        // its data.
                 throw new SetupFailed(
                         REASON,
                         ("the path of volume \"%s\", %s, no longer exists on this node; restore it, for example by "
@@ -164,7 +167,7 @@ final class ContainerMounts {
         };
     }
 
-    /** Everybody may write it, because the container runs as anybody. */
+    /** World-writable, because the container may run as any user. */
     private Path messageFile(Container container, int attempt) {
         Path file = podFolder.resolve("containers").resolve(container.getName()).resolve(attempt + ".message");
         try {

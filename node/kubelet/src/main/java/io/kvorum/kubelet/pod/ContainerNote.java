@@ -5,8 +5,8 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * What is remembered about a container name beyond what the runtime knows; losing it costs a back-off or a round of
- * probes, never correctness. {@code probed} is the container that the results after it are about.
+ * The kubelet's in-memory state for a container name, in addition to the runtime's. Losing it costs a back-off or a round of probes,
+ * never correctness. {@code probed} is the ID of the container that the probe results belong to.
  */
 record ContainerNote(
         Optional<Waiting> waiting,
@@ -32,20 +32,20 @@ record ContainerNote(
             Optional.empty(),
             Optional.empty());
 
-    /** Why it is not started, as kubectl shows it. */
+    /** The waiting reason and message that kubectl shows. */
     record Waiting(String reason, String message) {}
 
-    /** Which container is being stopped, and when it is killed if it does not end by itself. */
+    /** The container that is being stopped, and the end of its grace period. */
     record Stopping(String containerId, Instant until) {}
 
-    /** Why a running container must be restarted, and how much time it is given. */
+    /** The reason to restart a running container, and its grace period. */
     record Failure(String message, Optional<Duration> grace) {}
 
     boolean isStarted(ObservedContainer container) {
         return container.isRunning() && started && isAbout(container);
     }
 
-    /** Whether its postStart hook has not succeeded yet. */
+    /** Returns true if its postStart hook has not succeeded yet. */
     boolean isBeginning(ObservedContainer container) {
         return container.isRunning() && beginning && isAbout(container);
     }
@@ -54,7 +54,7 @@ record ContainerNote(
         return container.isRunning() && ready && isAbout(container);
     }
 
-    /** Whether it is being stopped, and will be killed at that time or little later. */
+    /** Returns true if it is being stopped and will be killed at or shortly after that time. */
     boolean isStopping(ObservedContainer container, Instant until) {
         return stopping.filter(stop -> stop.containerId().equals(container.id()))
                 .filter(stop -> !stop.until().minusSeconds(1).isAfter(until))
@@ -70,7 +70,7 @@ record ContainerNote(
         return failureOf(container).isPresent() && !beginning;
     }
 
-    /** Whether it was stopped only to be started anew, which its restart policy has no say in. */
+    /** Returns true if it was stopped in order to be restarted, regardless of its restart policy. */
     boolean isReplaced(ObservedContainer container) {
         return replaced.filter(container.id()::equals).isPresent();
     }
@@ -98,7 +98,7 @@ record ContainerNote(
                 Optional.empty());
     }
 
-    /** Not to be started before that time; why it waits stays as it was told last. */
+    /** Delays the start until that time and keeps the last waiting reason. */
     ContainerNote notBefore(Instant time) {
         return new ContainerNote(
                 waiting, time, backoff, stopping, probed, started, ready, beginning, failure, replaced);

@@ -31,10 +31,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** A container in the runtime's terms. Pure; environment and mounts are worked out before. */
+/** Builds a container's CRI configuration from its spec and its precomputed environment and mounts. Pure. */
 final class ContainerSpec {
     private static final String REASON = "CreateContainerConfigError";
-    /** What no container sees of the machine's, and what it may not change, unless it is unmasked. */
+    /** The host paths that are masked or read-only in a container, unless its procMount is Unmasked. */
     private static final List<String> MASKED_PATHS = List.of(
             "/proc/asound",
             "/proc/acpi",
@@ -62,7 +62,7 @@ final class ContainerSpec {
         this.security = requireNonNullElse(container.getSecurityContext(), new SecurityContextBuilder().build());
     }
 
-    /** What a container is given besides its own definition; {@code processesOf} is the id of one whose it sees. */
+    /** The inputs other than the container's spec; {@code processesOf} is the ID of the container whose PID namespace it joins. */
     record Given(
             int attempt,
             Optional<Image> image,
@@ -160,7 +160,7 @@ final class ContainerSpec {
         return context.build();
     }
 
-    /** The runtime takes no group without a user, so the image's own is named beside one. */
+    /** The runtime accepts no group without a user, so the image's user is set with it. */
     private void setUserAndGroup(
             LinuxContainerSecurityContext.Builder context, PodSecurityContext ofPod, Optional<Image> image) {
         Optional<Long> user = runAsUser(ofPod);

@@ -21,7 +21,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
-/** One container's status as kubectl expects it. Pure. */
+/** Computes one container's API status. Pure. */
 final class ContainerStatusView {
     /** The termination messages of a pod's containers share this size. */
     private static final int MAX_POD_MESSAGE_BYTES = 12 << 10;
@@ -204,7 +204,7 @@ final class ContainerStatusView {
         return note.isReady(latest);
     }
 
-    /** Whether it ended and waits for its next start. */
+    /** Returns true if it has exited and is waiting to restart. */
     private boolean isWaiting(Container container, ObservedContainer latest) {
         if (!latest.isExited() || situation.isEnding()) {
             return false;

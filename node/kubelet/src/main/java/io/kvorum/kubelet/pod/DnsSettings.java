@@ -13,7 +13,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
-/** What goes into a pod's resolv.conf. Pure but for {@link #ofMachine}. */
+/** The contents of a pod's resolv.conf. Pure, except for {@link #ofMachine}. */
 record DnsSettings(List<String> servers, List<String> searches, List<String> options) {
     private static final int MOST_SERVERS = 3;
 
@@ -57,7 +57,7 @@ record DnsSettings(List<String> servers, List<String> searches, List<String> opt
         return all;
     }
 
-    /** What the machine's own resolv.conf says; loopback servers are of no use in a pod. */
+    /** Reads the host's resolv.conf, without loopback servers, which a pod cannot reach. */
     static DnsSettings ofMachine(String resolvConf) {
         List<String> servers = new ArrayList<>();
         List<String> searches = List.of();
@@ -74,7 +74,7 @@ record DnsSettings(List<String> servers, List<String> searches, List<String> opt
                     case "search" -> searches = List.copyOf(words.subList(1, words.size()));
                     case "options" -> options = List.copyOf(words.subList(1, words.size()));
                     default -> {
-                        // Comments and what resolvers of other systems know.
+                        // Ignores comments and unknown keywords.
                     }
                 }
             }

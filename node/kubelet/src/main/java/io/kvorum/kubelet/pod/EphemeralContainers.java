@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 
-/** Containers added to a running pod to look into it: started once, never again, and without a say in its phase. Pure. */
+/** Rules for ephemeral containers: they start once, never restart, and do not affect the pod's phase. Pure. */
 final class EphemeralContainers {
     private EphemeralContainers() {}
 

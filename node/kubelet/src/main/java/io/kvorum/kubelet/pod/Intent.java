@@ -3,16 +3,16 @@ package io.kvorum.kubelet.pod;
 import java.time.Duration;
 import java.time.Instant;
 
-/** What is wanted of a pod as a whole. */
+/** The desired state of a pod as a whole. */
 sealed interface Intent {
     record Run() implements Intent {}
 
-    /** All its containers end; the object stays and tells how. */
+    /** Terminate all containers; the object stays with its final status. */
     record Finish(Duration grace, Instant since) implements Intent {}
 
-    /** Like {@link Finish}, and what it holds on disk is freed. */
+    /** Like {@link Finish}, and also free the pod's disk space. */
     record Evict(Duration grace, Instant since) implements Intent {}
 
-    /** All of it goes, and then its object. */
+    /** Remove everything of the pod, and then its object. */
     record Delete(Duration grace, Instant since) implements Intent {}
 }

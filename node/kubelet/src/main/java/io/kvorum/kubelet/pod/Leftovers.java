@@ -5,15 +5,15 @@ import io.kvorum.kubelet.claims.ClaimedDevices;
 import io.kvorum.kubelet.volume.PodVolumes;
 import java.io.IOException;
 
-/** What is still on this machine of pods that neither the API nor the runtime knows, as after a power cut. Any thread. */
+/** Cleans up orphaned pods, which neither the API server nor the runtime knows, for example after a power failure. Thread-safe. */
 record Leftovers(ClaimedDevices devices, PodVolumes volumes, PodCgroups cgroups) {
     /**
-     * Safe to repeat.
+     * Idempotent.
      *
-     * @throws IOException when something cannot go yet; then the pod's folder stays, too
+     * @throws IOException if something cannot be removed yet; the pod's directory then stays too
      */
     void remove(String podUid) throws IOException {
-        devices.release(podUid); // only the pod's folder says what drivers hold for it
+        devices.release(podUid); // Only the pod's directory records what the drivers hold for it.
         volumes.tearDown(podUid);
         cgroups.remove(podUid);
     }

@@ -7,16 +7,16 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** The files of one container's log: the current one and those that rotation moved aside, named after it. Stateless. */
+/** The files of one container's log: the current file and the rotated ones named after it. Stateless. */
 public final class LogFiles {
     private LogFiles() {}
 
-    /** Where rotation moves the current file. */
+    /** The name of the current file after rotation. */
     public static Path aside(Path log, String stamp) {
         return log.resolveSibling(log.getFileName() + "." + stamp);
     }
 
-    /** Those moved aside, newest first. */
+    /** The rotated files, newest first. */
     public static List<Path> rotated(Path log) throws IOException {
         Path folder = log.getParent();
         if (folder == null || !Files.isDirectory(folder)) {

@@ -9,10 +9,10 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
-/** The end of a container's log, without the runtime's prefixes. Stateless. */
+/** Reads the tail of a container's log, without the CRI prefixes. Stateless. */
 final class LogLines {
     private static final int MOST_LINES = 80;
-    /** Room for the lines' prefixes and for a first line that is cut; the runtime splits lines at 16 KiB. */
+    /** Allows for the line prefixes and a truncated first line; the runtime splits lines at 16 KiB. */
     private static final int MARGIN_BYTES = 32 << 10;
 
     private LogLines() {}

@@ -19,7 +19,7 @@ final class NodeAllocations {
 
     private boolean complete;
 
-    /** Takes the node's allocatable CPU and memory, which limit resizes. */
+    /** Sets the node's allocatable CPU and memory, which limit resizes. */
     NodeAllocations(long cpuMilli, long memoryBytes) {
         allocatable.put(PodDemand.CPU, cpuMilli);
         allocatable.put(PodDemand.MEMORY, memoryBytes);
@@ -34,7 +34,7 @@ final class NodeAllocations {
         dequeue(podUid);
     }
 
-    /** All pods of this node are counted now. Until then no pod is admitted and none grows. */
+    /** Signals that all pods of this node are counted. Until then no pod is admitted or resized upwards. */
     synchronized void allCounted() {
         complete = true;
     }

@@ -2,12 +2,12 @@ package io.kvorum.kubelet.pod;
 
 import java.util.function.UnaryOperator;
 
-/** Hands a change of a container's note to the pod's own thread. Any thread. */
+/** Queues an update of a {@link ContainerNote} for the pod worker's thread. Thread-safe. */
 @FunctionalInterface
 interface NoteSender {
     void send(String container, UnaryOperator<ContainerNote> change);
 
-    /** A change that only counts while this container is the one the note is about. */
+    /** Applies the change only if the state still belongs to the container with this ID. */
     default void about(String id, String container, UnaryOperator<ContainerNote> change) {
         send(container, old -> old.probed().filter(id::equals).isPresent() ? change.apply(old) : old);
     }

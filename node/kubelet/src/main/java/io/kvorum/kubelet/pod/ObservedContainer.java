@@ -23,7 +23,7 @@ record ObservedContainer(
         String logPath,
         Optional<LinuxContainerUser> user) {
 
-    /** Where it is in its life. */
+    /** The lifecycle state of a container. */
     enum State {
         CREATED,
         RUNNING,
@@ -43,7 +43,7 @@ record ObservedContainer(
         return isExited() && exitCode == 0;
     }
 
-    /** Whether it still has, or may have, a process. */
+    /** Returns true if it has, or may have, a running process. */
     boolean mayRun() {
         return state == State.RUNNING || state == State.UNKNOWN;
     }

@@ -27,7 +27,7 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What a plan's actions do to runtime and disk, for one pod. Only the thread of that pod's life. */
+/** Executes one pod's actions on the runtime and the disk. Used only by the pod worker's thread. */
 final class PodActs {
     private static final Logger LOG = LoggerFactory.getLogger(PodActs.class);
 
@@ -52,7 +52,7 @@ final class PodActs {
                 environment.allocatableStorageBytes());
     }
 
-    /** Cgroup, volumes, log folder and sandbox; the new sandbox's id. */
+    /** Creates the cgroup, volumes, log directory and sandbox, and returns the sandbox ID. */
     String createSandbox(Pod pod, int attempt) {
         checkSupport(pod);
         support()
@@ -282,7 +282,7 @@ final class PodActs {
         }
     }
 
-    /** Removes all that was made on disk and in the cgroups; containers and sandboxes are gone. */
+    /** Removes the pod's files and cgroups, after its containers and sandboxes have been removed. */
     void tearDown(Pod pod, List<ObservedContainer> containers) {
         releaseClaims(pod);
         environment.devices().release(ref.uid());
@@ -311,7 +311,7 @@ final class PodActs {
         }
     }
 
-    /** Gives back the devices of the pod's claims; containers have ended. */
+    /** Unprepares the devices of the pod's claims, after its containers have exited. */
     void releaseClaims(Pod pod) {
         try {
             environment.claimedDevices().release(ref.uid());

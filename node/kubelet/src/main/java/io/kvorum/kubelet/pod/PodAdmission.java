@@ -13,13 +13,13 @@ final class PodAdmission {
     private final SecurityModules security;
     private final BooleanSupplier keepsToGivenGroups;
 
-    /** @param keepsToGivenGroups whether the runtime can leave out the groups that an image adds; asked when a pod wants it */
+    /** @param keepsToGivenGroups true if the runtime supports the Strict supplemental groups policy; evaluated on demand */
     PodAdmission(SecurityModules security, BooleanSupplier keepsToGivenGroups) {
         this.security = security;
         this.keepsToGivenGroups = keepsToGivenGroups;
     }
 
-    /** @throws SetupFailed when the pod would run with less than it asks for */
+    /** @throws SetupFailed if the pod would run with less isolation than it requests */
     void check(Pod pod) {
         PodSpec spec = pod.getSpec();
         if (spec.getOs() != null && !"linux".equals(spec.getOs().getName())) {

@@ -18,9 +18,9 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * The parts that the lives of all pods on this node share.
+ * The dependencies that all pod workers share.
  *
- * @param policies empty where nothing enforces them
+ * @param policies empty if network policies are not enforced
  */
 public record PodEnvironment(
         NodeAgentConfig config,
@@ -38,7 +38,7 @@ public record PodEnvironment(
         Supplier<Optional<Node>> cachedNode,
         InstantSource clock) {
 
-    /** What of the machine a pod may ask for. */
+    /** The host's resources and features that are available to pods. */
     public record Machine(
             String hostName, long cpuMilli, long memoryBytes, long storageBytes, SecurityModules security) {}
 

@@ -16,7 +16,7 @@ import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs one pod's postStart and preStop hooks, each on a thread of its own. Only the thread of that pod's life. */
+/** Runs one pod's postStart and preStop hooks, each on a separate thread. Used only by the pod worker's thread. */
 final class PodHooks {
     private static final Logger LOG = LoggerFactory.getLogger(PodHooks.class);
     private static final Duration SHORTEST_GRACE = Duration.ofSeconds(2);
@@ -34,7 +34,7 @@ final class PodHooks {
         this.news = news;
     }
 
-    /** Runs the hook, if there is one, and then that on the pod's thread; true when it goes on after the return. */
+    /** Runs the hook, if any, and then the callback on the pod worker's thread. Returns true if the hook is still running. */
     boolean postStart(Pod pod, Checks.Subject subject, Runnable then) {
         Optional<LifecycleHandler> hook = hook(subject, Lifecycle::getPostStart);
         if (hook.isEmpty()) {

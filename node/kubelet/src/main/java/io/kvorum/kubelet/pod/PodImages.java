@@ -11,7 +11,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Requests the images of a pod's containers, and records the events and the waiting state of each pull. Used by the pod's thread.
+ * Requests the images of a pod's containers, and records the events and the waiting state of each pull. Used only by the pod worker's
+ * thread.
  */
 final class PodImages {
     private final PodEnvironment environment;
@@ -30,7 +31,7 @@ final class PodImages {
         this.sender = sender;
     }
 
-    /** Ends the pull and restart back-off of each container whose image has changed. */
+    /** Resets the pull and restart back-off of each container whose image has changed. */
     void followChanges(Pod pod) {
         for (Container container : PodPhase.containersAndInits(pod)) {
             String before = images.put(container.getName(), container.getImage());

@@ -7,14 +7,18 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * What is wanted of one pod: that it runs, or that it ends, and why. {@link #evict}, {@link #shutDown} and {@link #vanish} are called from anywhere,
- * all else by the thread of the pod's life.
+ * Determines whether one pod should run or terminate, and why. {@link #evict}, {@link #shutDown} and {@link #vanish} are thread-safe;
+ * only the pod worker's thread calls the other methods.
  */
 final class PodIntent {
-    /** Why and how fast the node wants to be rid of it. */
+    /** The grace period and reason of an eviction. */
     private record Eviction(Duration grace, PodStatusView.Ending why) {}
 
-    /** @param failsPod false if the pod is to start again when the host is back */
+    /**
+     * A termination for node shutdown.
+     *
+     * @param failsPod false if the pod should start again after the reboot
+     */
     private record Shutdown(Duration grace, Instant since, boolean failsPod) {}
 
     private final PodEvents events;
@@ -48,7 +52,7 @@ final class PodIntent {
         return shutdown.isPresent();
     }
 
-    /** The object is gone from the API. */
+    /** Signals that the pod's API object was deleted. */
     void vanish() {
         vanished = true;
     }
@@ -57,12 +61,12 @@ final class PodIntent {
         return vanished;
     }
 
-    /** Why the node itself ended it, if it did. */
+    /** The reason why the kubelet terminated the pod, if it did. */
     Optional<PodStatusView.Ending> ending() {
         return ending;
     }
 
-    /** What is wanted of the pod at this moment. */
+    /** The pod's desired state at this time. */
     Intent at(Pod pod, Instant now) {
         Intent intent = whileHostRuns(pod, now);
         return shutdown.map(host -> atShutdown(pod, host)).orElse(intent);
@@ -108,7 +112,7 @@ final class PodIntent {
         return over || ending.isPresent() ? new Intent.Finish(PodPlan.graceOf(pod), now) : new Intent.Run();
     }
 
-    /** When the deletion was asked for: a restarted agent does not grant the time again. */
+    /** The time of the deletion request, so that a restarted kubelet does not restart the grace period. */
     private Instant deletedAt(Pod pod, Duration grace, Instant now) {
         if (pod.getMetadata().getDeletionTimestamp() != null) {
             Instant asked =

@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** The labels and annotations by which a later life of the agent finds its pods in the runtime; upstream's names. */
+/** Upstream's CRI labels and annotations, by which the kubelet finds its pods in the runtime after a restart. */
 public final class PodLabels {
     public static final String POD_NAME = "io.kubernetes.pod.name";
     public static final String POD_NAMESPACE = "io.kubernetes.pod.namespace";

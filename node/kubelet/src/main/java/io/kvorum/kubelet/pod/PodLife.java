@@ -27,8 +27,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One pod's life on this node: observe, plan, act, report, wait; on a thread of its own, which alone touches the notes.
- * {@link #desire}, {@link #vanish} and {@link #poke} are called from anywhere and never block.
+ * The sync loop of one pod: observe, plan, act, report, wait. It runs on a dedicated thread, which alone accesses the {@link
+ * ContainerNote}s. {@link #desire}, {@link #vanish} and {@link #poke} are thread-safe and never block.
  */
 final class PodLife {
     private static final Logger LOG = LoggerFactory.getLogger(PodLife.class);
@@ -37,7 +37,7 @@ final class PodLife {
     private static final Duration LONGEST_SETUP_RETRY = Duration.ofMinutes(2);
     private static final int MOST_ROUNDS = 20;
 
-    /** News for the life's thread; {@code change} is of the note of that container. */
+    /** A queued update of one container's {@link ContainerNote}. */
     private record News(String container, UnaryOperator<ContainerNote> change) {}
 
     private static final News POKE = new News(PodPlan.WHOLE_POD, UnaryOperator.identity());
@@ -55,7 +55,7 @@ final class PodLife {
     private final PodHooks hooks;
     private final PodImages images;
     private final BackoffNews backoffs;
-    /** When it is full the oldest news wait in their senders, for at most 5 s; the slow relist repairs what is lost. */
+    /** When it is full, senders block for at most 5 s; the periodic relist repairs dropped updates. */
     private final BlockingQueue<News> inbox = new ArrayBlockingQueue<>(256);
 
     private final Map<String, ContainerNote> notes = new HashMap<>();
@@ -99,11 +99,11 @@ final class PodLife {
     void desire(Pod pod) {
         if (!Objects.equals(
                 pod.getMetadata().getAnnotations(), desired.getMetadata().getAnnotations())) {
-            // whoever changes a pod's volumes shows it so, rather than wait
+            // Users update a pod to refresh its volumes immediately.
             areVolumesOld = true;
         }
         if (PodPhase.isOverInApi(pod)) {
-            resize.release(); // now, because the next event may be a pod that the scheduler put in its place
+            resize.release(); // Immediately, because the next event may be the pod that the scheduler put in its place.
         }
         desired = pod;
         poke();
@@ -136,7 +136,7 @@ final class PodLife {
         return stopping;
     }
 
-    /** The object is gone from the API. */
+    /** Signals that the pod's API object was deleted. */
     void vanish() {
         intent.vanish();
         resize.release();
@@ -147,13 +147,13 @@ final class PodLife {
         inbox.offer(POKE);
     }
 
-    /** Ends the thread and nothing else: containers go on. */
+    /** Stops the thread only; containers keep running. */
     void leave() {
         stopped = true;
         poke();
     }
 
-    /** Lives until the pod is gone or {@link #leave}; true if the pod is gone. */
+    /** Runs until the pod is removed or {@link #leave} is called. Returns true if the pod was removed. */
     boolean live() {
         while (!stopped) {
             Optional<Instant> wakeAt = Optional.empty();
@@ -212,7 +212,7 @@ final class PodLife {
         }
     }
 
-    /** Observes, reports, plans and acts until there is nothing to do at this moment; when to look again. */
+    /** Observes, reports, plans and acts until nothing is left to do. Returns the time of the next sync. */
     private Optional<Instant> step() {
         for (int round = 0; round < MOST_ROUNDS && !stopped; round++) {
             applyNews(inbox.poll());
@@ -284,7 +284,7 @@ final class PodLife {
             if (PodPhase.isOver(status)
                     && !situation.pod().getSpec().getResourceClaims().isEmpty()) {
                 if (situation.observed().hasRunningContainers()) {
-                    return; // once the API says that the pod has ended, others get its devices
+                    return; // Once the API shows the pod as terminated, other pods get its devices.
                 }
                 acts.releaseClaims(situation.pod());
             }
@@ -325,7 +325,7 @@ final class PodLife {
         }
     }
 
-    /** Takes up the probes of containers that an earlier life of the agent started. */
+    /** Resumes the probes of containers that were started before the kubelet restarted. */
     private void adopt(Pod pod, PodObservation observed) {
         probes.endAllBut(observed);
         hooks.forgetAllBut(observed);
@@ -542,14 +542,14 @@ final class PodLife {
         notes.put(container, change.apply(notes.getOrDefault(container, ContainerNote.EMPTY)));
     }
 
-    /** From other threads: the change is made by the life's own. */
+    /** Called from other threads; the worker's thread applies the change. */
     private void send(String container, UnaryOperator<ContainerNote> change) {
         try {
             if (!inbox.offer(new News(container, change), 5, TimeUnit.SECONDS)) {
                 LOG.atWarn().addKeyValue("pod", ref.name()).log("the pod worker's queue is full, dropping an update");
             }
         } catch (InterruptedException interrupted) {
-            // Probes that are being closed have nothing to say any more; everything else must still be heard.
+            // Results of closing probes may be dropped; all other updates must still be delivered.
             inbox.offer(new News(container, change));
             Thread.currentThread().interrupt();
         }

@@ -4,7 +4,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/** All that the runtime has of one pod, newest first. */
+/** The sandboxes and containers of one pod in the runtime, newest first. */
 record PodObservation(List<ObservedSandbox> sandboxes, List<ObservedContainer> containers) {
     static final PodObservation NOTHING = new PodObservation(List.of(), List.of());
 

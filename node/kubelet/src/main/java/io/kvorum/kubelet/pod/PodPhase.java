@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Where a pod is in its life, judged from its containers. Pure. */
+/** Computes a pod's phase from its containers. Pure. */
 enum PodPhase {
     PENDING("Pending"),
     RUNNING("Running"),
@@ -32,7 +32,7 @@ enum PodPhase {
         return "Always".equals(container.getRestartPolicy());
     }
 
-    /** Whether the API's object says that it ended. */
+    /** Returns true if the API object has a terminal phase. */
     static boolean isOverInApi(Pod pod) {
         return pod.getStatus() != null && isOver(pod.getStatus());
     }
@@ -41,7 +41,7 @@ enum PodPhase {
         return FAILED.text.equals(status.getPhase()) || SUCCEEDED.text.equals(status.getPhase());
     }
 
-    /** Whether the API's object also says how each container ended. */
+    /** Returns true if the API object also has the final status of each container. */
     static boolean isEndKnownToApi(Pod pod) {
         return isOverInApi(pod)
                 && pod.getStatus().getContainerStatuses().stream()
@@ -54,7 +54,7 @@ enum PodPhase {
                 .toList();
     }
 
-    /** Those of debuggers too, as if they were usual ones. */
+    /** Includes ephemeral containers, converted to regular ones. */
     static List<Container> allContainers(Pod pod) {
         return Stream.concat(containersAndInits(pod).stream(), EphemeralContainers.of(pod).stream())
                 .toList();

@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What to do next for a pod, from what is wanted and what is there. Pure: the same situation gives the same plan, and a
- * plan carried out twice does no harm. {@code wakeAt} is when time alone will change the plan.
+ * Computes a pod's next actions from its desired and observed state. Pure: the same inputs give the same plan, and executing a plan
+ * twice is harmless. {@code wakeAt} is the time at which the plan changes without new input.
  */
 record PodPlan(List<Action> actions, Optional<Instant> wakeAt) {
     private static final Duration SHORTEST_GRACE = Duration.ofSeconds(2);
@@ -20,7 +20,7 @@ record PodPlan(List<Action> actions, Optional<Instant> wakeAt) {
         actions = List.copyOf(actions);
     }
 
-    /** Everything a plan depends on; {@code notes} are by container name. */
+    /** The inputs of a plan; {@code notes} is keyed by container name. */
     record Situation(
             Pod pod,
             PodObservation observed,
@@ -32,7 +32,7 @@ record PodPlan(List<Action> actions, Optional<Instant> wakeAt) {
             return notes.getOrDefault(name, ContainerNote.EMPTY);
         }
 
-        /** Whether a container that ended is started again. */
+        /** Returns true if an exited container is restarted. */
         boolean restarts(Container container, ObservedContainer ended) {
             ContainerNote note = note(container.getName());
             return note.isReplaced(ended)
@@ -116,7 +116,7 @@ record PodPlan(List<Action> actions, Optional<Instant> wakeAt) {
             }
         }
 
-        /** A container whose postStart hook goes on holds back those after it, as people rely on. */
+        /** A running postStart hook delays the following containers, which users rely on. */
         private void runMains(String sandboxId) {
             for (Container container : pod.getSpec().getContainers()) {
                 Optional<ObservedContainer> latest = observed.latestIn(sandboxId, container.getName());
@@ -161,7 +161,7 @@ record PodPlan(List<Action> actions, Optional<Instant> wakeAt) {
             }
         }
 
-        /** Whether the main containers may run. */
+        /** Returns true if the main containers may run. */
         private boolean runInits(String sandboxId) {
             boolean begun = pod.getSpec().getContainers().stream()
                     .anyMatch(container ->
@@ -183,7 +183,7 @@ record PodPlan(List<Action> actions, Optional<Instant> wakeAt) {
             return true;
         }
 
-        /** Brings one container to where its policy wants it. */
+        /** Reconciles one container with its restart policy. */
         private void keep(Container container, Optional<ObservedContainer> inSandbox, String sandboxId) {
             if (inSandbox.isEmpty()) {
                 int attempt = observed.latest(container.getName())
@@ -300,7 +300,7 @@ record PodPlan(List<Action> actions, Optional<Instant> wakeAt) {
                     .isStopping(container, situation.now().plus(grace));
         }
 
-        /** One ended container per name is kept for its log and state, besides the newest; so are their sandboxes. */
+        /** Keeps one exited container per name besides the newest, with its sandbox, for its log and state. */
         private void sweep() {
             for (Container container : PodPhase.containersAndInits(pod)) {
                 observed.of(container.getName()).stream()
@@ -348,7 +348,7 @@ record PodPlan(List<Action> actions, Optional<Instant> wakeAt) {
             return true;
         }
 
-        /** Frees what an ended pod holds; only once the API knows how it ended, for nobody can tell it later. */
+        /** Frees a terminated pod's resources, but only after its final status is stored, which cannot be computed afterwards. */
         void clear() {
             if (!observed.sandboxes().isEmpty()) {
                 observed.sandboxes().forEach(sandbox -> actions.add(new Action.RemoveSandbox(sandbox.id())));

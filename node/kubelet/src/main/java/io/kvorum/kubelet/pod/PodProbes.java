@@ -10,7 +10,10 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/** The probes of one pod's running containers; what they find becomes notes. Only the thread of that pod's life. */
+/**
+ * Runs the probes of one pod's running containers and stores the results in {@link ContainerNote}s. Used only by the pod worker's
+ * thread.
+ */
 final class PodProbes {
     private final PodRef ref;
     private final PodEvents events;
@@ -43,7 +46,7 @@ final class PodProbes {
         byContainerId.values().forEach(ContainerProbes::keepOnlyReadiness);
     }
 
-    /** Ends the probes of containers that do not run any more. */
+    /** Stops the probes of containers that are no longer running. */
     void endAllBut(PodObservation observed) {
         byContainerId.entrySet().removeIf(probed -> {
             boolean gone = observed.containers().stream()
@@ -60,7 +63,7 @@ final class PodProbes {
         results.end(ref);
     }
 
-    /** Told from the probes' threads. */
+    /** Receives results on the probes' threads. */
     private final class Findings implements ContainerProbes.Listener {
         private final Pod pod;
         private final String id;

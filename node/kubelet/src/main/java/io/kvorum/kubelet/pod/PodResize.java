@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Follows the resources that one pod wants: what the node allocates it, and what its containers were given of that. An agent
- * that starts again goes on from the pod's status. Only the thread of that pod's life, but for the constructor.
+ * Tracks the in-place resize of one pod: its desired, allocated and actuated resources. After a kubelet restart it resumes from the
+ * pod's status. Apart from the constructor, used only by the pod worker's thread.
  */
 final class PodResize {
     private final NodeAllocations node;
@@ -36,7 +36,7 @@ final class PodResize {
         return new ResizeState(pending, actuated, failure);
     }
 
-    /** The pod with the resources that the node allocates it, which are the wanted ones as soon as there is room. */
+    /** The pod with its allocated resources, which become the desired ones as soon as they fit. */
     Pod allocate(Pod desired) {
         if (PodPhase.isOverInApi(desired)) {
             release();
@@ -77,7 +77,7 @@ final class PodResize {
         actuated.put(containerId, AllocatedResources.resourcesOf(container));
     }
 
-    /** Takes up a container that an earlier life of the agent started. */
+    /** Adopts a container that was started before the kubelet restarted. */
     void adopt(String containerId, Container container, Optional<ResourceRequirements> published) {
         actuated.put(containerId, published.orElseGet(() -> AllocatedResources.resourcesOf(container)));
     }

@@ -42,7 +42,7 @@ final class PodShutdown {
             long deadline = System.nanoTime() + timeLeft + KILL_TIME.toNanos();
             int phasesLeft = period.phases().size();
             for (List<Pod> phase : period.phases()) {
-                // Time that a phase does not use goes to the later ones, and an overrun takes none of theirs.
+                // Time that a phase does not use goes to the later ones, and an overrun does not shorten them.
                 long grace = timeLeft / phasesLeft--;
                 long start = System.nanoTime();
                 timeLeft -= grace;

@@ -3,7 +3,7 @@ package io.kvorum.kubelet.pod;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodStatus;
 
-/** Where pods' statuses go. Blocks; throws when it has to be tried again; a pod that is gone is no failure. */
+/** Writes pod statuses. Blocks, and throws if the write must be retried. A deleted pod is not a failure. */
 public interface PodStatusSink {
     void publish(Pod pod, PodStatus status);
 

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
-/** A pod's status from what is wanted, what is there and what was said before. Pure. */
+/** Computes a pod's API status from its desired state, its observed state and its previous status. Pure. */
 final class PodStatusView {
 
     private final PodPlan.Situation situation;
@@ -21,7 +21,7 @@ final class PodStatusView {
     private final Host host;
     private final Optional<Ending> ending;
 
-    /** Why a pod was ended by the node itself, such as {@code DeadlineExceeded}. */
+    /** The reason why the kubelet terminated a pod, such as {@code DeadlineExceeded}. */
     record Ending(String reason, String message) {
         static final String EVICTED = "Evicted";
         static final Ending NODE_SHUTDOWN =
@@ -34,7 +34,7 @@ final class PodStatusView {
             if (equals(PREEMPTED)) {
                 return Optional.of("Pod was preempted by Kubelet to accommodate a critical pod.");
             }
-            // An eviction for the pod's own storage limits is no disruption: a Job must count it as a failure.
+            // An eviction for the pod's own storage limits is not a disruption: a Job must count it as a failure.
             boolean isNodePressure = isEviction() && message.startsWith("The node ");
             return isNodePressure || equals(NODE_SHUTDOWN) ? Optional.of(message) : Optional.empty();
         }
@@ -88,7 +88,7 @@ final class PodStatusView {
         return status;
     }
 
-    /** A pod that the kubelet ends has failed, unless it was preempted and all its containers exited with 0. */
+    /** A pod that the kubelet terminates has failed, unless it was preempted and all its containers exited with 0. */
     private PodPhase outcome() {
         if (ending.isEmpty()) {
             return PodPhase.of(situation);

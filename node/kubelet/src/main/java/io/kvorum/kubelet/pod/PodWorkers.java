@@ -30,8 +30,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The lives of all pods on this node, fed by the API ({@link #desire}, {@link #vanish}) and by the runtime (events as they
- * come, everything every 10 s). Any thread.
+ * Manages the workers of all pods on this node. They are driven by the API server ({@link #desire}, {@link #vanish}), by runtime events,
+ * and by a full relist every 10 s. Thread-safe.
  */
 public final class PodWorkers implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PodWorkers.class);
@@ -78,13 +78,13 @@ public final class PodWorkers implements AutoCloseable {
         });
     }
 
-    /** The pod's object is gone. */
+    /** Signals that the pod's API object was deleted. */
     public void vanish(Pod pod) {
         Optional.ofNullable(workers.get(pod.getMetadata().getUid()))
                 .ifPresent(worker -> worker.life().vanish());
     }
 
-    /** Ends a pod for good; see {@link io.kvorum.kubelet.eviction.PodEvictor}, whose contract this is. */
+    /** Implements {@link io.kvorum.kubelet.eviction.PodEvictor}. */
     public boolean evict(Pod pod, Duration grace, String message) {
         return Optional.ofNullable(workers.get(pod.getMetadata().getUid()))
                 .map(worker -> worker.life().evict(grace, message))
@@ -115,12 +115,12 @@ public final class PodWorkers implements AutoCloseable {
         }
     }
 
-    /** By pod's uid and container's name, how many bytes each container wrote to its own root. */
+    /** The size of each container's writable layer, by pod UID and container name. */
     public Map<String, Map<String, Long>> layerBytes() {
         return runtime.layerBytes();
     }
 
-    /** All pods of this node are known now: what else the runtime has is left over and goes. */
+    /** Signals that all pods of this node are known, so that other pods in the runtime are orphans and are removed. */
     public void allKnown() {
         complete = true;
         allocations.allCounted();
@@ -150,8 +150,8 @@ public final class PodWorkers implements AutoCloseable {
     }
 
     /**
-     * Files outside the pod's own folder may lie on another machine. While that one is silent the kernel holds whoever asks for
-     * them, and virtual threads take along the few that carry all others: the whole server would stand still.
+     * Files outside the pod's directory may be on a file server. The kernel blocks callers while that is unresponsive, and virtual
+     * threads would block the few carrier threads and stall the whole process.
      */
     static Thread.Builder threadFor(Pod pod) {
         boolean needsMore = pod.getSpec().getVolumes().stream()
@@ -188,7 +188,7 @@ public final class PodWorkers implements AutoCloseable {
         }
     }
 
-    /** containerd tells of an end before its own CRI part has noted it. */
+    /** containerd sends an exit event before its CRI plugin has recorded the exit. */
     private static void pokeRepeatedly(PodLife life) {
         life.poke();
         Thread.ofVirtual().name("runtime-echo").start(() -> {
@@ -262,7 +262,7 @@ public final class PodWorkers implements AutoCloseable {
         });
     }
 
-    /** Folders and cgroups of pods that neither the API nor the runtime knows. */
+    /** Removes the directories and cgroups of pods that neither the API server nor the runtime knows. */
     private void cleanLeftovers(SortedMap<PodRef, String> census) {
         Stream.concat(environment.volumes().podUids().stream(), environment.cgroups().podUids().stream())
                 .distinct()
@@ -288,7 +288,7 @@ public final class PodWorkers implements AutoCloseable {
         }
     }
 
-    /** Stops watching; containers go on. */
+    /** Stops the workers; containers keep running. */
     @Override
     public void close() {
         closing.countDown();

@@ -9,7 +9,7 @@ import io.kvorum.kubelet.desired.PodResources;
 import io.kvorum.kubelet.desired.ResourceAmounts;
 import java.util.Optional;
 
-/** Gives running containers, and the cgroup of their pod, other limits. Only the thread of that pod's life. */
+/** Updates the limits of running containers and of their pod's cgroup. Used only by the pod worker's thread. */
 final class ResizeActs {
     /** Zero would leave a limit as it is. */
     private static final long NO_LIMIT = -1;
@@ -20,7 +20,7 @@ final class ResizeActs {
         this.environment = environment;
     }
 
-    /** Makes room in the pod's cgroup for what its containers have and for what they get. */
+    /** Raises the limits of the pod's cgroup to fit both the old and the new resources. */
     void widen(Pod before, Pod pod) {
         limit(pod, new PodResources(before).total().wider(new PodResources(pod).total()));
     }
@@ -34,12 +34,12 @@ final class ResizeActs {
         environment.cgroups().apply(pod, amounts);
     }
 
-    /** Resizes a running container in place; why not, if that fails. */
+    /** Resizes a running container in place. Returns the error if that fails. */
     Optional<String> update(Pod pod, Container container, ObservedContainer running) {
         long limit = new PodResources(pod).of(container).memoryLimit();
         try {
             long used = limit == 0 ? 0 : memoryOf(running);
-            // The kernel would end a process of the container for it.
+            // The lower limit would cause an OOM kill.
             if (used > limit) {
                 return Optional.of(
                         "cannot decrease memory limits: attempting to set container \"%s\" memory limit (%d) below current usage (%d)"

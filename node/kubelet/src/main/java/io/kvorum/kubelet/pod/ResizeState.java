@@ -9,8 +9,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * How far a pod's containers are from the resources that it is allocated; {@code actuated} is what running containers were
- * given last, by their ids. Immutable.
+ * The progress of a pod's in-place resize; {@code actuated} holds the resources last applied to running containers, by container ID.
+ * Immutable.
  */
 record ResizeState(Optional<Pending> pending, Map<String, ResourceRequirements> actuated, Optional<Failure> failure) {
     static final ResizeState NONE = new ResizeState(Optional.empty(), Map.of(), Optional.empty());
@@ -19,13 +19,13 @@ record ResizeState(Optional<Pending> pending, Map<String, ResourceRequirements> 
         actuated = Map.copyOf(actuated);
     }
 
-    /** Why the node does not allocate what is wanted: {@code Deferred} until there is room, or {@code Infeasible}. */
+    /** The reason why a resize is not allocated: {@code Deferred} until resources are free, or {@code Infeasible}. */
     record Pending(String reason, String message) {}
 
-    /** Why containers could not be given what is allocated to them, and when that is tried again. */
+    /** The error of a failed resize, and the time of the next attempt. */
     record Failure(String message, Instant retryAt) {}
 
-    /** What a running container still needs. */
+    /** The action that a running container needs for the resize. */
     enum Step {
         NONE,
         UPDATE,
@@ -54,7 +54,7 @@ record ResizeState(Optional<Pending> pending, Map<String, ResourceRequirements> 
                         && "RestartContainer".equals(policy.getRestartPolicy()));
     }
 
-    /** What a container has now, or will have when it starts. */
+    /** A container's current resources, or those that it will start with. */
     ResourceRequirements resourcesOf(Container container, Optional<ObservedContainer> latest) {
         return latest.filter(ObservedContainer::isRunning)
                 .filter(running -> next(container, running) != Step.NONE)

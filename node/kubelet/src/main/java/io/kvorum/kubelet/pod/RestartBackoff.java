@@ -3,7 +3,7 @@ package io.kvorum.kubelet.pod;
 import java.time.Duration;
 import java.time.Instant;
 
-/** How long a container that ended waits before it is started again: at once, 10 s, 20 s, ... 5 min. Pure. */
+/** The restart back-off of an exited container: none, 10 s, 20 s, and so on up to 5 min. Pure. */
 final class RestartBackoff {
     static final Duration FIRST = Duration.ofSeconds(10);
     static final Duration LONGEST = Duration.ofMinutes(5);
@@ -12,7 +12,7 @@ final class RestartBackoff {
 
     private RestartBackoff() {}
 
-    /** The wait after this end; a restarted agent that remembers nothing guesses from the number of attempts. */
+    /** The back-off after this exit. After a kubelet restart it is estimated from the attempt count. */
     static Duration before(ObservedContainer ended, ContainerNote note) {
         boolean healthy = ended.startedAt().isAfter(Instant.EPOCH)
                 && Duration.between(ended.startedAt(), ended.finishedAt()).compareTo(HEALTHY) >= 0;

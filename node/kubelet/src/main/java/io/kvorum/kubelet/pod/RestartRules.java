@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Whether a container that ended is started again: by the first of its own rules that fits its exit code, otherwise by its
- * own policy, otherwise by its pod's. Pure.
+ * Decides whether an exited container restarts: by its first restart rule that matches the exit code, otherwise by its restart policy,
+ * otherwise by the pod's. Pure.
  */
 final class RestartRules {
     private RestartRules() {}

@@ -5,16 +5,16 @@ import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.kvorum.kubelet.desired.ClusterObjects;
 import io.kvorum.kubelet.desired.SetupFailed;
 
-/** Which of the runtimes that containerd is configured with runs a pod. Stateless; may block. */
+/** Resolves a pod's RuntimeClass to a containerd runtime handler. Stateless; may block. */
 final class RuntimeHandler {
     private static final String REASON = "FailedCreatePodSandBox";
 
     private RuntimeHandler() {}
 
     /**
-     * That of the pod's RuntimeClass; empty for the usual one.
+     * The handler of the pod's RuntimeClass; empty for the default.
      *
-     * @throws SetupFailed when the class is not there or cannot be read now
+     * @throws SetupFailed if the class does not exist or cannot be read
      */
     static String of(Pod pod, ClusterObjects objects) {
         String name = pod.getSpec().getRuntimeClassName();

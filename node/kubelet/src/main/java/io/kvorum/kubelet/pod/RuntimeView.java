@@ -28,13 +28,13 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Reads from the runtime what it has of a pod, by the labels that every sandbox and container carries. Any thread. */
+/** Reads a pod's sandboxes and containers from the runtime, by their labels. Thread-safe. */
 final class RuntimeView {
     private static final int LONGEST_MESSAGE_BYTES = 4096;
     private static final int LONGEST_LOG_EXTRACT_BYTES = 2048;
 
     private final CriClient cri;
-    /** What ended does not change any more; dropped with its container. */
+    /** Caches exited containers, which no longer change, until they are removed. */
     private final Map<String, ObservedContainer> ended = new ConcurrentHashMap<>();
 
     RuntimeView(CriClient cri) {
@@ -124,7 +124,7 @@ final class RuntimeView {
         return Instant.EPOCH.plusNanos(nanoseconds);
     }
 
-    /** What the container left in its termination message file, or the end of its log if it wanted that. */
+    /** The termination message: from its file, or from the log if the container's policy specifies that. */
     private static String lastWords(ContainerStatus status) {
         String inside = status.getAnnotationsOrDefault(PodLabels.MESSAGE_PATH, "");
         String written = status.getMountsList().stream()

@@ -27,7 +27,7 @@ import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** A pod's sandbox in the runtime's terms. Pure. */
+/** Builds the CRI configuration of a pod's sandbox. Pure. */
 final class SandboxSpec {
     private static final int LONGEST_HOSTNAME = 64;
 
@@ -53,7 +53,7 @@ final class SandboxSpec {
                 .setDnsConfig(dns.toCri())
                 .putAnnotations("kubernetes.io/config.source", "api")
                 .setLinux(linux());
-        // For runtimes and network plugins that are told of their task by them.
+        // Some runtimes and network plugins are configured by pod annotations.
         if (pod.getMetadata().getAnnotations() != null) {
             config.putAllAnnotations(pod.getMetadata().getAnnotations());
         }
@@ -75,7 +75,7 @@ final class SandboxSpec {
         return Boolean.TRUE.equals(spec.getHostNetwork());
     }
 
-    /** The pod's own name, of at most 63 characters unless the pod says exactly what it is. */
+    /** The pod's hostname, truncated to 63 characters unless the pod overrides it. */
     String hostname() {
         return override().orElseGet(() -> {
             String name = Optional.ofNullable(spec.getHostname()).orElse(ref.name());
@@ -96,13 +96,13 @@ final class SandboxSpec {
     }
 
     /**
-     * What the kernel tells the pod's processes as their host's name.
+     * The hostname that the pod's processes see.
      *
-     * @throws SetupFailed when that is to be a fully qualified name longer than the kernel takes
+     * @throws SetupFailed if it is an FQDN that exceeds the kernel's limit
      */
     private String kernelHostname(String clusterDomain) {
         if (hostNetwork()) {
-            // In the machine's own network namespace the name is the machine's; runc refuses to set it.
+            // A pod in the host network has the host's name, and runc rejects setting one.
             return "";
         }
         if (!Boolean.TRUE.equals(spec.getSetHostnameAsFQDN())) {
@@ -190,7 +190,7 @@ final class SandboxSpec {
                         .build());
     }
 
-    /** Whether the groups that the image adds to its user are to be left out. */
+    /** Returns true if the image's supplemental groups must be omitted. */
     static boolean wantsGivenGroupsOnly(Pod pod) {
         PodSecurityContext context = pod.getSpec().getSecurityContext();
         return context != null && "Strict".equals(context.getSupplementalGroupsPolicy());

@@ -8,10 +8,10 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Seccomp profiles in the runtime's terms.
+ * Converts seccomp profiles to CRI.
  *
- * @param directory where profiles of this machine lie
- * @param byDefault whether the runtime's own applies where none is named; otherwise none does
+ * @param directory contains the Localhost profiles
+ * @param byDefault true if the default is RuntimeDefault instead of Unconfined
  */
 record SeccompProfiles(Path directory, boolean byDefault) {
     static SecurityProfile runtimeDefault() {

@@ -12,7 +12,7 @@ import java.util.NavigableMap;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Decides in which order pods stop when the host shuts down, and what becomes of them. Pure. */
+/** Decides the order in which pods stop when the host shuts down, and their resulting status. Pure. */
 record ShutdownOrder(ShutdownSettings settings) {
     /** The phases that share one grace period, in order. The pods of a phase stop at the same time. */
     record Period(Duration time, List<List<Pod>> phases) {}

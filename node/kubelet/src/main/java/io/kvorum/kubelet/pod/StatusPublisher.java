@@ -11,8 +11,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Brings pods' statuses to the API, the newest only, one at a time per pod, and tries until it succeeds. {@link #publish}
- * never blocks. Any thread.
+ * Sends the latest status of each pod to the API server, one request per pod at a time, and retries until it succeeds. {@link #publish}
+ * never blocks. Thread-safe.
  */
 final class StatusPublisher {
     private static final Logger LOG = LoggerFactory.getLogger(StatusPublisher.class);
@@ -24,7 +24,7 @@ final class StatusPublisher {
     private final PodStatusSink sink;
     /** The newest report of each pod that is not delivered yet. */
     private final Map<String, Report> waiting = new ConcurrentHashMap<>();
-    /** What was delivered last; dropped with the pod. */
+    /** The last status delivered; removed with the pod. */
     private final Map<String, PodStatus> delivered = new ConcurrentHashMap<>();
 
     private final Map<String, Thread> senders = new ConcurrentHashMap<>();
@@ -40,7 +40,7 @@ final class StatusPublisher {
         }
     }
 
-    /** Publishes the status and then asks for the object's deletion. */
+    /** Publishes the status and then deletes the pod's object. */
     void conclude(Pod pod, PodStatus status) {
         hand(pod.getMetadata().getUid(), new Report(pod, status, true));
     }
@@ -74,7 +74,7 @@ final class StatusPublisher {
             Report report = waiting.get(uid);
             if (report == null) {
                 senders.remove(uid);
-                // A report handed over just before the removal must not be lost.
+                // A status submitted just before the removal must not be lost.
                 Report late = waiting.get(uid);
                 if (late != null) {
                     hand(uid, late);

@@ -1,4 +1,4 @@
-/** The life of pods: observe, plan, act, report. */
+/** The pod workers, which run each pod's sync loop: observe, plan, act, report. */
 @NullMarked
 package io.kvorum.kubelet.pod;
 

@@ -9,7 +9,7 @@ import javax.net.ssl.SSLSocketFactory;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509ExtendedTrustManager;
 
-/** TLS for probes, which ask whether something answers and not whether to trust it, as upstream. Stateless. */
+/** TLS without certificate verification for probes, as in upstream. Stateless. */
 final class AnyCertificate extends X509ExtendedTrustManager {
     private AnyCertificate() {}
 

@@ -26,7 +26,7 @@ import java.util.Optional;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
-/** Runs one check of a container: a command, an HTTP request, a connection, a health question. Any thread; blocks. */
+/** Runs one exec, HTTP, TCP or gRPC check of a container. Thread-safe; blocks. */
 public final class Checks {
     private static final Duration LONGEST_HOOK = Duration.ofMinutes(10);
 
@@ -38,7 +38,7 @@ public final class Checks {
         this.cri = cri;
     }
 
-    /** The container a check is about, and the address its ports are at. */
+    /** The container to check and the address of its ports. */
     public record Subject(Container container, String containerId, String address) {}
 
     public CheckOutcome run(Probe probe, Subject subject) {

@@ -9,11 +9,11 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The probes of one running container, each on a thread of its own, from its start until {@link #close}. Liveness and
- * readiness wait until the startup probe has succeeded.
+ * Runs the probes of one container, each on a separate thread, until {@link #close}. Liveness and readiness probes wait until the
+ * startup probe has succeeded.
  */
 public final class ContainerProbes implements AutoCloseable {
-    /** Told from the probes' threads; must not block for long. */
+    /** Called on the probes' threads; must not block for long. */
     public interface Listener {
         void started();
 
@@ -22,13 +22,13 @@ public final class ContainerProbes implements AutoCloseable {
         /** The container must be restarted; {@code kind} is {@code liveness} or {@code startup}. */
         void failed(String kind, Optional<Duration> grace);
 
-        /** One check has ended; {@code kind} may also be {@code readiness}. */
+        /** One check has finished; {@code kind} may also be {@code readiness}. */
         void checked(String kind, boolean isHealthy);
 
         /** One check failed; for the Unhealthy event. */
         void unhealthy(String message);
 
-        /** A check succeeded in a way that its author hardly meant; for the ProbeWarning event. */
+        /** A check succeeded with a warning, for the ProbeWarning event. */
         void warning(String message);
     }
 
@@ -67,7 +67,7 @@ public final class ContainerProbes implements AutoCloseable {
         }
     }
 
-    /** Ends the liveness and startup probes. */
+    /** Stops the liveness and startup probes. */
     public void keepOnlyReadiness() {
         isTerminating = true;
     }
@@ -98,7 +98,7 @@ public final class ContainerProbes implements AutoCloseable {
         return Optional.ofNullable(probe.getTerminationGracePeriodSeconds()).map(Duration::ofSeconds);
     }
 
-    /** Acts on a threshold that was reached; returns false to end the probe. */
+    /** Handles a reached threshold; returns false to stop the probe. */
     private interface Verdict {
         boolean reached(boolean isHealthy);
     }

@@ -19,7 +19,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** The question of grpc.health.v1: is this service serving? Two messages of one field each need no generated code. */
+/** Client of the grpc.health.v1 check. Its two single-field messages need no generated code. */
 final class GrpcHealth {
     private static final int SERVING = 1;
     private static final List<String> STATUS_NAMES = List.of("UNKNOWN", "SERVING", "NOT_SERVING", "SERVICE_UNKNOWN");

@@ -51,7 +51,7 @@ final class HttpCheck {
         this.deadline = System.nanoTime() + timeout.toNanos();
     }
 
-    /** Where a request goes; {@code path} is as it stands in the request line. */
+    /** The target of a request; {@code path} is encoded as in the request line. */
     private record Target(boolean tls, String host, int port, String path) {
         String url() {
             return "%s://%s%s".formatted(tls ? "https" : "http", Checks.authority(host, port), path);
@@ -216,7 +216,7 @@ final class HttpCheck {
                 .findFirst();
     }
 
-    /** The probe's own headers come in place of the usual ones; an empty value leaves User-Agent and Accept out. */
+    /** The probe's headers replace the defaults; an empty value omits User-Agent and Accept. */
     private String request(Target target) {
         List<HTTPHeader> own = Optional.ofNullable(get.getHttpHeaders()).orElse(List.of());
         Map<String, String> usual = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);

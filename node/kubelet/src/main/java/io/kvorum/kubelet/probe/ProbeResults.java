@@ -4,7 +4,7 @@ import io.kvorum.kubelet.desired.PodRef;
 import java.util.HashMap;
 import java.util.Map;
 
-/** Counts how the checks of this node's pods ended, for as long as each pod is here. Any thread. */
+/** Counts probe results, for as long as each pod is on this node. Thread-safe. */
 public final class ProbeResults {
     /** @param probe is {@code startup}, {@code liveness} or {@code readiness} */
     public record Result(PodRef pod, String container, String probe, boolean isHealthy) {}
@@ -15,7 +15,7 @@ public final class ProbeResults {
         counts.computeIfAbsent(pod, fresh -> new HashMap<>());
     }
 
-    /** A check that ends later than its pod does not count. */
+    /** A check that finishes after its pod was removed is not counted. */
     public synchronized void count(Result result) {
         Map<Result, Long> ofPod = counts.get(result.pod());
         if (ofPod != null) {

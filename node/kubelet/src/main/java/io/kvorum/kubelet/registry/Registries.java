@@ -12,14 +12,14 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * What a node's {@code registries.yaml} says; a value.
+ * The contents of {@code registries.yaml}. Immutable.
  *
- * @param mirrors by the registry in images' names, {@code *} for all others, the places to ask first, in order
- * @param access by host and port, how to come in there
+ * @param mirrors the endpoints to try first, in order, by registry; {@code *} for all other registries
+ * @param access credentials and TLS settings, by host and port
  */
 public record Registries(SortedMap<String, List<URI>> mirrors, SortedMap<String, Access> access) {
     public static final Registries NONE = new Registries(Collections.emptySortedMap(), Collections.emptySortedMap());
-    /** In the place of a registry's name: all that have no mirrors of their own. */
+    /** The wildcard for all registries without their own mirrors. */
     public static final String ALL_OTHERS = "*";
 
     private static final Set<String> DOCKER_HUB = Set.of("docker.io", "index.docker.io", "registry-1.docker.io");
@@ -30,9 +30,9 @@ public record Registries(SortedMap<String, List<URI>> mirrors, SortedMap<String,
     }
 
     /**
-     * How to come into a registry.
+     * The credentials and TLS settings of a registry.
      *
-     * @param skipsVerification whether its certificate is not looked at
+     * @param skipsVerification true if its certificate is not verified
      */
     public record Access(
             Optional<Credentials> credentials,
@@ -44,7 +44,7 @@ public record Registries(SortedMap<String, List<URI>> mirrors, SortedMap<String,
         }
     }
 
-    /** Empty words are left out. */
+    /** Registry credentials. Empty fields are omitted. */
     public record Credentials(String user, String password, String auth, String identityToken) {
         @Override
         public String toString() {
@@ -52,22 +52,22 @@ public record Registries(SortedMap<String, List<URI>> mirrors, SortedMap<String,
         }
     }
 
-    /** Files with a certificate and its key. */
+    /** The files of a client certificate and its key. */
     public record ClientCertificate(Path certificate, Path key) {}
 
-    /** Docker Hub goes by several names, images have one of them alone. */
+    /** Maps Docker Hub's aliases to the name that images use. */
     static String ownName(String host) {
         return DOCKER_HUB.contains(host) ? "docker.io" : host;
     }
 
-    /** All that are named as one that images come from. */
+    /** All configured registry names. */
     SortedSet<String> names() {
         SortedSet<String> names = new TreeSet<>(mirrors.keySet());
         names.addAll(access.keySet());
         return names;
     }
 
-    /** How to come into that place: as is said of it, or else of all others. */
+    /** The settings for this host, otherwise the wildcard's. */
     Optional<Access> accessTo(String host) {
         return Optional.ofNullable(access.get(ownName(host))).or(() -> Optional.ofNullable(access.get(ALL_OTHERS)));
     }

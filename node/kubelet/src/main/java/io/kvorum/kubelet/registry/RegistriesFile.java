@@ -24,15 +24,15 @@ import org.snakeyaml.engine.v2.api.lowlevel.Compose;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 
 /**
- * Reads K3s's {@code registries.yaml}: {@code mirrors} and {@code configs}. What makes no sense there is left out and told, and
- * the rest counts, so that a node starts. Only an unsupported {@code rewrite} is an {@link OperatorError}. One thread.
+ * Parses {@code mirrors} and {@code configs} in K3s's {@code registries.yaml}. Invalid entries are reported and ignored, so that the
+ * node still starts. Only an unsupported {@code rewrite} is an {@link OperatorError}. Not thread-safe.
  */
 final class RegistriesFile {
     private static final int LIMIT_BYTES = 1 << 20;
     private static final Pattern REGISTRY =
             Pattern.compile("\\*|[A-Za-z0-9]([A-Za-z0-9._-]*)(:[0-9]+)?|\\[[0-9A-Fa-f:]+\\](:[0-9]+)?");
     private static final Pattern URL = Pattern.compile("^https?://");
-    /** As people write them, whatever YAML's own words are. */
+    /** The spellings that users write, including those that YAML 1.2 does not accept. */
     private static final Set<String> YES = Set.of("true", "yes", "on", "y", "1");
 
     private static final Set<String> NO = Set.of("", "false", "no", "off", "n", "0");
@@ -46,7 +46,7 @@ final class RegistriesFile {
         this.file = file;
     }
 
-    /** What the file says, and each thing in it that is left out, with file and line. */
+    /** The parsed file, and a message with file and line for each ignored entry. */
     record Reading(Registries registries, List<String> complaints) {}
 
     /** {@link Registries#NONE} when the file is not there. */
@@ -95,9 +95,9 @@ final class RegistriesFile {
     }
 
     /**
-     * Those below whose names are registries; a folder will be named so.
+     * The child fields whose names are valid registries. The names become directory names.
      *
-     * @param orUrls whether a mirror's URL may stand for its host, as K3s's documentation has it
+     * @param orUrls true if a mirror's URL is accepted for its host, as in K3s's documentation
      */
     private List<YamlField> named(YamlField section, boolean orUrls) {
         List<YamlField> good = new ArrayList<>();
@@ -116,7 +116,7 @@ final class RegistriesFile {
         return good;
     }
 
-    /** What was probably meant. */
+    /** The host that was probably meant. */
     private static Optional<String> hostIn(String name) {
         return Optional.of(URL.matcher(name).replaceFirst("").replaceFirst("/.*$", ""))
                 .filter(host -> REGISTRY.matcher(host).matches());
@@ -137,7 +137,7 @@ final class RegistriesFile {
         mirrors.put(mirror.name(), endpoints.stream().distinct().toList());
     }
 
-    /** Without its rule, a mirror would be asked for other images than the administrator meant. */
+    /** Fails for an unsupported rule, because ignoring it would pull other images than the administrator intended. */
     private Optional<MirrorRewrite> rewrite(YamlField field) {
         List<YamlField> rules = fields(field);
         Optional<MirrorRewrite> rewrite = MirrorRewrite.of(rules);
@@ -159,7 +159,7 @@ final class RegistriesFile {
                 return Optional.of(url);
             }
         } catch (URISyntaxException malformed) {
-            // told below
+            // Reported below.
         }
         complain(
                 field,

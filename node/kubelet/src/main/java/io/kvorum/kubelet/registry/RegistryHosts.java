@@ -17,15 +17,15 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Tells containerd about registries, in its own files; containerd reads them at each pull. One thread. */
+/** Writes containerd's {@code hosts.toml} files, which containerd reads at each pull. Not thread-safe. */
 public final class RegistryHosts {
     private static final Logger LOG = LoggerFactory.getLogger(RegistryHosts.class);
     private static final String FIRST_LINE = "# Written at every start from registries.yaml.\n";
-    /** containerd's name for all that have no folder of their own. */
+    /** containerd's directory for registries without their own. */
     private static final String DEFAULT = "_default";
 
     private static final String FILE = "hosts.toml";
-    /** Without a server containerd asks the one that the image's name tells; from this one nothing is pulled. */
+    /** Without a server, containerd falls back to the registry in the image's name. This server allows no pulls. */
     private static final String NO_SERVER = "server = \"https://registry.invalid\"\ncapabilities = [\"push\"]\n";
 
     private final Registries registries;
@@ -33,10 +33,10 @@ public final class RegistryHosts {
     private final boolean areMirrorsAlone;
 
     /**
-     * This node's own mirror, which has what other nodes have.
+     * This node's embedded registry mirror.
      *
-     * @param authorities that its certificate comes from, a file
-     * @param certificate that containerd shows to it, with its key
+     * @param authorities the CA file that verifies its certificate
+     * @param certificate containerd's client certificate
      */
     public record OwnMirror(String url, Path authorities, Path certificate, Path key) {}
 
@@ -55,12 +55,12 @@ public final class RegistryHosts {
         return new RegistryHosts(registries, Optional.of(mirror), areMirrorsAlone);
     }
 
-    /** The same, but where a registry is named under {@code mirrors}, with or without any, it is not asked itself. */
+    /** A copy that disables the default endpoint of every registry listed under {@code mirrors}, even one without endpoints. */
     public RegistryHosts withMirrorsAlone() {
         return new RegistryHosts(registries, ownMirror, true);
     }
 
-    /** Whether nodes share images of this registry: as K3s has it, those named under {@code mirrors}, with or without any. */
+    /** Returns true if nodes share this registry's images: as in K3s, if it is listed under {@code mirrors}, even without endpoints. */
     public boolean isShared(String registry) {
         return registries.mirrors().containsKey(registry)
                 || registries.mirrors().containsKey(Registries.ALL_OTHERS);
@@ -70,7 +70,7 @@ public final class RegistryHosts {
         return !registries.mirrors().isEmpty();
     }
 
-    /** What is wrong in the file is logged and left out; none at all is no error. */
+    /** Invalid entries are logged and ignored. A missing file is not an error. */
     public static RegistryHosts of(Path registriesFile) {
         RegistriesFile.Reading reading = RegistriesFile.read(registriesFile);
         reading.complaints()
@@ -80,7 +80,7 @@ public final class RegistryHosts {
         return new RegistryHosts(reading.registries());
     }
 
-    /** Makes the folder say just what the registries are; what others put there stays. */
+    /** Updates the generated files in the directory and keeps all other files. */
     public void writeInto(Path folder) throws IOException {
         SortedMap<String, String> wanted = files();
         Files.createDirectories(folder);
@@ -101,7 +101,7 @@ public final class RegistryHosts {
         }
     }
 
-    /** containerd would take an empty folder for the registry's own settings and not look at those for all others. */
+    /** containerd would treat an empty directory as the registry's configuration and ignore the defaults. */
     private static void dropIfEmpty(Path folder) throws IOException {
         try (Stream<Path> left = Files.list(folder)) {
             if (left.findAny().isPresent()) {
@@ -111,7 +111,7 @@ public final class RegistryHosts {
         Files.delete(folder);
     }
 
-    /** hosts.toml by the folder it belongs into. */
+    /** The content of each hosts.toml, by directory. */
     SortedMap<String, String> files() {
         SortedMap<String, String> files = new TreeMap<>();
         for (String name : registries.names()) {
@@ -162,7 +162,7 @@ public final class RegistryHosts {
         return name.equals("docker.io") ? "registry-1.docker.io" : name;
     }
 
-    /** As containerd does by itself: plain HTTP on this machine alone, and there too only where nothing is said of TLS. */
+    /** As containerd's default: plain HTTP only for localhost, and only without TLS settings. */
     private String scheme(String name) {
         boolean isHere = name.startsWith("localhost") || name.startsWith("127.");
         boolean saysTls = Optional.ofNullable(registries.access().get(name))
@@ -192,7 +192,7 @@ public final class RegistryHosts {
         return toml.toString();
     }
 
-    /** What config.toml must hold besides: credentials, which have no place in the other files. */
+    /** The credentials section of config.toml, because hosts.toml does not support credentials. */
     public String credentialsToml() {
         StringBuilder toml = new StringBuilder();
         for (String host : registries.hosts()) {
@@ -211,7 +211,7 @@ public final class RegistryHosts {
         return toml.toString();
     }
 
-    /** For each place that an image is looked for, what opens it; no other place gets to see that. */
+    /** The credentials of each endpoint of the registry. Each is sent only to its own endpoint. */
     public List<AuthConfig> credentialsFor(String registry) {
         List<URI> mirrors = registries
                 .mirrors()

@@ -13,9 +13,9 @@ import org.snakeyaml.engine.v2.nodes.ScalarNode;
 import org.snakeyaml.engine.v2.nodes.SequenceNode;
 
 /**
- * A key and its value in a YAML file. Every scalar is text as it was typed: a password of digits must not become a number.
+ * A key and its value in a YAML file. Scalars stay text, so that a numeric password does not become a number.
  *
- * @param path the keys that lead here, for messages
+ * @param path the keys from the root, for messages
  */
 record YamlField(String path, Node key, Node value) {
     private static final Set<String> NOTHING = Set.of("", "~", "null", "Null", "NULL");
@@ -29,7 +29,7 @@ record YamlField(String path, Node key, Node value) {
         return textOf(key);
     }
 
-    /** Empty when nothing stands there, or more than a scalar. */
+    /** Empty if the value is missing or not a scalar. */
     String text() {
         return textOf(value);
     }
@@ -44,13 +44,13 @@ record YamlField(String path, Node key, Node value) {
                 && NOTHING.contains(scalar.getValue());
     }
 
-    /** What is wrong here, with the line and the keys that lead to it. */
+    /** Formats a problem with the field's line and path. */
     String complaint(String what) {
         int line = key.getStartMark().map(mark -> mark.getLine() + 1).orElse(0);
         return "line %d: %s%s%s".formatted(line, path, path.isEmpty() ? "" : " ", what);
     }
 
-    /** The fields below, those that {@code <<} brings first; a later one of the same name is meant to replace an earlier one. */
+    /** The child fields, those merged by {@code <<} first. A later field overrides an earlier one of the same name. */
     List<YamlField> fields(Consumer<String> complaints) {
         if (isNothing(value)) {
             return List.of();
@@ -88,7 +88,7 @@ record YamlField(String path, Node key, Node value) {
         fields.addAll(own);
     }
 
-    /** The texts of a list, or the one that stands there in its place. */
+    /** The items of a list, or a single scalar as a list. */
     List<String> texts() {
         return isNothing(value)
                 ? List.of()

@@ -1,4 +1,4 @@
-/** Where images come from other than the registries that their names tell: mirrors, credentials, own authorities. */
+/** Private registry configuration: mirrors, credentials and CAs. */
 @NullMarked
 package io.kvorum.kubelet.registry;
 

@@ -2,9 +2,9 @@ package io.kvorum.kubelet.server;
 
 import java.util.Optional;
 
-/** Asks the cluster about callers. Any thread; blocks, and throws when the API cannot be asked. */
+/** Delegates authentication and authorization to the API server. Thread-safe; blocks, and throws if the API server is unreachable. */
 interface AccessReviews {
-    /** Whose token this is; empty for one that is not good. */
+    /** The user of this token; empty if it is invalid. */
     Optional<Caller> whoHas(String token);
 
     boolean mayUse(Caller caller, String verb, String subresource);

@@ -19,7 +19,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 
-/** What the node agent says of itself and its work, by upstream's names. Any thread. */
+/** The kubelet's own metrics, with upstream's names. Thread-safe. */
 final class AgentMetrics {
     private static final int PAGE_BYTES = 4096;
 
@@ -29,7 +29,7 @@ final class AgentMetrics {
     private final VolumeMetrics volumes;
     private final Supplier<SortedMap<String, Boolean>> answeringNodes;
 
-    /** @param answeringNodes whether other nodes answer, by name */
+    /** @param answeringNodes the reachability of other nodes, by name */
     AgentMetrics(
             CriClient cri,
             NodeAgentConfig.Identity node,

@@ -9,7 +9,7 @@ import java.util.TreeMap;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ObjectMapper;
 
-/** {@link AccessReviews} by TokenReview and SubjectAccessReview, asked as this node. */
+/** {@link AccessReviews} that sends TokenReviews and SubjectAccessReviews with the node's credentials. */
 final class ApiReviews implements AccessReviews {
     private static final ObjectMapper JSON = new ObjectMapper();
 

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Somebody whom the cluster knows, as its reviews name him. */
+/** An authenticated user. */
 record Caller(String user, String uid, List<String> groups, SortedMap<String, List<String>> extra) {
     Caller {
         groups = List.copyOf(groups);

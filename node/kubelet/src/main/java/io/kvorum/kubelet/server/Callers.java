@@ -15,23 +15,23 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Who may use the kubelet's door: the API server and cluster administrators by their certificates, and whoever the cluster
- * knows, by certificate or token, as far as his rights to this Node go. Any thread; may ask the API.
+ * Authenticates and authorizes kubelet API requests. The API server and cluster administrators are allowed by their certificates; other
+ * users, with a certificate or token, need permissions on this Node. Thread-safe; may call the API server.
  */
 final class Callers {
     private static final Logger LOG = LoggerFactory.getLogger(Callers.class);
-    /** As upstream's webhooks. */
+    /** The cache lifetimes of upstream's webhooks. */
     private static final Duration KNOWN = Duration.ofMinutes(2);
 
     private static final Duration ALLOWED = Duration.ofMinutes(5);
     private static final Duration REFUSED = Duration.ofSeconds(30);
-    /** Strangers with made-up tokens must not keep the API busy. */
+    /** Keeps clients with invalid tokens from overloading the API server. */
     private static final int MOST_AT_ONCE = 8;
 
     private static final Duration LONGEST_WAIT = Duration.ofSeconds(10);
     private static final String BEARER = "bearer ";
 
-    /** What is said to somebody. */
+    /** The result of authentication and authorization. */
     enum Verdict {
         WELCOME,
         UNKNOWN,
@@ -86,7 +86,7 @@ final class Callers {
                 () -> rights.get(right, each -> reviews.mayUse(each.caller(), each.verb(), each.subresource())), false);
     }
 
-    /** Without an answer of the API nobody is let in. */
+    /** Access is denied if the API server does not respond. */
     private <T> T asking(java.util.function.Supplier<T> question, T otherwise) {
         boolean isOurTurn = false;
         try {

@@ -11,13 +11,13 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** What the kernel counts for a cgroup, of v1 or v2, by cAdvisor's names; what it does not tell is left out. Any thread. */
+/** Reads the statistics of a v1 or v2 cgroup, with cAdvisor's names. Unavailable values are omitted. Thread-safe. */
 final class CgroupReadings {
     private static final double NANO = 1e-9;
     private static final double MICRO = 1e-6;
-    /** The kernel's unit of processor time for programs. */
+    /** The kernel's CPU time unit for user space, in seconds. */
     private static final double TICK = 0.01;
-    /** More than any machine has: no limit. */
+    /** Values from here on mean no limit. */
     private static final long BOUNDLESS = 1L << 60;
 
     private final Path root;
@@ -105,7 +105,7 @@ final class CgroupReadings {
         }
     }
 
-    /** As cAdvisor: zero where there is none. */
+    /** Zero for no limit, as in cAdvisor. */
     private static @Nullable Long limit(@Nullable Long bytes) {
         return bytes != null && bytes > BOUNDLESS ? Long.valueOf(0) : bytes;
     }
@@ -116,7 +116,7 @@ final class CgroupReadings {
         }
     }
 
-    /** What it read and wrote, by disk. */
+    /** The cgroup's I/O statistics, by disk. */
     List<DiskReadings> disks(String path) {
         return unified
                 ? DiskReadings.ofUnified(read(path, "", "io.stat"))

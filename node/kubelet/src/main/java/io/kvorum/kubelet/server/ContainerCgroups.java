@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** Where the kernel counts what containers use, for one answer about the pods of this moment. One thread. */
+/** Locates the cgroups of the current pods and containers, for one response. Not thread-safe. */
 final class ContainerCgroups {
     private final CgroupReadings readings;
     private final CgroupDriver driver;
@@ -38,7 +38,7 @@ final class ContainerCgroups {
                         .orElse("/" + containerId));
     }
 
-    /** What went over the interfaces that all containers of a pod share; nothing for a pod on the node's own network. */
+    /** The counters of the pod's interfaces; empty for a pod in the host network. */
     List<NetworkReadings> network(PodRef pod, String cgroup) {
         boolean isOnNode = Optional.ofNullable(pods.get(pod.uid()))
                 .filter(each -> Boolean.TRUE.equals(each.getSpec().getHostNetwork()))

@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 
-/** Finds containers and sandboxes by the names callers use. Any thread; blocks shortly. */
+/** Finds containers and sandboxes by pod and container name. Thread-safe; blocks briefly. */
 final class ContainerDirectory {
     private final CriClient cri;
     private final Supplier<List<Pod>> pods;
@@ -25,7 +25,7 @@ final class ContainerDirectory {
         this.pods = pods;
     }
 
-    /** All of that name, newest first. */
+    /** All containers with that name, newest first. */
     List<Container> containers(String namespace, String pod, String container) {
         Map<String, String> labels = labels(pods.get(), namespace, pod);
         labels.put(PodLabels.CONTAINER_NAME, container);

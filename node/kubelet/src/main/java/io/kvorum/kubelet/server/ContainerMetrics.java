@@ -22,7 +22,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 
-/** The samples of {@code /metrics/cadvisor}, as dashboards for Kubernetes want them. Any thread. */
+/** The samples of {@code /metrics/cadvisor} that Kubernetes dashboards use. Thread-safe. */
 final class ContainerMetrics {
     private static final Path DISK = Path.of("/var/lib/kubelet");
 

@@ -8,9 +8,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * What a cgroup read from and wrote to one disk, by cAdvisor's names. Pure.
+ * A cgroup's I/O statistics for one disk, with cAdvisor's names. Pure.
  *
- * @param device as the kernel counts them, such as {@code 8:0}
+ * @param device the major and minor number, such as {@code 8:0}
  */
 record DiskReadings(String device, SortedMap<String, Double> values) {
     private static final Map<String, String> UNIFIED = Map.of(
@@ -19,7 +19,7 @@ record DiskReadings(String device, SortedMap<String, Double> values) {
             "rios", "container_fs_reads_total",
             "wios", "container_fs_writes_total");
 
-    /** Of lines such as {@code 8:0 rbytes=4096 wbytes=0 rios=1 wios=0 dbytes=0 dios=0}. */
+    /** Parses lines such as {@code 8:0 rbytes=4096 wbytes=0 rios=1 wios=0 dbytes=0 dios=0}. */
     static List<DiskReadings> ofUnified(String text) {
         List<DiskReadings> readings = new ArrayList<>();
         for (String line : text.lines().toList()) {
@@ -39,7 +39,7 @@ record DiskReadings(String device, SortedMap<String, Double> values) {
         return readings;
     }
 
-    /** Of lines such as {@code 8:0 Read 4096}, first of bytes, then of operations. */
+    /** Parses lines such as {@code 8:0 Read 4096}, first for bytes, then for operations. */
     static List<DiskReadings> ofSeparate(String bytes, String operations) {
         SortedMap<String, SortedMap<String, Double>> byDevice = new TreeMap<>();
         collect(bytes, "_bytes_total", byDevice);
@@ -59,7 +59,7 @@ record DiskReadings(String device, SortedMap<String, Double> values) {
         }
     }
 
-    /** From {@code 8:0} to {@code /dev/sda}, by {@code /proc/partitions}. */
+    /** Maps {@code 8:0} to {@code /dev/sda}, using {@code /proc/partitions}. */
     static Map<String, String> devices(String partitions) {
         Map<String, String> devices = new HashMap<>();
         for (String line : partitions.lines().skip(2).toList()) {

@@ -9,7 +9,7 @@ import java.time.Duration;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
-/** The body of {@code /configz}: this node's settings by the names of upstream's kubelet. Pure. */
+/** The body of {@code /configz}: this node's settings with upstream's field names. Pure. */
 final class KubeletConfiguration {
     private KubeletConfiguration() {}
 

@@ -37,7 +37,7 @@ import java.util.SortedMap;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/** What the kubelet answers on port 10250, to whom {@link Callers} lets in. One virtual thread per request. */
+/** The kubelet API on port 10250, for requests that {@link Callers} allows. One virtual thread per request. */
 public final class KubeletEndpoint implements Endpoint {
     private final CriClient cri;
     private final NodeAgentConfig config;
@@ -56,13 +56,13 @@ public final class KubeletEndpoint implements Endpoint {
     private final InstantSource clock;
 
     /**
-     * What the node knows.
+     * The node state that the API serves.
      *
-     * @param pods that it has from the API
-     * @param probes how those of its pods ended
-     * @param claimFolders where the volumes of its pods' claims are
-     * @param drivers what these tell of their volumes
-     * @param answeringNodes whether other nodes answer, by name
+     * @param pods the pods from the API server
+     * @param probes their probe results
+     * @param claimFolders the directories of their claims' volumes
+     * @param drivers the volume statistics from CSI drivers
+     * @param answeringNodes the reachability of other nodes, by name
      */
     public record NodeFacts(
             Supplier<List<Pod>> pods,
@@ -72,7 +72,7 @@ public final class KubeletEndpoint implements Endpoint {
             Supplier<SortedMap<String, Boolean>> answeringNodes,
             CgroupDriver cgroupDriver) {}
 
-    /** @param client speaks as the node; asked about callers */
+    /** @param client authenticates as the node; used to review callers */
     public KubeletEndpoint(
             CriClient cri, NodeAgentConfig config, NodeFacts facts, KubernetesClient client, InstantSource clock) {
         this.cri = cri;
@@ -99,7 +99,7 @@ public final class KubeletEndpoint implements Endpoint {
         }
     }
 
-    /** Answers a caller who was found good. */
+    /** Serves an authorized request. */
     void serve(Exchange exchange) throws IOException {
         List<String> path = List.of(exchange.path().substring(1).split("/"));
         try {
@@ -152,7 +152,7 @@ public final class KubeletEndpoint implements Endpoint {
         }
     }
 
-    /** For who provides the volumes of the class local-path. */
+    /** The endpoint of the local-path provisioner. */
     private void localVolumes(Exchange exchange, List<String> path) throws IOException {
         LocalFolder folder = exchange.query()
                 .first("root")
@@ -251,7 +251,7 @@ public final class KubeletEndpoint implements Endpoint {
         }
     }
 
-    /** Paths come with the pod's uid before the container, or without. */
+    /** The path may have the pod's UID before the container name. */
     private Optional<Container> running(List<String> path) {
         return path.size() < 4
                 ? Optional.empty()

@@ -5,7 +5,7 @@ import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.util.Optional;
 
-/** What a caller wants of a log. */
+/** The options of a container log request. */
 record LogRequest(
         boolean follow,
         boolean previous,

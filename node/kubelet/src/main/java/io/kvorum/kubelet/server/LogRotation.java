@@ -15,7 +15,7 @@ import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Keeps the logs of running containers within their bounds. One thread calls it again and again. */
+/** Rotates the logs of running containers. One thread calls it periodically. */
 public final class LogRotation {
     private static final Logger LOG = LoggerFactory.getLogger(LogRotation.class);
     private static final DateTimeFormatter STAMP =

@@ -10,7 +10,7 @@ import java.util.function.BooleanSupplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Sends a container's log to a caller, and what is added as long as the container runs. One thread. */
+/** Streams a container's log to a client, and can follow it while the container runs. Not thread-safe. */
 final class LogStream implements ContainerLog.LineSink {
     private static final Pattern TIME = Pattern.compile("(.{19})\\.?([0-9]{0,9})([Z+-].*)");
 

@@ -13,7 +13,7 @@ final class MetricsText {
 
     private final SortedMap<String, Family> families = new TreeMap<>();
 
-    /** A name that ends in {@code _total} counts up, all others go up and down. */
+    /** A name that ends in {@code _total} is a counter; all others are gauges. */
     MetricsText add(String name, SortedMap<String, String> labels, double value) {
         String type = name.endsWith("_total") ? "counter" : "gauge";
         String text = labels.isEmpty()

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** What went over each interface, of {@code /proc/PID/net/dev}. Pure. */
+/** Parses the per-interface counters of {@code /proc/PID/net/dev}. Pure. */
 record NetworkReadings(String device, SortedMap<String, Double> values) {
     private static final List<String> COLUMNS = List.of(
             "container_network_receive_bytes_total",
@@ -14,7 +14,7 @@ record NetworkReadings(String device, SortedMap<String, Double> values) {
             "container_network_receive_packets_dropped_total");
     private static final int SENT = 8;
 
-    /** Without the loopback. */
+    /** Excludes the loopback interface. */
     static List<NetworkReadings> parse(String text) {
         List<NetworkReadings> readings = new ArrayList<>();
         for (String line : text.lines().skip(2).toList()) {

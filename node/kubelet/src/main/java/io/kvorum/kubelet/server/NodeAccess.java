@@ -4,9 +4,9 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * What a request to the kubelet needs a right to, as upstream has it.
+ * The permission that a kubelet API request requires, as in upstream.
  *
- * @param subresources of the Node; one of them is enough
+ * @param subresources of the Node; any one of them is sufficient
  */
 record NodeAccess(String verb, List<String> subresources) {
     static NodeAccess of(String method, String path) {
@@ -17,7 +17,7 @@ record NodeAccess(String verb, List<String> subresources) {
             case "logs" -> new NodeAccess(verb(method), List.of("log"));
             case "healthz", "configz" -> new NodeAccess(verb(method), List.of(first, "proxy"));
             case "pods", "runningpods" -> new NodeAccess(verb(method), List.of("pods", "proxy"));
-            // by a WebSocket they come as GET, and a right to read is none to run programs
+            // WebSocket requests use GET, but read permission must not allow running commands.
             case "exec", "attach", "portForward", "run" -> new NodeAccess("create", List.of("proxy"));
             default -> new NodeAccess(verb(method), List.of("proxy"));
         };

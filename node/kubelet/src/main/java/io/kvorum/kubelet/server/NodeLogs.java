@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Serves the machine's own logs below {@code /logs/}: lists of folders and files as they are. Any thread. */
+/** Serves the host's log files and directory listings under {@code /logs/}. Thread-safe. */
 final class NodeLogs {
     private final Path root;
 
@@ -34,7 +34,7 @@ final class NodeLogs {
         }
     }
 
-    /** Empty for what is not there, is neither file nor folder, or lies elsewhere, links followed. */
+    /** Empty if the path does not exist, is neither a file nor a directory, or resolves to outside the log directory. */
     Optional<Path> find(String path) {
         try {
             Path real = root.resolve(path).toRealPath();

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Why a container has not started, in the words of its pod's status. Pure. */
+/** Explains from a pod's status why a container has not started. Pure. */
 final class PodWait {
     private static final String WAITING = "waiting to start: ";
 

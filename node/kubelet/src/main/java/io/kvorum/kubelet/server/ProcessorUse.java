@@ -6,8 +6,8 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Current processor use out of counters that only grow: over the time between two questions that lie ten seconds or more
- * apart, at first over the whole life of what is measured. Any thread.
+ * Computes CPU usage from cumulative counters: between two samples that are at least ten seconds apart, and initially over the whole
+ * lifetime. Thread-safe.
  */
 final class ProcessorUse {
     private static final long SHORTEST_NANOS = Duration.ofSeconds(10).toNanos();
@@ -23,10 +23,10 @@ final class ProcessorUse {
     private final Map<String, Window> windows = new ConcurrentHashMap<>();
 
     /**
-     * @param usedNanos of one processor since it began
-     * @param age since then
+     * @param usedNanos the cumulative CPU time
+     * @param age the time over which it accumulated
      * @param atNanos monotonic
-     * @return nanoseconds of one processor in each second
+     * @return CPU nanoseconds per second
      */
     long nanoCores(String what, long usedNanos, Duration age, long atNanos) {
         Reading now = new Reading(usedNanos, atNanos);

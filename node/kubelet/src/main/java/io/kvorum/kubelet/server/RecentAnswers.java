@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** Answers that count for a while; of too many the oldest are forgotten. Any thread. */
+/** A bounded cache whose entries expire. When it is full, the oldest entries are evicted. Thread-safe. */
 final class RecentAnswers<Q, A> {
     private static final int MOST = 1024;
 
@@ -28,7 +28,7 @@ final class RecentAnswers<Q, A> {
         this.clock = clock;
     }
 
-    /** Asks without a lock held: two who come at once may both ask. */
+    /** Loads without holding a lock, so concurrent callers may both load. */
     A get(Q question, Function<Q, A> source) {
         Optional<A> known = known(question);
         if (known.isPresent()) {

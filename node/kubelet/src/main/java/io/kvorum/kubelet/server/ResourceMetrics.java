@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** What containers and the node use, as the metrics server wants it. Any thread. */
+/** The resource usage of the node and its containers, for metrics-server. Thread-safe. */
 final class ResourceMetrics {
     private static final double NANOS = 1e9;
 

@@ -30,7 +30,7 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
-/** The body of {@code /stats/summary}: what node, pods and containers use, for collectors that read no metrics. Any thread. */
+/** The body of {@code /stats/summary}: the resource usage of the node, pods and containers. Thread-safe. */
 final class StatsSummary {
     private static final String NODE = "";
 
@@ -110,7 +110,7 @@ final class StatsSummary {
                 .put("usageBytes", used)
                 .put("workingSetBytes", used);
         List<NetworkReadings> interfaces = ContainerCgroups.network(Path.of("/proc/self/net/dev")).stream()
-                .filter(each -> !each.device().startsWith("veth")) // each is a pod's, which tells of it itself
+                .filter(each -> !each.device().startsWith("veth")) // Each belongs to a pod, which reports it itself.
                 .toList();
         node.setAll(network(interfaces, machine.defaultInterface(), now));
         fileSystem(node.putObject("fs"), paths.kubelet(), now);
@@ -137,7 +137,7 @@ final class StatsSummary {
         return pod;
     }
 
-    /** What the kernel does not tell is left out. */
+    /** Values that the kernel does not report are omitted. */
     private void use(ObjectNode entry, String cgroup, Instant start, Instant now) {
         SortedMap<String, Double> readings = cgroups.of(cgroup);
         @Nullable Double seconds = readings.get("container_cpu_usage_seconds_total");

@@ -15,10 +15,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/**
- * Joins a caller's upgraded connection with containerd's streaming server, byte for byte: SPDY stays SPDY, WebSocket stays
- * WebSocket. Stateless.
- */
+/** Proxies an upgraded SPDY or WebSocket connection to containerd's streaming server, byte for byte. Stateless. */
 final class StreamPassThrough {
     private static final Duration CONNECT = Duration.ofSeconds(5);
     private static final int LONGEST_HEAD = 32 << 10;
@@ -37,7 +34,7 @@ final class StreamPassThrough {
             "Sec-WebSocket-Accept",
             "Sec-WebSocket-Protocol");
 
-    /** Serves the exchange from that URL until either side ends. {@code query} is added to the URL. */
+    /** Proxies the exchange to that URL until either side closes. {@code query} is added to the URL. */
     void serve(Exchange exchange, URI url, String query) throws IOException {
         Headers asked = exchange.requestHeaders();
         if (asked.first("Upgrade").isEmpty()) {
@@ -50,7 +47,7 @@ final class StreamPassThrough {
         if (webSocket
                 && protocols.isEmpty()
                 && asked.first("Sec-WebSocket-Protocol").isPresent()) {
-            // A caller that offers only what containerd cannot speak falls back to SPDY on this answer.
+            // A client that offers only protocols that containerd lacks falls back to SPDY on this response.
             refuse(
                     exchange,
                     "none of the offered WebSocket subprotocols is supported; use v4.channel.k8s.io or SPDY/3.1");
@@ -80,7 +77,7 @@ final class StreamPassThrough {
         exchange.respond(400, "text/plain; charset=utf-8", (why + "\n").getBytes(StandardCharsets.UTF_8));
     }
 
-    /** Those that containerd understands: not v5, and no tunnels. */
+    /** The protocols that containerd supports: not v5, and no SPDY tunnels. */
     private static List<String> webSocketProtocols(Headers asked) {
         return asked.all("Sec-WebSocket-Protocol").stream()
                 .flatMap(value -> List.of(value.split(",")).stream())
@@ -161,7 +158,7 @@ final class StreamPassThrough {
         try {
             caller.output().close();
         } catch (IOException gone) {
-            // The caller left first; there is nobody to tell.
+            // The client has already disconnected.
             upward.interrupt();
         }
     }
@@ -182,7 +179,7 @@ final class StreamPassThrough {
                 to.get().flush();
             }
         } catch (IOException ended) {
-            // Either side may go at any moment; the end of one is the end of both.
+            // Either side may disconnect at any time, which closes both.
             return;
         }
     }

@@ -19,7 +19,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** How full the volumes of claims are, by their drivers, or as file systems tell the program {@code stat}. Any thread. */
+/** The usage of claims' volumes, from their CSI drivers or from {@code stat}. Thread-safe. */
 final class VolumeMetrics {
     /** A silent file server costs a scrape this long, and hides its own volumes alone. */
     private static final Duration DEADLINE = Duration.ofSeconds(3);
@@ -29,15 +29,15 @@ final class VolumeMetrics {
     private final Function<Path, String> stat;
     private final Duration deadline;
 
-    /** Those without an answer. Some file systems let nobody end a program that asks them, so that each is asked once. */
+    /** The pending queries. On some file systems a hung process cannot be killed, so each has at most one query. */
     private final Map<Path, CompletableFuture<Optional<VolumeStatistics>>> questions = new ConcurrentHashMap<>();
 
-    /** @param drivers tell of their own volumes, or nothing */
+    /** @param drivers returns the statistics of CSI volumes; empty for others */
     VolumeMetrics(Supplier<SortedMap<ObjectKey, Path>> folders, Function<Path, Optional<VolumeStatistics>> drivers) {
         this(folders, drivers, VolumeMetrics::stat, DEADLINE);
     }
 
-    /** @param stat gives the figures of a folder's file system, or nothing; may block for ever */
+    /** @param stat returns the statistics of a directory's file system, if available; may block forever */
     VolumeMetrics(
             Supplier<SortedMap<ObjectKey, Path>> folders,
             Function<Path, Optional<VolumeStatistics>> drivers,
@@ -53,7 +53,7 @@ final class VolumeMetrics {
         measure().forEach((claim, statistics) -> add(text, claim, statistics));
     }
 
-    /** By claim, without those of which nobody tells in time. */
+    /** By claim, without those that time out. */
     SortedMap<ObjectKey, VolumeStatistics> measure() {
         SortedMap<ObjectKey, CompletableFuture<Optional<VolumeStatistics>>> answers = new TreeMap<>();
         folders.get().forEach((claim, folder) -> answers.put(claim, ask(folder)));
@@ -99,7 +99,7 @@ final class VolumeMetrics {
         Usage bytes =
                 new Usage(numbers[1] * blockBytes, (numbers[1] - numbers[2]) * blockBytes, numbers[3] * blockBytes);
         Usage files = new Usage(numbers[4], numbers[4] - numbers[5], numbers[5]);
-        // CephFS has no limit, and says -1
+        // CephFS has no limit and reports -1.
         return Optional.of(
                 new VolumeStatistics(Optional.of(bytes), Optional.of(files).filter(each -> each.available() >= 0)));
     }

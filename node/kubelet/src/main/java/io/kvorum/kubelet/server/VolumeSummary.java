@@ -13,7 +13,7 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
-/** What {@code /stats/summary} tells of a pod's volumes: those of claims, by which tools show how full these are. Pure functions. */
+/** The statistics of a pod's claim volumes in {@code /stats/summary}. Pure. */
 final class VolumeSummary {
     private VolumeSummary() {}
 

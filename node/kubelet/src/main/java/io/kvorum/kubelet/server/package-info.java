@@ -1,4 +1,4 @@
-/** The kubelet's HTTPS door: logs, exec, port-forward, statistics. */
+/** The kubelet's HTTPS API: logs, exec, port forwarding and metrics. */
 @NullMarked
 package io.kvorum.kubelet.server;
 

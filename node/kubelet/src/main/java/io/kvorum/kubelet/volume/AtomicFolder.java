@@ -17,8 +17,8 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * A folder whose files change all at once: they live in a dated folder, {@code ..data} points to it, and each name on top
- * points through {@code ..data}. A reader sees the old files or the new ones, never a mixture. One thread at a time.
+ * Updates the files of a directory atomically. They are stored in a timestamped directory that {@code ..data} links to, and each
+ * top-level name links through {@code ..data}. A reader sees the old files or the new ones, never a mixture. Not thread-safe.
  *
  * <pre>
  *   key -> ..data/key        ..data -> ..2026_01_02_03_04_05.678        ..2026_01_02_03_04_05.678/key
@@ -39,7 +39,7 @@ final class AtomicFolder {
         this.group = group;
     }
 
-    /** Makes the folder hold exactly these files; false if it did already. */
+    /** Makes the directory contain exactly these files. Returns false if it already did. */
     boolean write(SortedMap<String, FileContent> files, Instant now) throws IOException {
         Files.createDirectories(folder);
         Path pointer = folder.resolve("..data");
@@ -59,8 +59,8 @@ final class AtomicFolder {
     }
 
     /**
-     * The folder that the link names. Containers of earlier versions may write here, and a link of theirs could name any
-     * folder of the machine: only a plain name is believed, and only when it is a folder itself.
+     * The link's target directory. Containers started by earlier versions can write here and point the link at any host directory, so
+     * only a plain name of a real directory is accepted.
      */
     private Optional<Path> dated(Path pointer) throws IOException {
         if (!Files.isSymbolicLink(pointer)) {
@@ -153,7 +153,7 @@ final class AtomicFolder {
         return names;
     }
 
-    /** Dated folders of before, also those that a crash left half written. */
+    /** Deletes old timestamped directories, including those that a crash left incomplete. */
     private void deleteAllBut(Path current) throws IOException {
         String kept = current.getFileName().toString();
         deleteWhere(name -> name.startsWith("..") && !name.equals("..data") && !name.equals(kept));

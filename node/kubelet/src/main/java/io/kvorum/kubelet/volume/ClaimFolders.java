@@ -13,11 +13,11 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/** Where the pods of this node have the volumes of their claims, for who measures them. Any thread. */
+/** The directories of the claim volumes of this node's pods, for volume metrics. Thread-safe. */
 public final class ClaimFolders {
     private final Map<String, Map<ObjectKey, Path>> byPodUid = new ConcurrentHashMap<>();
 
-    /** @param places of all the pod's volumes, by the volume's name */
+    /** @param places all the pod's volumes, by name */
     void keep(Pod pod, Map<String, PreparedVolume> places) {
         Map<ObjectKey, Path> folders = new HashMap<>();
         for (Volume volume : pod.getSpec().getVolumes()) {
@@ -35,7 +35,7 @@ public final class ClaimFolders {
         byPodUid.remove(podUid);
     }
 
-    /** By claim, each once; block devices are not among them. */
+    /** One directory per claim. Excludes block devices. */
     public SortedMap<ObjectKey, Path> all() {
         SortedMap<ObjectKey, Path> all = new TreeMap<>();
         byPodUid.values().forEach(folders -> all.putAll(folders));

@@ -5,7 +5,7 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Volume;
 import java.util.stream.Stream;
 
-/** How a pod uses a claim: its containers list the volume among their mounts or their devices. */
+/** The way a pod uses a claim: in its containers' volumeMounts or in their volumeDevices. */
 record ClaimUse(String claim, boolean readOnly, boolean asFolder, boolean asDevice) {
     static ClaimUse of(Pod pod, Volume volume, String claim, boolean readOnly) {
         return new ClaimUse(

@@ -21,7 +21,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/** Persistent volumes: of this machine, of a file server, and of storage drivers. Any thread. */
+/** Sets up the persistent volumes of claims: local, network and CSI volumes. Thread-safe. */
 final class ClaimedVolumes {
     private static final String REASON = "FailedMount";
 
@@ -44,7 +44,7 @@ final class ClaimedVolumes {
         this.ofDrivers = ofDrivers;
     }
 
-    /** The place of a claim's volume, handed over to the pod's group as its policy says. */
+    /** Returns the path of a claim's volume, with the pod's fsGroup applied according to its policy. */
     Path setUp(Pod pod, ClaimUse use) throws IOException {
         String claimName = use.claim();
         ClaimedVolume claimed = claimed(pod, claimName);
@@ -65,13 +65,14 @@ final class ClaimedVolumes {
         }
         if (volume.getSpec().getIscsi() != null) {
             boolean readOnly = Boolean.TRUE.equals(volume.getSpec().getIscsi().getReadOnly());
-            return handOver(pod, new DriverVolumes.Place(disk(pod, volume), !readOnly && !use.readOnly()));
+            return handOver(pod, new DriverVolumes.MountedVolume(disk(pod, volume), !readOnly && !use.readOnly()));
         }
         if (volume.getSpec().getFc() != null) {
             FibreChannelDisk disk = fibreChannelDisk(volume);
             Path place = mount(pod, volume, disk);
             return handOver(
-                    pod, new DriverVolumes.Place(place, !disk.fileSystem().readOnly() && !use.readOnly()));
+                    pod,
+                    new DriverVolumes.MountedVolume(place, !disk.fileSystem().readOnly() && !use.readOnly()));
         }
         Path place = placeOf(volume);
         if (isMadeBefore(volume)) {
@@ -81,7 +82,7 @@ final class ClaimedVolumes {
         if (volume.getSpec().getHostPath() != null) {
             HostPaths.of(volume.getSpec().getHostPath());
         }
-        // What the machine had at a host path before is not the pod's to own.
+        // fsGroup does not apply to existing host paths.
         Optional<Long> group =
                 groupOf(pod).filter(_ -> !found || volume.getSpec().getLocal() != null);
         if (group.isPresent() && !use.readOnly()) {
@@ -90,7 +91,7 @@ final class ClaimedVolumes {
         return place;
     }
 
-    /** Mounted again, should somebody have unmounted it: a container would write beside it. */
+    /** Mounts again if it was unmounted, or a container would write to the local disk. */
     private Path share(Pod pod, PersistentVolume volume) throws IOException {
         return shares.mount(
                 pod,
@@ -149,14 +150,14 @@ final class ClaimedVolumes {
         return place.toRealPath();
     }
 
-    /** Whether somebody else makes the folder before the volume exists, so that a missing one means missing data. */
+    /** Returns true if the directory is created before the volume, so that a missing directory means missing data. */
     private static boolean isMadeBefore(PersistentVolume volume) {
         return volume.getSpec().getLocal() != null
                 || VolumeAnnotations.of(volume, VolumeAnnotations.PROVISIONED_BY)
                         .isPresent();
     }
 
-    /** A claim of this name that is not made for the pod's ephemeral volume holds somebody else's data. */
+    /** A claim of this name that was not created for the pod's ephemeral volume contains another workload's data. */
     void requireMadeFor(Pod pod, String claimName) {
         if (!PodClaims.isMadeFor(pod, claimed(pod, claimName).claim())) {
             throw new SetupFailed(
@@ -165,7 +166,7 @@ final class ClaimedVolumes {
         }
     }
 
-    /** The same place for a pod that was set up before. */
+    /** The path of a volume that was set up earlier. */
     Path find(Pod pod, ClaimUse use) throws IOException {
         ClaimedVolume claimed = claimed(pod, use.claim());
         PersistentVolume volume = claimed.volume();
@@ -231,7 +232,7 @@ final class ClaimedVolumes {
                         + "driver for this storage");
     }
 
-    /** A folder that is not there is never made: a database would begin anew in it while its data lies elsewhere. */
+    /** A missing directory is never created: a database would start empty in it while its data is elsewhere. */
     private static void requireFolder(PersistentVolume volume, Path place) {
         if (!Files.isDirectory(place)) {
             throw refused(
@@ -243,7 +244,7 @@ final class ClaimedVolumes {
     }
 
     /** A driver's volume, unless the driver sees to its owner. */
-    static Path handOver(Pod pod, DriverVolumes.Place place) throws IOException {
+    static Path handOver(Pod pod, DriverVolumes.MountedVolume place) throws IOException {
         Optional<Long> group = groupOf(pod).filter(_ -> place.isForGroup());
         if (group.isPresent()) {
             handOver(pod, place.path(), group.get());

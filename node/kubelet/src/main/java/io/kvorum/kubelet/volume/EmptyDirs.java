@@ -24,7 +24,7 @@ import java.util.regex.Pattern;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
-/** Folders that live as long as their pod, on the disk or in memory. Any thread, but one pod on one thread at a time. */
+/** Sets up emptyDir volumes, on disk or in memory. Thread-safe, with one thread per pod at a time. */
 final class EmptyDirs {
     static final int STICKY = 01000;
     private static final int WORLD_WRITABLE = 0777;
@@ -39,7 +39,7 @@ final class EmptyDirs {
         this.mounts = mounts;
     }
 
-    /** Makes it unless it is there; {@code staging} is a folder on the same file system that no container sees. */
+    /** Creates the volume if it does not exist; {@code staging} is a directory on the same file system that no container sees. */
     void prepare(EmptyDirVolumeSource source, PodFields fields, Path place, Path staging) throws IOException {
         Optional<Long> group = ClaimedVolumes.groupOf(fields.pod());
         int mode = mode(group);
@@ -74,7 +74,7 @@ final class EmptyDirs {
         return group.isPresent() ? WORLD_WRITABLE | SETGID : WORLD_WRITABLE;
     }
 
-    /** Of {@code HugePages-2Mi}, or the one that the pod's containers ask for. */
+    /** The size in a medium such as {@code HugePages-2Mi}, otherwise the one that the pod's containers request. */
     private static String pageSize(String medium, Pod pod) {
         Matcher named = HUGE_PAGES_OF_SIZE.matcher(medium);
         if (named.matches()) {
@@ -99,7 +99,7 @@ final class EmptyDirs {
         return asked.getFirst().substring(HugePages.RESOURCE.length());
     }
 
-    /** At once with its owner and mode, which a container may change later and nobody sets again. */
+    /** Creates it atomically with its owner and mode, which a container may change later and which are never reset. */
     static void make(Path place, Path staging, int mode, Optional<Long> group) throws IOException {
         Path fresh = staging.resolve("..empty");
         Folders.delete(fresh);
@@ -112,7 +112,7 @@ final class EmptyDirs {
         Files.move(fresh, place, StandardCopyOption.ATOMIC_MOVE);
     }
 
-    /** The smallest of what the volume, the pod and the machine may have. */
+    /** The smallest of the volume's limit, the pod's limit and the host's memory. */
     private static long sizeInMemory(EmptyDirVolumeSource source, PodFields fields) {
         return LongStream.of(
                         ResourceAmounts.whole(source.getSizeLimit()),

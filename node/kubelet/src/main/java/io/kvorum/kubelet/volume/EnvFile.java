@@ -5,7 +5,7 @@ import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Reads {@code NAME='value'} lines as a shell would, of which Kubernetes allows just these; values may have several lines. */
+/** Parses an env file in the shell subset that Kubernetes allows: {@code NAME='value'}, where a value may span lines. */
 final class EnvFile {
     private static final Pattern NOTHING = Pattern.compile("[ \\t]*+(?:#[^\\n]*+)?(?:\\r?\\n|\\z)");
     private static final Pattern VARIABLE =
@@ -14,9 +14,9 @@ final class EnvFile {
     private EnvFile() {}
 
     /**
-     * Of a name that stands there twice the last value counts.
+     * If a name appears twice, the last value applies.
      *
-     * @throws IllegalArgumentException naming the line that is something else, without its text, which may be secret
+     * @throws IllegalArgumentException for an invalid line, with its number but not its text, which may be secret
      */
     static Map<String, String> parse(String text) {
         Map<String, String> values = new TreeMap<>();

@@ -3,7 +3,7 @@ package io.kvorum.kubelet.volume;
 import io.kvorum.model.Bytes;
 import java.util.Optional;
 
-/** What a file of a projected volume holds, its permission bits and the user it belongs to, if that is not root. */
+/** The content, mode and non-root owner of a file in a projected volume. */
 record FileContent(Bytes bytes, int mode, Optional<Long> owner) {
     FileContent(Bytes bytes, int mode) {
         this(bytes, mode, Optional.empty());

@@ -15,7 +15,7 @@ import java.util.Deque;
 import java.util.Map;
 import java.util.Optional;
 
-/** The values of variables that a container of a pod wrote into a file of an emptyDir volume. One pod's thread. */
+/** Reads environment variables from files in a pod's emptyDir volumes. Used only by the pod worker's thread. */
 public final class FileVariables {
     private static final String REASON = "CreateContainerConfigError";
     private static final int LARGEST_FILE_BYTES = 64 << 10;
@@ -23,7 +23,7 @@ public final class FileVariables {
     private final Pod pod;
     private final Map<String, PreparedVolume> places;
 
-    /** @param places where the pod's volumes are, by their names */
+    /** @param places the pod's volumes, by name */
     public FileVariables(Pod pod, Map<String, PreparedVolume> places) {
         this.pod = pod;
         this.places = places;

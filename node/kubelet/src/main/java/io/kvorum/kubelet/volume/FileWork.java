@@ -11,14 +11,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Work on files that may lie on another machine, each on a thread of its own. While that machine is silent the kernel holds whoever
- * asks for them; a virtual thread would take along one of the few that carry all others. Any thread.
+ * Runs operations on possibly remote file systems, each on a separate platform thread. The kernel blocks callers while a file server is
+ * unresponsive, and a virtual thread would block one of the few carrier threads. Thread-safe.
  */
 public final class FileWork {
-    /** What may fail as files do. */
+    /** A file operation. */
     @FunctionalInterface
     public interface Act {
-        /** @return what who asked for it wants to know */
+        /** @return the result for the caller */
         boolean run() throws IOException;
     }
 
@@ -27,8 +27,8 @@ public final class FileWork {
     private final Map<String, FutureTask<Boolean>> underWay = new HashMap<>();
 
     /**
-     * @param most at a time; what comes then is refused
-     * @param longest that anybody waits; the work goes on without him, and who asks for it again waits for its end
+     * @param most the limit on concurrent operations; further ones are rejected
+     * @param longest the maximum wait; the operation continues after it, and a repeated request waits for the same operation
      */
     public FileWork(int most, Duration longest) {
         this.most = most;

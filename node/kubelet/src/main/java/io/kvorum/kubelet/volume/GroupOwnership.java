@@ -8,8 +8,8 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 
 /**
- * Gives a volume to a pod's group: group-writable, and what is made in a folder belongs to the group too. Follows no link,
- * for other pods may be writing there. Stateless.
+ * Applies a pod's fsGroup to a volume: makes files group-writable and sets the setgid bit on directories. Follows no symbolic link,
+ * because other pods may be writing there. Stateless.
  */
 final class GroupOwnership {
     private static final int FILE_BITS = 0660;
@@ -24,7 +24,7 @@ final class GroupOwnership {
         this.group = (int) group;
     }
 
-    /** Whether the topmost folder is as {@link #give} leaves it, which it does last. */
+    /** Returns true if the root directory has the group and mode that {@link #give} sets last. */
     boolean holds(Path volume) throws IOException {
         return (int) Files.getAttribute(volume, "unix:gid") == group
                 && ((int) Files.getAttribute(volume, "unix:mode") & FOLDER_BITS) == FOLDER_BITS;
@@ -53,7 +53,7 @@ final class GroupOwnership {
         if (!owned) {
             Files.setAttribute(path, "unix:gid", group);
         }
-        // A change of owner takes the setuid and setgid bits away.
+        // A change of owner clears the setuid and setgid bits.
         if (!owned || (file.mode() & PERMISSION_BITS) != wanted) {
             Files.setAttribute(path, "unix:mode", wanted);
         }

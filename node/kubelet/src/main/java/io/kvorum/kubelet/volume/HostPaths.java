@@ -8,7 +8,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/** Folders and files of the machine itself that a pod asks for, with the checks their type demands. Stateless. */
+/** Sets up hostPath volumes and checks their type. Stateless. */
 final class HostPaths {
     private static final int DIRECTORY_BITS = 0040000;
     private static final int SOCKET_BITS = 0140000;

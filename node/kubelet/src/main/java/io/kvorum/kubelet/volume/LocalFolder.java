@@ -6,12 +6,12 @@ import java.nio.file.Path;
 import java.util.regex.Pattern;
 
 /**
- * Where a persistent volume of the class {@code local-path} is.
+ * The directory of a {@code local-path} persistent volume.
  *
- * @param root the folder that the node keeps such volumes in
+ * @param root the node's directory for such volumes
  */
 public record LocalFolder(Path root, Path path) {
-    /** As K3s names them: nothing else can be made or removed without its root. */
+    /** K3s's naming. Without a root, no other name can be created or removed. */
     private static final Pattern NAME = Pattern.compile("pvc-[A-Za-z0-9][A-Za-z0-9._-]{0,250}");
 
     /** One that is named after its volume. */
@@ -24,7 +24,7 @@ public record LocalFolder(Path root, Path path) {
         return new LocalFolder(root, root.resolve(name));
     }
 
-    /** @param folder relative, as the {@code pathPattern} of a class names it */
+    /** @param folder a relative path, from the {@code pathPattern} of a StorageClass */
     public static LocalFolder below(String root, String folder) {
         Path all = root(root);
         Path path = all.resolve(folder);
@@ -44,12 +44,12 @@ public record LocalFolder(Path root, Path path) {
         return folder;
     }
 
-    /** The folder that the volume's own is in. */
+    /** The parent of the volume's directory. */
     Path parent() {
         return path.resolve("..").normalize();
     }
 
-    /** A link on the way from the root, which a container may have made, would lead anywhere. */
+    /** A container may have created a symbolic link under the root that points anywhere. */
     void requireNoLinks() throws IOException {
         for (Path each = parent(); !each.equals(root); each = each.resolve("..").normalize()) {
             if (Files.isSymbolicLink(each)) {

@@ -11,18 +11,18 @@ import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
 
-/** The folders that are persistent volumes of the class {@code local-path}. Any thread; what is asked for twice is fine. */
+/** Manages the directories of {@code local-path} persistent volumes. Thread-safe and idempotent. */
 public final class LocalFolders {
-    /** The share of a disk below which a node is under pressure and takes no pods: no new data begins there either. */
+    /** With less free space than this, a node has disk pressure and accepts no pods, so no volume is created either. */
     private static final int KEPT_PERCENT = 5;
 
     private LocalFolders() {}
 
     /**
-     * For whatever user a container runs as. A folder that is there already stays.
+     * Creates a directory that any user can write. An existing directory is kept.
      *
-     * @param bytes that it is to hold at most, where the file system keeps such limits; 0 for as much as there is
-     * @return whether it is held to them
+     * @param bytes the quota, if the file system supports quotas; 0 for none
+     * @return true if the quota is enforced
      */
     public static boolean make(LocalFolder folder, long bytes) throws IOException {
         Files.createDirectories(folder.root());
@@ -40,9 +40,9 @@ public final class LocalFolders {
     }
 
     /**
-     * Gives a folder that is there another size; one that is missing stays so, and what may be mounted there later its data.
+     * Changes the quota of an existing directory. A missing one is not created, because its data may be mounted there later.
      *
-     * @return whether it is held to it
+     * @return true if the quota is enforced
      */
     public static boolean resize(LocalFolder folder, long bytes) throws IOException {
         folder.requireNoLinks();
@@ -50,9 +50,9 @@ public final class LocalFolders {
     }
 
     /**
-     * As {@link #make} on a file system that other machines have too: where it is not mounted, the parent folder is missing.
+     * Like {@link #make} on a shared file system. A missing parent directory means that the share is not mounted.
      *
-     * @return false: nothing limits it
+     * @return false, because there is no quota
      */
     public static boolean makeOnShare(LocalFolder folder) throws IOException {
         if (!Files.isDirectory(folder.root())) {
@@ -71,7 +71,7 @@ public final class LocalFolders {
             Files.createDirectories(volume.parent());
             Files.createDirectory(folder);
         }
-        // also when an earlier life ended right here: nobody else opens it to the container's user
+        // Also after a crash at this point, because nothing else makes it writable for the container's user.
         if (Folders.isEmpty(folder)) {
             Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwxrwxrwx"));
             for (Path each = folder;
@@ -90,9 +90,9 @@ public final class LocalFolders {
     }
 
     /**
-     * With all that is in it.
+     * Removes the directory recursively.
      *
-     * @return false: nothing limits it any more
+     * @return false, because there is no quota any more
      */
     public static boolean remove(LocalFolder folder) throws IOException {
         folder.requireNoLinks();

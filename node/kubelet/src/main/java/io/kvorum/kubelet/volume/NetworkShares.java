@@ -10,7 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Folders of NFS servers, mounted for each pod. Any thread, but one pod on one thread at a time. */
+/** Mounts NFS volumes, separately for each pod. Thread-safe, with one thread per pod at a time. */
 final class NetworkShares {
     private final NodePaths paths;
     private final Mounts mounts;

@@ -39,16 +39,16 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The volumes of the pods on this node, below {@code /var/lib/kubelet/pods/UID/volumes}. Any thread, but one pod on one
- * thread at a time; what cannot be set up now is a {@link SetupFailed}.
+ * Sets up and tears down pod volumes under {@code /var/lib/kubelet/pods/UID/volumes}. A volume that cannot be set up yet is a {@link
+ * SetupFailed}. Thread-safe, with one thread per pod at a time.
  */
 public final class PodVolumes {
     private static final String REASON = "FailedMount";
     private static final String IMAGE = "image";
-    /** In a pod's folder: where parts of volumes are mounted. */
+    /** The directory, in a pod's directory, in which subPaths are mounted. */
     public static final String PARTS = "volume-subpaths";
 
-    /** Whether the pod begins, with no container of it running, or may have some that use its volumes. */
+    /** Distinguishes a starting pod, without running containers, from one whose volumes may be in use. */
     private enum Stage {
         BEGINS,
         RUNS
@@ -66,12 +66,12 @@ public final class PodVolumes {
     private final EmptyDirs empties;
     private final Mounts mounts;
     private final InstantSource clock;
-    /** By pod's uid; forgotten with the pod. */
+    /** By pod UID; removed with the pod. */
     private final Map<String, SortedMap<String, PreparedVolume>> known = new ConcurrentHashMap<>();
 
     private final ClaimFolders claimFolders = new ClaimFolders();
 
-    /** Who brings volumes that are not made here. */
+    /** The providers of CSI and image volumes. */
     public record Sources(DriverVolumes drivers, ImageFolders images) {}
 
     public PodVolumes(NodePaths paths, ClusterObjects objects, Sources sources, Mounts mounts, InstantSource clock) {
@@ -103,7 +103,7 @@ public final class PodVolumes {
         return prepare(fields, Stage.RUNS, outdated);
     }
 
-    /** What is a block device, a claim alone can say. */
+    /** Only a claim can be a block device. */
     private static void refuseDevices(Pod pod) {
         Set<String> claimed = pod.getSpec().getVolumes().stream()
                 .filter(volume -> PodClaims.of(pod, volume).isPresent())
@@ -130,7 +130,7 @@ public final class PodVolumes {
         List<SetupFailed> failures = new ArrayList<>();
         for (Volume volume : needed(fields.pod())) {
             if (!failures.isEmpty() && !isLocal(volume)) {
-                continue; // storage can take minutes to attach
+                continue; // Storage can take minutes to attach.
             }
             try {
                 places.put(volume.getName(), prepareOrReuse(volume, fields, stage, budget, before));
@@ -162,7 +162,7 @@ public final class PodVolumes {
         } catch (IOException | UncheckedIOException | MountFailed failure) {
             throw failed(volume, REASON, failure.toString());
         } catch (KubernetesClientException unreachable) {
-            // Containers restart with the volumes that they had, also while no server answers.
+            // Containers restart with their previous volumes, even while the API server is unreachable.
             return Optional.ofNullable(before.get(volume.getName()))
                     .orElseThrow(() -> failed(volume, REASON, String.valueOf(unreachable.getMessage())));
         } finally {
@@ -255,12 +255,12 @@ public final class PodVolumes {
 
     private static PreparedVolume ofDisk(Pod pod, Path place, boolean readOnly, Stage stage) throws IOException {
         if (stage == Stage.BEGINS) {
-            ClaimedVolumes.handOver(pod, new DriverVolumes.Place(place, !readOnly));
+            ClaimedVolumes.handOver(pod, new DriverVolumes.MountedVolume(place, !readOnly));
         }
         return new PreparedVolume(place, readOnly);
     }
 
-    /** What a pod got stays the same, whatever the image's name stands for later. */
+    /** A pod keeps the image that it got, even if the tag moves later. */
     private Path ofImage(Pod pod, Volume volume) throws IOException {
         Path place = place(paths, pod, volume);
         if (!mounts.isMounted(place)) {
@@ -287,8 +287,8 @@ public final class PodVolumes {
     }
 
     /**
-     * Secrets never reach the disk. False for plain files of an earlier version that running containers still read: they
-     * are kept fresh and go when the pod begins anew.
+     * Mounts a tmpfs so that secrets never reach the disk. Returns false for plain files from an earlier version that running containers
+     * still read: these are kept up to date and removed when the pod restarts.
      */
     private boolean holdInMemory(Path place, Stage stage, Optional<Long> group) throws IOException {
         if (mounts.isMounted(place)) {
@@ -325,10 +325,10 @@ public final class PodVolumes {
     }
 
     /**
-     * Mounts a part of a volume at {@code target}, in place of what is mounted there. The runtime is given this mount, for
-     * by the part's own path a container that writes the volume could still exchange it.
+     * Bind-mounts a subPath at {@code target}, replacing any mount there. The runtime gets this mount instead of the subPath itself,
+     * which a container that writes to the volume could replace.
      *
-     * @param shared whether what the container mounts there shows on the machine
+     * @param shared true if the container's mounts there propagate to the host
      */
     public void mountPart(PreparedVolume volume, String subPath, Path target, boolean shared) throws IOException {
         try (SubPath part = SubPath.find(volume.path(), subPath)) {
@@ -344,7 +344,7 @@ public final class PodVolumes {
         }
     }
 
-    /** Unmounts and deletes all that was made for a pod; safe to repeat. */
+    /** Unmounts and deletes all of a pod's volumes. Idempotent. */
     public void tearDown(String podUid) throws IOException {
         letGo(podUid);
         Path folder = paths.pod(podUid);
@@ -405,7 +405,7 @@ public final class PodVolumes {
         return claimFolders;
     }
 
-    /** The pods that have a folder here. */
+    /** The pods that have a directory on this node. */
     public List<String> podUids() {
         return names(paths.pods());
     }

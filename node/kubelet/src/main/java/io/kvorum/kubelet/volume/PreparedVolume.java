@@ -2,5 +2,5 @@ package io.kvorum.kubelet.volume;
 
 import java.nio.file.Path;
 
-/** Where a pod's volume is on this machine; {@code readOnly} holds for every container, whatever its mount says. */
+/** The host path of a pod's volume; {@code readOnly} overrides the mounts of all containers. */
 public record PreparedVolume(Path path, boolean readOnly) {}

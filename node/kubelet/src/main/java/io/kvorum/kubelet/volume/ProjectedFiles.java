@@ -31,8 +31,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Works out the files of volumes that come from the API: config maps, secrets, downward API, tokens. Keeps the tokens it
- * got until 80 % of their life is over, or a day. Any thread, but one pod on one thread at a time.
+ * Computes the files of ConfigMap, Secret, downward API and projected volumes. Caches each token for 80% of its lifetime, at most for a
+ * day. Thread-safe, with one thread per pod at a time.
  */
 final class ProjectedFiles {
     private static final String REASON = "FailedMount";

@@ -10,15 +10,15 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 
 /**
- * Finds a part of a volume, name by name from folders that are held open, while containers may change the volume. Links
- * are followed as long as they stay inside it. What is found stays open until this is closed. One thread.
+ * Resolves a subPath one component at a time from open directories, because containers may modify the volume concurrently. Symbolic
+ * links are followed only within the volume. The result stays open until this is closed. Not thread-safe.
  */
 final class SubPath implements AutoCloseable {
     private static final int MOST_LINKS = 40;
     private static final int PERMISSION_BITS = 07777;
 
     private final String text;
-    /** The folders gone through, the volume first. */
+    /** The directories traversed, starting with the volume. */
     private final Deque<PinnedFile> way = new ArrayDeque<>();
 
     private final Deque<Path> names = new ArrayDeque<>();
@@ -29,7 +29,7 @@ final class SubPath implements AutoCloseable {
         way.addLast(PinnedFile.of(volume));
     }
 
-    /** Makes folders that are missing, as open as the volume itself. */
+    /** Creates missing directories with the volume's mode. */
     static SubPath find(Path volume, String text) throws IOException {
         Path wanted = Path.of(text);
         SubPath found = new SubPath(volume, text);

@@ -17,7 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** Disks of iSCSI targets, mounted for each pod. Any thread, but one pod on one thread at a time. */
+/** Mounts iSCSI volumes, separately for each pod. Thread-safe, with one thread per pod at a time. */
 final class TargetDisks {
     private final NodePaths paths;
     private final ClusterObjects objects;
@@ -58,12 +58,12 @@ final class TargetDisks {
         return plain;
     }
 
-    /** Where a pod's are mounted. */
+    /** The directory in which a pod's disks are mounted. */
     Path places(String podUid) {
         return paths.pod(podUid).resolve("volumes/kubernetes.io~iscsi");
     }
 
-    /** Lets go of the targets of a pod whose disks are unmounted, unless other pods have disks of them; safe to repeat. */
+    /** Logs out of the targets of a pod's unmounted disks, unless other pods use them. Idempotent. */
     void letGo(String podUid) throws IOException {
         for (String target : inUse.targets(podUid)) {
             try {

@@ -1,4 +1,4 @@
-/** Volumes of pods: what is written and mounted for them. */
+/** Sets up and tears down the volumes of pods. */
 @NullMarked
 package io.kvorum.kubelet.volume;
 

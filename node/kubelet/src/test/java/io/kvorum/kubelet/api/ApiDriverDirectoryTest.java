@@ -72,7 +72,7 @@ class ApiDriverDirectoryTest {
     }
 
     @Test
-    void aDriverThatIsGoneIsInNoList() {
+    void aDeregisteredDriverIsRemovedFromAllLists() {
         directory.add("disk.example.com", info("id-1", Map.of()));
 
         directory.remove("disk.example.com");
@@ -83,7 +83,7 @@ class ApiDriverDirectoryTest {
     }
 
     @Test
-    void aDriverThatPutsTheNodeElsewhereThanItsLabelsIsRefused() {
+    void aDriverWhoseTopologyConflictsWithNodeLabelsIsRejected() {
         assertThatThrownBy(() ->
                         directory.add("disk.example.com", info("id-1", Map.of("topology.kubernetes.io/zone", "depot"))))
                 .isInstanceOf(PluginRefused.class)

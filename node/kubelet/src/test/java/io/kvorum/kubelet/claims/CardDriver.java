@@ -11,22 +11,19 @@ import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.UnaryOperator;
 
-/**
- * A driver whose only device is a card, and which gives that to every claim: what the node's part of a vendor's driver does, as small as
- * can be.
- */
+/** A minimal DRA driver that gives its only device to every claim. */
 public final class CardDriver implements AutoCloseable {
     public static final String NAME = "cards.example.com";
 
     /** Each call with the name of its claim, in order. */
     final List<String> calls = new CopyOnWriteArrayList<>();
 
-    /** What the next calls fail with; empty for none. */
+    /** The error of the next calls; empty for none. */
     volatile String trouble = "";
 
     private final PluginServer server;
 
-    /** @param descriptions where the machine's CDI files are */
+    /** @param descriptions the CDI spec directory */
     public CardDriver(Path socket, Path descriptions) throws IOException {
         Files.createDirectories(descriptions);
         Files.writeString(descriptions.resolve("cards.yaml"), """

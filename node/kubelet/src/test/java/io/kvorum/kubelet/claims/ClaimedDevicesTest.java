@@ -75,7 +75,7 @@ class ClaimedDevicesTest {
     }
 
     @Test
-    void aClaimIsGivenBackAfterItsLastPodHere() throws IOException {
+    void aClaimIsUnpreparedAfterItsLastPodOnTheNode() throws IOException {
         Pod first = pod("a", "left");
         Pod second = pod("b", "left");
         claim("left", first, second);
@@ -85,7 +85,7 @@ class ClaimedDevicesTest {
         devices.release("a");
         assertThat(driver.calls).doesNotContain("unprepare left");
 
-        devices = started(); // as after a restart of the agent, while no server answers
+        devices = started(); // As after a kubelet restart while the API server is unreachable.
         objects.resourceClaims.clear();
         devices.addTo(ContainerConfig.getDefaultInstance(), second, container(second));
         devices.release("b");
@@ -93,7 +93,7 @@ class ClaimedDevicesTest {
     }
 
     @Test
-    void aContainerStartsAgainWhileItsDriverIsGone() throws IOException {
+    void aContainerRestartsWhileItsDriverIsDown() throws IOException {
         Pod pod = pod("a", "left");
         claim("left", pod);
         devices.prepare(pod);
@@ -107,7 +107,7 @@ class ClaimedDevicesTest {
     }
 
     @Test
-    void aPodThatHasEndedKeepsNoClaimFromBeingGivenBack() throws IOException {
+    void aTerminatedPodDoesNotPreventUnpreparingAClaim() throws IOException {
         Pod first = new PodBuilder(pod("a", "left"))
                 .editSpec()
                 .addNewResourceClaim()
@@ -131,7 +131,7 @@ class ClaimedDevicesTest {
     }
 
     @Test
-    void whatTheDriverCannotDoIsToldAndTriedAgain() throws IOException {
+    void aDriverErrorIsReportedAndRetried() throws IOException {
         Pod pod = pod("a", "left");
         claim("left", pod);
         driver.trouble = "card is on fire";
@@ -155,7 +155,7 @@ class ClaimedDevicesTest {
     }
 
     @Test
-    void aDeviceThatNeedsMoreThanTheRuntimeCanBeAskedForIsNotGivenInPart() {
+    void aDeviceWithUnsupportedCdiEditsIsNotPartiallyInjected() {
         assertNotGiven("hooked", "requires hooks");
         assertNotGiven("scratch", "requires a mount of type tmpfs");
     }
@@ -186,7 +186,7 @@ class ClaimedDevicesTest {
     }
 
     @Test
-    void aDriverOfAnUnknownVersionLearnsWhy() {
+    void aDriverWithAnUnsupportedVersionReceivesTheReason() {
         assertThatThrownBy(() -> drivers.add("old", folder.resolve("old.sock"), List.of("1.0.0")))
                 .isInstanceOf(PluginRefused.class)
                 .hasMessageContaining("upgrade the driver");

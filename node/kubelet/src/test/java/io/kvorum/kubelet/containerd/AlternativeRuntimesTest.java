@@ -17,7 +17,7 @@ class AlternativeRuntimesTest {
     }
 
     @Test
-    void aRuntimeThatTheMachineHasGetsAHandler() {
+    void aRuntimeInstalledOnTheHostGetsAHandler() {
         assertThat(toml(List.of("crun", "containerd-shim-spin-v2"), "")).isEqualTo("""
 
                 [plugins."io.containerd.grpc.v1.cri".containerd.runtimes."crun"]

@@ -32,7 +32,7 @@ class CniFoldersTest {
 
     /** Such as Multus, as K3s's documentation installs it. */
     @Test
-    void aPluginThatExtendsTheNetworkStandsBesideTheMachines() throws IOException {
+    void anAddedPluginIsKeptAlongsideTheHostsPlugins() throws IOException {
         Path debian = Files.createDirectory(folder.resolve("debian"));
         Files.writeString(debian.resolve("bridge"), "Debian's");
         Files.writeString(debian.resolve("dhcp"), "Debian's");

@@ -50,7 +50,7 @@ class CniRecordsTest {
     }
 
     @Test
-    void aMachineThatNeverHadAPodHasNothingToCleanUp() {
+    void aHostThatNeverHadAPodHasNothingToCleanUp() {
         CniRecords none = new CniRecords(folder.resolve("missing"));
         none.removeUnreadableResults();
         none.freeAddresses();

@@ -12,14 +12,14 @@ class ContainerDefaultsTest {
     private Path folder;
 
     @Test
-    void aSnapshotterThatNeedsItsOwnFileSystemSaysSoAtOnce() {
+    void aSnapshotterOnTheWrongFileSystemFailsImmediately() {
         assertThatThrownBy(() -> new ContainerDefaults("runc", "zfs").requireSnapshotter("", folder))
                 .isInstanceOf(ContainerdUnavailable.class)
                 .hasMessageContaining("needs a zfs file system at " + folder);
     }
 
     @Test
-    void aSnapshotterThatK3sBringsHasToBeAPluginHere() {
+    void aSnapshotterBundledWithK3sMustBeAProxyPlugin() {
         var defaults = new ContainerDefaults("runc", "stargz");
 
         assertThatThrownBy(() -> defaults.requireSnapshotter("snapshotter = \"stargz\"\n", folder))

@@ -55,7 +55,7 @@ class ContainerdTemplateTest {
     }
 
     @Test
-    void aWholeFileTakesItsPlace() throws IOException {
+    void aCompleteTemplateReplacesTheConfiguration() throws IOException {
         assertThat(rendered("version = 2\n")).isEqualTo("version = 2\n");
     }
 
@@ -70,7 +70,7 @@ class ContainerdTemplateTest {
     }
 
     @Test
-    void containerdsOwnProxiesAreSpelledAsItKnowsThem() {
+    void containerdProxyVariablesLoseTheirPrefix() {
         assertThat(Containerd.ownVariables(Map.of(
                         "CONTAINERD_HTTPS_PROXY",
                         "http://proxy:3128",

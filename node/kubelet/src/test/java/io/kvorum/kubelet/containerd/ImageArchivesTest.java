@@ -18,14 +18,14 @@ class ImageArchivesTest {
     @TempDir
     private Path place;
 
-    /** The one that writes down what it is told to import. */
+    /** A fake ctr that records its imports. */
     private Path ctr() throws IOException {
         Path ctr = Files.writeString(place.resolve("ctr"), "#!/bin/sh\necho \"$@\" >>" + place.resolve("told") + "\n");
         assertThat(ctr.toFile().setExecutable(true)).isTrue();
         return ctr;
     }
 
-    /** The archives of a node that brings one with this image when a pod asks for it. */
+    /** Archives with one on-demand archive that contains this image. */
     private ImageArchives withOnDemand(String image) throws IOException {
         Path onDemand = Files.createDirectories(place.resolve("on-demand"));
         Files.writeString(
@@ -39,7 +39,7 @@ class ImageArchivesTest {
                 ContainerdFixture.settings(place, ContainerDefaults.USUAL, ContainerdFixture.HOST), onDemand);
     }
 
-    /** Puts an archive with this one file into agent/images; tar compresses it as its name says. */
+    /** Puts an archive with this one file into agent/images; tar compresses it according to its name. */
     private void provide(String archive, String file, String content) throws IOException {
         Files.createDirectories(NodePaths.under(place).containerdRoot());
         Path images = Files.createDirectories(NodePaths.under(place).images());
@@ -77,7 +77,7 @@ class ImageArchivesTest {
     }
 
     @Test
-    void anImageThatFewNeedIsImportedWhenAPodAsksForIt() throws IOException {
+    void anOnDemandImageIsImportedWhenAPodRequestsIt() throws IOException {
         ImageArchives archives = withOnDemand(IMAGE);
 
         assertThat(archives.importNew()).isZero();
@@ -91,9 +91,9 @@ class ImageArchivesTest {
         assertThat(archives.bring("docker.io/" + IMAGE)).isTrue();
     }
 
-    /** With crictl rmi --prune, for example, on a site without a network. */
+    /** For example by crictl rmi --prune on an air-gapped node. */
     @Test
-    void aRemovedImageIsImportedAgainFromTheArchiveThatBroughtIt() throws IOException {
+    void aRemovedImageIsImportedAgainFromItsArchive() throws IOException {
         ImageArchives archives = withOnDemand(IMAGE);
         provide("till.tar", "manifest.json", "[{\"RepoTags\": [\"till:latest\"]}]");
         assertThat(archives.importNew()).isEqualTo(1);
@@ -107,7 +107,7 @@ class ImageArchivesTest {
     }
 
     @Test
-    void anImageForAnyVersionIsImportedUnderTheTagThatIsAskedFor() throws IOException {
+    void anImageForAnyVersionIsImportedUnderTheRequestedTag() throws IOException {
         ImageArchives archives = withOnDemand("rancher/k3s-upgrade:any");
 
         assertThat(archives.bring("rancher/k3s:v1")).isFalse();

@@ -40,7 +40,7 @@ class ImageListsTest {
     }
 
     @Test
-    void aRegistryThatIsAwayIsAskedAgain() throws IOException {
+    void anUnavailableRegistryIsRetried() throws IOException {
         var lists = new ImageLists(folder, this::pull);
         Files.writeString(folder.resolve("shop.txt"), "nginx\n");
         isAway = true;

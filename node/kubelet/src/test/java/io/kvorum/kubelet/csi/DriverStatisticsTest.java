@@ -49,7 +49,7 @@ class DriverStatisticsTest {
     }
 
     @Test
-    void aDriverTellsHowFullItsVolumeIsAndWhatIsWrongWithIt() throws IOException {
+    void aDriverReportsVolumeUsageAndCondition() throws IOException {
         try (FolderDriver driver = driver(STAGE, STATISTICS, CONDITION)) {
             assertThat(statistics.of(target))
                     .contains(new VolumeStatistics(
@@ -63,7 +63,7 @@ class DriverStatisticsTest {
     }
 
     @Test
-    void aDriverIsNotAskedForWhatItDoesNotOffer() {
+    void aDriverIsNotCalledWithoutTheCapability() {
         try (FolderDriver driver = driver(STAGE, CONDITION)) {
             assertThat(statistics.of(target)).isEmpty();
             assertThat(statistics.troubles("a")).isEmpty();
@@ -72,7 +72,7 @@ class DriverStatisticsTest {
     }
 
     @Test
-    void nothingIsKnownOfAVolumeWhoseDriverRefusesOrIsGone() {
+    void aVolumeHasNoStatisticsIfItsDriverFailsOrIsDown() {
         assertThat(statistics.of(target)).isEmpty();
         try (FolderDriver driver = driver(STATISTICS, CONDITION)) {
             driver.refusals.put("NodeGetVolumeStats", Status.NOT_FOUND);
@@ -83,7 +83,7 @@ class DriverStatisticsTest {
     }
 
     @Test
-    void aFolderThatNoDriverMadeIsLeftToItsFileSystem() {
+    void aNonCsiDirectoryHasNoDriverStatistics() {
         try (FolderDriver driver = driver(STAGE, STATISTICS)) {
             assertThat(statistics.of(folder)).isEmpty();
             assertThat(statistics.of(target.resolveSibling("other"))).isEmpty();

@@ -152,7 +152,7 @@ class DriverVolumesTest {
     }
 
     @Test
-    void aLaterLifeOfTheAgentGivesBackWhatAnEarlierOneMounted() throws IOException {
+    void aRestartedKubeletReleasesVolumesMountedEarlier() throws IOException {
         volumes.mount(pod("a"), claimed(volume()), false);
 
         DriverVolumes later = new DriverVolumes(paths, objects, drivers, mounts, Duration.ZERO);
@@ -163,7 +163,7 @@ class DriverVolumesTest {
     }
 
     @Test
-    void whatFailedHalfwayIsGivenBackToo() throws IOException {
+    void aPartiallyMountedVolumeIsReleased() throws IOException {
         driver.refusals.put("NodePublishVolume", Status.INTERNAL.withDescription("no route to nas"));
 
         assertThatThrownBy(() -> volumes.mount(pod("a"), claimed(volume()), false))
@@ -177,7 +177,7 @@ class DriverVolumesTest {
     /** K3s's files may be empty, or full of zeros, after a power cut, which leaves nothing mounted. */
     @ParameterizedTest
     @ValueSource(strings = {"", "\0\0\0", "{}"})
-    void aRecordThatAPowerCutDamagedHoldsNobodyBack(String text) throws IOException {
+    void aRecordCorruptedByAPowerFailureBlocksNothing(String text) throws IOException {
         Path damaged = damagedRecord("old", "pvc-0", text);
         Files.createDirectories(damaged.resolveSibling("mount"));
         volumes.mount(pod("a"), claimed(volume()), false);
@@ -199,7 +199,7 @@ class DriverVolumesTest {
     }
 
     @Test
-    void aVolumeWithADamagedRecordIsGivenBackByTheNodesOwn() throws IOException {
+    void aVolumeWithACorruptRecordIsReleasedUsingTheNodeRecord() throws IOException {
         volumes.mount(pod("a"), claimed(volume()), false);
         damagedRecord("a", "pvc-1", "");
 
@@ -210,7 +210,7 @@ class DriverVolumesTest {
     }
 
     @Test
-    void aMountThatNoRecordTellsOfStays() throws IOException {
+    void aMountWithoutARecordIsKept() throws IOException {
         Path record = damagedRecord("old", "pvc-0", "");
         mounts.bind(folder, record.resolveSibling("mount"), false);
 
@@ -218,7 +218,7 @@ class DriverVolumesTest {
     }
 
     @Test
-    void aVolumeWaitsForItsDriverToBeGivenBack() throws IOException {
+    void releasingAVolumeWaitsForItsDriver() throws IOException {
         volumes.mount(pod("a"), claimed(volume()), false);
         drivers.remove(FolderDriver.NAME);
 
@@ -229,7 +229,7 @@ class DriverVolumesTest {
     }
 
     @Test
-    void aDriverWhoseVolumesAreAttachedGetsWhatAttachingBrought() throws IOException {
+    void anAttachingDriverReceivesThePublishContext() throws IOException {
         objects.storageDrivers.clear();
         assertThatThrownBy(() -> volumes.mount(pod("a"), claimed(volume()), false))
                 .hasMessageContaining("not been attached to node h2");
@@ -256,7 +256,7 @@ class DriverVolumesTest {
     }
 
     @Test
-    void aDriverLearnsOfThePodAndItsTokensWhenItWantsTo() throws IOException {
+    void aDriverReceivesPodInfoAndTokensOnRequest() throws IOException {
         settings(new CSIDriverBuilder()
                 .withNewSpec()
                 .withAttachRequired(false)
@@ -299,11 +299,11 @@ class DriverVolumesTest {
     }
 
     @Test
-    void aBlockDeviceIsPublishedBesideThePod() throws IOException {
+    void aBlockDeviceIsPublishedOutsideThePodDirectory() throws IOException {
         ClaimedVolume block =
                 claimed(volume().editSpec().withVolumeMode("Block").endSpec());
 
-        DriverVolumes.Place place = volumes.mount(pod("a"), block, false);
+        DriverVolumes.MountedVolume place = volumes.mount(pod("a"), block, false);
 
         assertThat(place.path()).isEqualTo(paths.plugins().resolve("kubernetes.io/csi/volumeDevices/publish/pvc-1/a"));
         assertThat(place.isForGroup()).isFalse();
@@ -317,7 +317,7 @@ class DriverVolumesTest {
     }
 
     @Test
-    void filesBelongToThePodsGroupAsTheDriversPolicySays() throws IOException {
+    void fsGroupIsAppliedAccordingToTheDriversPolicy() throws IOException {
         assertThat(volumes.mount(pod("a"), claimed(volume()), false).isForGroup())
                 .isTrue();
         ClaimedVolume shared =
@@ -350,7 +350,7 @@ class DriverVolumesTest {
     }
 
     @Test
-    void aFolderThatTheDriverLeftFullIsNotDeleted() throws IOException {
+    void aDirectoryThatTheDriverLeftNonEmptyIsNotDeleted() throws IOException {
         volumes.mount(pod("a"), claimed(volume()), false);
         Files.createFile(target("a").resolve("orders.db"));
 

@@ -19,10 +19,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
-/**
- * A storage driver whose volumes are folders: what the node's part of a vendor's driver does, as small as can be, and as strict
- * about the order of its calls as the protocol allows.
- */
+/** A minimal CSI driver whose volumes are directories. It checks the order of calls as strictly as CSI allows. */
 public final class FolderDriver implements AutoCloseable {
     public static final String NAME = "folders.example.com";
     private static final long MOST_FILES = 100;
@@ -30,10 +27,10 @@ public final class FolderDriver implements AutoCloseable {
     /** Each call with its volume, in order. */
     final List<String> calls = new CopyOnWriteArrayList<>();
 
-    /** By the call's name. */
+    /** By method name. */
     final Map<String, WireMessage> last = new ConcurrentHashMap<>();
 
-    /** What the next calls of that name are refused with. */
+    /** The error of the next calls, by method name. */
     final Map<String, Status> refusals = new ConcurrentHashMap<>();
 
     private final Path data;
@@ -131,7 +128,7 @@ public final class FolderDriver implements AutoCloseable {
         mounts.unmount(Path.of(request.text(2)));
     }
 
-    /** Each file counts as a kibibyte. The file VOLUME.trouble beside a volume says what is wrong with it. */
+    /** Each file counts as one KiB. A file VOLUME.trouble next to a volume contains its abnormal condition. */
     private WireMessage statistics(WireMessage request) throws IOException {
         require(Files.isDirectory(Path.of(request.text(2))), "nobody has the volume there");
         boolean isStaged = abilities.contains(1L);
@@ -168,7 +165,7 @@ public final class FolderDriver implements AutoCloseable {
         server.close();
     }
 
-    /** As a process with its registrar: the kubelet's folder and the one for data. */
+    /** Runs the driver and its registrar. The arguments are the kubelet directory and the data directory. */
     public static void main(String[] arguments) throws Exception {
         Path kubelet = Path.of(arguments[0]);
         Path socket = kubelet.resolve("plugins").resolve(NAME).resolve("csi.sock");

@@ -92,7 +92,7 @@ class PluginRegistryTest {
     }
 
     @Test
-    void aDriverIsTakenUpWithWhatItSaysOfTheNode() {
+    void aDriverIsRegisteredWithItsNodeInfo() {
         try (Registrar registrar = registrar("CSIPlugin", "1.0.0")) {
             registry.look();
 
@@ -106,7 +106,7 @@ class PluginRegistryTest {
     }
 
     @Test
-    void aDriverThatGoesIsDroppedAndOneThatComesBackIsTakenUpAgain() {
+    void aDriverIsDeregisteredWhenItStopsAndRegisteredWhenItReturns() {
         Registrar first = registrar("CSIPlugin", "1.0.0");
         registry.look();
         first.close();
@@ -121,7 +121,7 @@ class PluginRegistryTest {
     }
 
     @Test
-    void aNodeThatSomebodyDeletedGetsItsDriversAgainWithItsNewObject() {
+    void driversArePublishedAgainAfterTheNodeIsRecreated() {
         try (Registrar registrar = registrar("CSIPlugin", "1.0.0")) {
             registry.look();
             nodeUid = "first";
@@ -137,7 +137,7 @@ class PluginRegistryTest {
     }
 
     @Test
-    void aSocketThatWasMadeAnewBetweenTwoLooksIsRegisteredAgain() {
+    void aSocketRecreatedBetweenScansIsRegisteredAgain() {
         Registrar first = registrar("CSIPlugin", "1.0.0");
         registry.look();
         first.close();
@@ -149,7 +149,7 @@ class PluginRegistryTest {
     }
 
     @Test
-    void aDriverWorksBeforeAnyServerHearsOfItAndItsRegistrarHearsOnlyThen() {
+    void aDriverWorksBeforeItIsPublishedAndItsRegistrarIsNotifiedAfterwards() {
         directory.unreachable = true;
         try (Registrar registrar = registrar("CSIPlugin", "1.0.0")) {
             registry.look();
@@ -164,7 +164,7 @@ class PluginRegistryTest {
     }
 
     @Test
-    void aDriverThatCannotBeToldOfIsTriedAgainWhateverTheReason() {
+    void publishingADriverIsRetriedAfterAnyFailure() {
         directory.malformed = true;
         try (Registrar registrar = registrar("CSIPlugin", "1.0.0")) {
             registry.look();
@@ -178,7 +178,7 @@ class PluginRegistryTest {
     }
 
     @Test
-    void aPluginThatIsNoStorageDriverOfThisVersionLearnsWhy() {
+    void aPluginOfAnUnsupportedTypeOrVersionReceivesTheReason() {
         try (Registrar device = registrar("DevicePlugin", "1.0.0")) {
             registry.look();
             assertThat(device.told.poll()).contains("DevicePlugin");

@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 
-/** Registers a plugin as node-driver-registrar does, and keeps what it is told. */
+/** Registers a plugin as node-driver-registrar does, and records the registration status. */
 public final class Registrar implements AutoCloseable {
     /** "registered", or why not. */
     public final BlockingQueue<String> told = new LinkedBlockingQueue<>();

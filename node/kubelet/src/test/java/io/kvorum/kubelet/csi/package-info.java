@@ -1,4 +1,4 @@
-/** A storage driver for tests, and what is asked of it. */
+/** Tests of CSI, with a fake driver. */
 @NullMarked
 package io.kvorum.kubelet.csi;
 

@@ -28,7 +28,7 @@ class QosClassTest {
     }
 
     @Test
-    void aPodKeepsTheClassThatItWasMadeWith() {
+    void aPodKeepsItsInitialClass() {
         Pod made = new PodBuilder(PLAIN)
                 .withNewStatus()
                 .withQosClass("Burstable")

@@ -19,7 +19,7 @@ class VariableExpansionTest {
     }
 
     @Test
-    void anOpenBracketWithoutEndStays() {
+    void anUnclosedReferenceStaysAsWritten() {
         assertThat(VariableExpansion.expand("$(A", KNOWN)).isEqualTo("$(A");
     }
 }

@@ -16,7 +16,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
-/** A device plugin that offers cameras, as users' plugins do. */
+/** A fake device plugin that offers cameras. */
 final class CameraPlugin implements AutoCloseable {
     static final String RESOURCE = "shop.example/camera";
 
@@ -70,12 +70,12 @@ final class CameraPlugin implements AutoCloseable {
         firstEnd.countDown();
     }
 
-    /** What it was told of before a container's start. */
+    /** The devices of the PreStartContainer calls. */
     List<String> prepared() {
         return prepared;
     }
 
-    /** Whether the agent stopped listening to one of its calls in time. */
+    /** Returns true if the kubelet cancelled one of its calls in time. */
     boolean awaitEndOfCall() throws InterruptedException {
         return firstEnd.await(30, TimeUnit.SECONDS);
     }

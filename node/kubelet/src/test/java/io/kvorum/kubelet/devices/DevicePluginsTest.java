@@ -57,7 +57,7 @@ class DevicePluginsTest {
     }
 
     @Test
-    void theNodeCountsTheDevicesThatAPluginTellsOf() {
+    void theNodeCountsTheDevicesThatAPluginReports() {
         try (CameraPlugin plugin = registered(Map.of("door", "Healthy", "till", "Unhealthy"))) {
             awaitCount(2, 1);
 
@@ -82,7 +82,7 @@ class DevicePluginsTest {
     }
 
     @Test
-    void aContainerGetsWhatThePluginSaysItNeedsForItsDevice() {
+    void aContainerGetsTheSettingsFromThePluginsAllocateResponse() {
         try (var _ = registered(Map.of("door", "Healthy"))) {
             awaitCount(1, 1);
             Pod pod = pod("a", camera("web", 1));
@@ -109,7 +109,7 @@ class DevicePluginsTest {
     }
 
     @Test
-    void aPluginThatWantsToPrepareDevicesIsToldOfThem() {
+    void aPluginThatRequiresPreStartIsCalledWithTheDevices() {
         try (CameraPlugin plugin = registered(Map.of("door", "Healthy"))) {
             awaitCount(1, 1);
 
@@ -120,7 +120,7 @@ class DevicePluginsTest {
     }
 
     @Test
-    void noDeviceIsGivenToTwoPodsUntilTheFirstHasEnded() {
+    void aDeviceIsNotReallocatedUntilItsPodHasTerminated() {
         try (var _ = registered(Map.of("door", "Healthy"))) {
             awaitCount(1, 1);
             Pod first = pod("a", camera("web", 1));
@@ -138,7 +138,7 @@ class DevicePluginsTest {
     }
 
     @Test
-    void aContainerThatRunsKeepsItsDeviceWhenTheAgentStartsAnew() {
+    void aRunningContainerKeepsItsDeviceAcrossAKubeletRestart() {
         Pod first = pod("a", camera("web", 1));
         Pod second = pod("b", camera("web", 1));
         try (var _ = registered(Map.of("door", "Healthy", "till", "Healthy"))) {
@@ -162,7 +162,7 @@ class DevicePluginsTest {
     }
 
     @Test
-    void aPluginCanRegisterWhileTheRuntimeDoesNotAnswer() {
+    void aPluginCanRegisterWhileTheRuntimeIsUnresponsive() {
         Pod pod = pod("a", camera("web", 1));
         try (CameraPlugin plugin = registered(Map.of("door", "Healthy"))) {
             awaitCount(1, 1);
@@ -179,7 +179,7 @@ class DevicePluginsTest {
     }
 
     @Test
-    void aPodThatEndsWhileTheAgentFirstListsContainersFreesItsDevice() {
+    void aPodThatTerminatesDuringTheFirstContainerListFreesItsDevice() {
         Pod ending = pod("a", camera("web", 1));
         Pod next = pod("b", camera("web", 1));
         try (var _ = registered(Map.of("door", "Healthy"))) {
@@ -208,7 +208,7 @@ class DevicePluginsTest {
 
     /** As on a full disk: after a restart pods would otherwise run without their devices. */
     @Test
-    void aPluginIsRefusedUntilItsResourceCanBeWrittenDown() throws IOException {
+    void aPluginIsRejectedUntilItsResourceCanBePersisted() throws IOException {
         Path resources = Files.createDirectory(folder.resolve("resources"));
         try (var plugin = new CameraPlugin(folder, Map.of("door", "Healthy"))) {
             assertThatThrownBy(plugin::register).isInstanceOf(PluginFailed.class);

@@ -1,4 +1,4 @@
-/** A device plugin for tests, and what is asked of it. */
+/** Tests of the device manager, with a fake plugin. */
 @NullMarked
 package io.kvorum.kubelet.devices;
 

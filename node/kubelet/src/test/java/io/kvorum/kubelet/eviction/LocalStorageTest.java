@@ -47,7 +47,7 @@ class LocalStorageTest {
     }
 
     @Test
-    void aVolumeAboveItsSizeEndsThePod() {
+    void aVolumeAboveItsSizeLimitEvictsThePod() {
         Pod pod = pod(FIVE_MIB).build();
         volumeHolds(pod, 5 * MIB);
         assertThat(storage.excess(pod, Map.of())).isEmpty();
@@ -68,7 +68,7 @@ class LocalStorageTest {
     }
 
     @Test
-    void aContainersLogCountsAsItsOwn() {
+    void aContainersLogCountsTowardsItsLimit() {
         Pod pod = pod().editSpec()
                 .editFirstContainer()
                 .withNewResources()

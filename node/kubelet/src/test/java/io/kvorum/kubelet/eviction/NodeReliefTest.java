@@ -49,7 +49,7 @@ class NodeReliefTest {
                     (reason, message) -> {}));
 
     @Test
-    void whoUsesMoreThanWasAskedForGoesFirstThenWhoMattersLess() {
+    void podsAboveTheirRequestAreEvictedFirstThenByPriority() {
         pod("within", 0, 500, 400);
         pod("important", 1000, 100, 900);
         pod("small", 0, 100, 200);
@@ -75,7 +75,7 @@ class NodeReliefTest {
     }
 
     @Test
-    void oneThatUsesTooMuchMemoryEndsAtOnceAndPeopleReadWhy() {
+    void aHardMemoryThresholdEvictsImmediatelyWithAMessage() {
         pod("a", 0, 64, 230);
         pressure = shortOf(Signal.MEMORY, Optional.empty());
 
@@ -88,7 +88,7 @@ class NodeReliefTest {
     }
 
     @Test
-    void withASoftThresholdPodsGetTimeToEnd() {
+    void aSoftThresholdGrantsAGracePeriod() {
         pod("a", 0, 64, 230);
         pressure = shortOf(Signal.MEMORY, Optional.of(Duration.ofMinutes(1)));
         relief.step(START);
@@ -96,7 +96,7 @@ class NodeReliefTest {
     }
 
     @Test
-    void theNextPodGoesOnlyWhenTheOneBeforeHasEnded() {
+    void theNextEvictionWaitsForThePreviousPodToTerminate() {
         pod("a", 0, 0, 300);
         pod("b", 0, 0, 200);
         pressure = shortOf(Signal.MEMORY, Optional.empty());

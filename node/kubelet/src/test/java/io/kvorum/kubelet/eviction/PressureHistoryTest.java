@@ -77,7 +77,7 @@ class PressureHistoryTest {
     }
 
     @Test
-    void whatTheMachineCannotTellIsNoShortage() {
+    void anUnknownLevelIsNotPressure() {
         PressureHistory history = history(Threshold.hard(Signal.NODE_INODES, Amount.percent(5)));
         assertThat(history.judge(Map.of(), START)).isEqualTo(Pressure.NONE);
         assertThat(history.judge(Map.of(Signal.NODE_INODES, new Level(0, 0)), START))
@@ -87,7 +87,7 @@ class PressureHistoryTest {
     }
 
     @Test
-    void ofTwoDisksTheFullerOneCounts() {
+    void theFullerOfTwoDisksApplies() {
         assertThat(new Level(50, 100).scarcer(new Level(10, 1000))).isEqualTo(new Level(10, 1000));
         assertThat(new Level(50, 100).scarcer(new Level(0, 0))).isEqualTo(new Level(50, 100));
         assertThat(new Level(0, 0).scarcer(new Level(50, 100))).isEqualTo(new Level(50, 100));

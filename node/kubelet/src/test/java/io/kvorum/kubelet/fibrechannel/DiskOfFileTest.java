@@ -21,7 +21,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** All but the adapter and its driver: a file is the disk, by a loop device with udev's name. Needs root. */
+/** Tests everything except the adapter and its driver, with a loop device under a udev name. Needs root. */
 class DiskOfFileTest {
     private static final long DISK_BYTES = 64L << 20;
     private static final long LEAST_XFS_BYTES = 300L << 20;
@@ -41,7 +41,7 @@ class DiskOfFileTest {
         Disks disks = new Disks() {
             @Override
             public boolean awaitWritten(List<String> devices, Duration patience) {
-                return true; // lab hosts that begin meanwhile copy this machine's mounts, and hold the disk
+                return true; // Lab hosts that start meanwhile copy this host's mounts and hold the disk.
             }
         };
         paths = new NodePaths(folder, folder.resolve("kubelet"), folder, folder, folder);
@@ -93,9 +93,9 @@ class DiskOfFileTest {
         return Files.createSymbolicLink(links.resolve("%s-fc-0x%s-lun-1".formatted(adapter, PORT)), device);
     }
 
-    /** With xfs, for ext4 grows only for who may go beyond quotas, which root in a container may not. */
+    /** Uses xfs, because growing ext4 needs CAP_SYS_RESOURCE, which root in a container lacks. */
     @Test
-    void aDiskThatGrewHasMoreRoomForTheNextPod() throws IOException {
+    void aGrownDiskIsExpandedForTheNextPod() throws IOException {
         assumeTrue(
                 Command.of(DEADLINE, "sh", "-c", "command -v mkfs.xfs").run().succeeded(), "xfsprogs is not installed");
         Path device = attach(file(LEAST_XFS_BYTES));
@@ -113,7 +113,7 @@ class DiskOfFileTest {
         assertThat(ofB.resolve("order")).hasContent("1");
     }
 
-    /** The second device stands for another node's. */
+    /** The second device simulates another node's. */
     @Test
     void aDiskThatWasBlankWhenThisNodeReadItIsNotFormattedOnceAnotherNodeHasWritten() throws IOException {
         FibreChannelDisk disk = disk("ext4");
@@ -140,7 +140,7 @@ class DiskOfFileTest {
         FibreChannelDisk disk = disk("ext4");
         Path file = file(DISK_BYTES);
         Path first = attach(file);
-        Path second = attach(file); // another way to the same disk
+        Path second = attach(file); // Another path to the same disk.
         Path last = first.toString().compareTo(second.toString()) > 0 ? first : second;
         link("pci-0000:3b:00.0", last);
 

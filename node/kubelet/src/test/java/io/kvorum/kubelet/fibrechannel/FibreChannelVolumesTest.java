@@ -101,7 +101,7 @@ class FibreChannelVolumesTest {
     }
 
     @Test
-    void aDiskIsFoundByThePortAndLunAndNotTakenForItsPartsOrNeighbours() throws IOException {
+    void aDiskIsFoundByPortAndLunAndNotConfusedWithPartitionsOrOtherDisks() throws IOException {
         link("by-path/pci-0000:3b:00.0-fc-0x%s-lun-1-part1".formatted(PORT), "sda1");
         link("by-path/pci-0000:3b:00.0-fc-0x%s-lun-11".formatted(PORT), "sdb");
         link("by-path/pci-0000:3b:00.0-fc-0x%s-lun-1".formatted(PORT), "sdc");
@@ -120,9 +120,9 @@ class FibreChannelVolumesTest {
         assertThat(volumes().device("a", byIdentifier())).isEqualTo(Path.of("/dev/dm-0"));
     }
 
-    /** The kernel would take two ways for two disks. */
+    /** The kernel would treat two paths as two disks. */
     @Test
-    void aDiskInUseIsGivenByTheSameWayToAnotherPod() throws IOException {
+    void aSecondPodGetsADiskInUseByTheSamePath() throws IOException {
         link("by-path/pci-0000:3b:00.0-fc-0x%s-lun-1".formatted(PORT), "sda");
         link("by-path/pci-0000:3b:00.1-fc-0x%s-lun-1".formatted(PORT), "sdb");
         held = List.of("sdb");
@@ -133,7 +133,7 @@ class FibreChannelVolumesTest {
     }
 
     @Test
-    void podsThatBeginTogetherGetADiskByTheSameWayThoughOneShowsLater() throws Exception {
+    void concurrentPodsUseTheSamePathEvenIfAnotherAppearsLater() throws Exception {
         FibreChannelVolumes volumes = volumes();
         preparation = new CompletableFuture<>();
         link("by-path/pci-0000:3b:00.1-fc-0x%s-lun-1".formatted(PORT), "sdb");
@@ -179,7 +179,7 @@ class FibreChannelVolumesTest {
     }
 
     @Test
-    void aDiskIsInUseUntilTheLastPodHasLetGoOfItAndItIsWritten() throws IOException {
+    void aDiskIsInUseUntilTheLastPodReleasesItAndItIsFlushed() throws IOException {
         link("by-id/scsi-" + WWID, "sda");
         FibreChannelVolumes volumes = volumes();
         volumes.mount("a", "orders", byIdentifier());
@@ -198,7 +198,7 @@ class FibreChannelVolumesTest {
     }
 
     @Test
-    void aNameThatUdevWouldNotGiveIsRefused() {
+    void anInvalidUdevNameIsRejected() {
         for (FCVolumeSourceBuilder wrong : List.of(
                 new FCVolumeSourceBuilder(),
                 new FCVolumeSourceBuilder().withWwids("../../sda"),

@@ -53,7 +53,7 @@ class ImageCleanerTest {
     }
 
     @Test
-    void imagesStayWhileThereIsRoom() {
+    void imagesAreKeptWhileThereIsFreeSpace() {
         disk.hold("a", "b");
         disk.otherPercent = 74;
         cleaner.step();

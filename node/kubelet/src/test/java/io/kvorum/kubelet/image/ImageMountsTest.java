@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class ImageMountsTest {
     @Test
-    void aPodThatCannotEndBecauseOfItsImageSaysSo(@TempDir Path folder) {
+    void aFailureToReleaseAnImageIsReported(@TempDir Path folder) {
         try (var cri = new CriClient(folder.resolve("none"))) {
             var pulls = new ImagePulls(
                     cri,

@@ -35,7 +35,7 @@ class PullCredentialsTest {
         "docker.io/rancher, busybox:1, false",
         "registry.local, team/web, false",
     })
-    void aKeyIsForTheImagesThatUpstreamsRulesSay(String key, String image, boolean isFor) {
+    void aKeyMatchesImagesByUpstreamsRules(String key, String image, boolean isFor) {
         assertThat(CredentialScope.ofKey(key).covers(CredentialScope.ofImage(image)))
                 .isEqualTo(isFor);
     }

@@ -17,7 +17,7 @@ class DisksInUseTest {
     Path folder;
 
     @Test
-    void aDiskIsInUseUntilEachPodThatHadItHasLetGoOfItsTarget() throws IOException {
+    void aDiskIsInUseUntilEveryPodHasReleasedItsTarget() throws IOException {
         DisksInUse disks = new DisksInUse(new NodePaths(folder, folder, folder, folder, folder));
         disks.add("a", disk(1));
         disks.add("a", disk(2));

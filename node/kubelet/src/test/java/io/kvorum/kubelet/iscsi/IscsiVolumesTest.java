@@ -26,7 +26,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A script stands in for iscsiadm: it notes its words, and makes and removes the kernel's session. */
+/** Uses a fake iscsiadm script that records its arguments and creates and removes the session's sysfs files. */
 class IscsiVolumesTest {
     private static final String IQN = "iqn.2026-12.nas:orders";
     private static final String PROGRAM = """
@@ -117,7 +117,7 @@ class IscsiVolumesTest {
     }
 
     @Test
-    void aDiskIsMountedAndItsTargetLetGoOfOnceNothingOfItIs() throws IOException {
+    void aDiskIsMountedAndItsTargetLoggedOutAfterTheLastUnmount() throws IOException {
         Path place = mount(source().build(), "a");
         assertThat(mounts.isMounted(place)).isTrue();
         mount(source().build(), "b");
@@ -131,7 +131,7 @@ class IscsiVolumesTest {
     }
 
     @Test
-    void aTargetIsNotLetGoOfAsLongAsItsDiskIsWritten() throws IOException {
+    void aTargetIsNotLoggedOutWhileItsDiskIsBeingFlushed() throws IOException {
         mount(source().build(), "a");
         isMounted = false;
         isHeld = true;
@@ -141,7 +141,7 @@ class IscsiVolumesTest {
         assertThat(said()).doesNotContain("--logout");
     }
 
-    /** Another node may mount it as soon as this one has let go of it. */
+    /** Another node may mount it as soon as this one has released it. */
     @Test
     void aDiskIsWrittenAlsoWhenItsTargetHasAnotherThatAPodNeeds() throws IOException {
         mount(source().build(), "a");
@@ -167,9 +167,9 @@ class IscsiVolumesTest {
         assertThat(said()).doesNotContain("--logout");
     }
 
-    /** Without a name, iscsiadm ends the sessions of all targets. */
+    /** Without a name, iscsiadm closes the sessions of all targets. */
     @Test
-    void aRecordThatAFullDiskLeftEmptyEndsNoSession() throws IOException {
+    void aRecordLeftEmptyByAFullDiskClosesNoSession() throws IOException {
         mount(source().build(), "a");
         Files.createFile(folder.resolve("records/%s.new".formatted(Sha256.hex(IQN))));
         isMounted = false;
@@ -181,7 +181,7 @@ class IscsiVolumesTest {
     }
 
     @Test
-    void aTargetThatSomebodyElseLoggedInToIsNotLetGoOf() throws IOException {
+    void aSessionOpenedByOthersIsNotLoggedOut() throws IOException {
         somebodyElseLogsIn(1, IQN, "sdx");
 
         mount(source().build(), "a");
@@ -191,9 +191,9 @@ class IscsiVolumesTest {
         assertThat(said()).doesNotContain("--logout");
     }
 
-    /** Without multipathd the kernel takes two ways for two disks. */
+    /** Without multipathd the kernel treats two paths as two disks. */
     @Test
-    void aDiskInUseIsGivenByTheSameWayToAnotherPod() throws IOException {
+    void aSecondPodGetsADiskInUseByTheSamePath() throws IOException {
         List<Path> used = new ArrayList<>();
         check = used::add;
         mount(source().build(), "a");
@@ -239,7 +239,7 @@ class IscsiVolumesTest {
     }
 
     @Test
-    void theNodeLogsInWithTheSecretWhichNoCommandNamesAndUnderTheNameThatTheVolumeSays() throws IOException {
+    void loginUsesTheVolumesInitiatorNameAndKeepsTheSecretOutOfArguments() throws IOException {
         mount(
                 source().withChapAuthSession(true)
                         .withNewSecretRef("nas", "shop")
@@ -300,7 +300,7 @@ class IscsiVolumesTest {
     }
 
     @Test
-    void theSecretIsInThePodsNamespaceUnlessTheVolumeSaysOtherwise() {
+    void theSecretDefaultsToThePodsNamespace() {
         ISCSIPersistentVolumeSource source =
                 source().withChapAuthSession(true).withNewSecretRef("nas", null).build();
 
@@ -308,7 +308,7 @@ class IscsiVolumesTest {
     }
 
     @Test
-    void aNameThatWouldLeadElsewhereIsRefused() {
+    void aNameWithPathTraversalIsRejected() {
         assertThatThrownBy(() -> IscsiDisk.of(source().withIqn("../../etc").build(), List.of(), "shop"))
                 .isInstanceOf(SetupFailed.class);
     }

@@ -20,7 +20,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ObjectMapper;
 import tools.jackson.databind.node.ObjectNode;
 
-/** As much of an API server as a node agent talks to, in memory: objects, watches, merge patches, graceful deletion. */
+/** The part of an API server that the kubelet uses, in memory: objects, watches, merge patches and graceful deletion. */
 public final class FakeApi implements Endpoint {
     private static final ObjectMapper JSON = new ObjectMapper();
 

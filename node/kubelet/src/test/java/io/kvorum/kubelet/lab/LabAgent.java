@@ -21,7 +21,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CountDownLatch;
 
-/** A node agent for a test host: arguments are the host's address, a key file and the API's URL. */
+/** Runs a kubelet on a lab host. The arguments are the host's address, a key file and the API server's URL. */
 public final class LabAgent {
     private LabAgent() {}
 

@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** One test host of a lab of its own, with images and keys; made by the {@code lab} tool. */
+/** One host in a separate lab, with images and keys, created by the {@code lab} tool. */
 final class LabHost implements AutoCloseable {
     static final String SUBNET = "10.86.0";
     static final String ADDRESS = SUBNET + ".11";
@@ -35,7 +35,7 @@ final class LabHost implements AutoCloseable {
         return at;
     }
 
-    /** Why no lab can run here; empty if one can. */
+    /** The reason why no lab can run here; empty if one can. */
     String obstacle() {
         Command.Outcome outcome = lab("check").run();
         String programs = Stream.of("containerd", "runc", "gcc", "busybox", "nft")
@@ -121,7 +121,7 @@ final class LabHost implements AutoCloseable {
         start("agent", LabAgent.class, ADDRESS, keys().toString(), apiUrl);
     }
 
-    /** A program of these tests, as a service of that name. */
+    /** Runs a test class as a service with that name. */
     void start(String name, Class<?> program, String... arguments) {
         List<String> words = new ArrayList<>(List.of(
                 "spawn",

@@ -10,7 +10,7 @@ import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedKeyManager;
 import javax.net.ssl.X509TrustManager;
 
-/** Keys and trust of a test host, from a PKCS#12 file whose only entry is both the server's key and its own authority. */
+/** The TLS configuration of a lab host, from a PKCS#12 file with one self-signed entry. */
 final class LabKeys {
     static final String PASSWORD = "changeit";
 

@@ -45,7 +45,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A real containerd on a test host, a node agent beside it, and an API in this process. */
+/** Tests the kubelet with a real containerd on a lab host and a fake API server in this process. */
 class NodeAgentLabTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final int API_PORT = 18080;
@@ -117,7 +117,7 @@ class NodeAgentLabTest {
     }
 
     @Test
-    void aServiceAddressLeadsToThePod() throws Exception {
+    void aServiceAddressReachesThePod() throws Exception {
         create("web", "mkdir /w; echo found >/w/index.html; exec httpd -f -p 8080 -h /w");
         String address = awaitReady("web").getStatus().getPodIP();
         client.resource(new ServiceBuilder()
@@ -305,7 +305,7 @@ class NodeAgentLabTest {
     }
 
     @Test
-    void anImageIsAVolumeThatNobodyWrites() throws Exception {
+    void anImageVolumeIsReadOnly() throws Exception {
         client.resource(new PodBuilder(
                                 pod(
                                         "reader",
@@ -400,7 +400,7 @@ class NodeAgentLabTest {
     }
 
     @Test
-    void whatADriversPodMountsBelowTheKubeletsFolderShowsOnTheMachine() throws Exception {
+    void aDriverPodsMountsUnderTheKubeletDirectoryPropagateToTheHost() throws Exception {
         client.resource(new PodBuilder(pod(
                                 "mounter",
                                 "mkdir /plugins/t; mount -t tmpfs t /plugins/t; touch /plugins/t/seen; sleep 3600"))
@@ -517,7 +517,7 @@ class NodeAgentLabTest {
         }
     }
 
-    /** What an exec says on its standard output. */
+    /** Collects the standard output of an exec. */
     private static final class Said implements WebSocket.Listener {
         final CompletableFuture<String> standardOutput = new CompletableFuture<>();
 

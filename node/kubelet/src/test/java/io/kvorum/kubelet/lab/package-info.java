@@ -1,4 +1,4 @@
-/** A node agent on a test host. */
+/** Tests of the kubelet on a lab host. */
 @NullMarked
 package io.kvorum.kubelet.lab;
 

@@ -46,7 +46,7 @@ class CgroupsTest {
     }
 
     @Test
-    void theOlderKernelInterfaceIsToldToo() throws IOException {
+    void cgroupV1IsAlsoConfigured() throws IOException {
         Path pod = Files.createDirectories(root.resolve("memory/kubepods/pod1"));
         Files.createFile(root.resolve("memory/cgroup.procs"));
         Path swappiness = Files.writeString(pod.resolve("memory.swappiness"), "60");

@@ -13,7 +13,7 @@ class HugePagesTest {
     private Path folder;
 
     @Test
-    void whatIsSetAsideIsToldBySize() throws IOException {
+    void preallocatedPagesAreReportedBySize() throws IOException {
         setAside("hugepages-2048kB", 512);
         setAside("hugepages-1048576kB", 0);
 

@@ -18,7 +18,7 @@ class ListeningPortsTest {
     private Path proc;
 
     @Test
-    void whatAnswersOthersIsListedAndWhatIsOnTheLoopbackIsNot() throws IOException {
+    void externalListenersAreListedAndLoopbackListenersAreNot() throws IOException {
         Files.writeString(
                 proc.resolve("tcp"),
                 HEAD
@@ -37,7 +37,7 @@ class ListeningPortsTest {
     }
 
     @Test
-    void whatListensOnOneAddressCountsIfThatIsTheNodes() throws IOException {
+    void aListenerOnOneAddressIsListedIfItIsTheNodeAddress() throws IOException {
         String mapped = "   0: 0000000000000000FFFF0000%s:%s 00000000000000000000000000000000:0000 %s 0:0\n";
         String clusterDns = "0A14FEA9";
         String bridge = "017AA8C0";

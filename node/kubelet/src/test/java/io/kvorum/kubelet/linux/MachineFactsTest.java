@@ -15,12 +15,12 @@ class MachineFactsTest {
     @CsvSource(
             delimiter = ';',
             value = {"0; 1", "0-3; 4", "0-3,5,8-9; 7", "odd; 0"})
-    void processorsAreThoseThatTheKernelHasOnline(String list, int count) {
+    void onlyOnlineCpusAreCounted(String list, int count) {
         assertThat(MachineFacts.count(list)).isEqualTo(count);
     }
 
     @Test
-    void aFolderIsOnADiskUnlessItIsMissing(@TempDir Path folder) throws IOException {
+    void aDirectoryHasADiskUnlessItIsMissing(@TempDir Path folder) throws IOException {
         var machine = new MachineFacts();
 
         assertThat(machine.diskBytes(folder))

@@ -16,7 +16,7 @@ class PinnedFileTest {
     Path folder;
 
     @Test
-    void aFolderIsHeldThoughItsNameIsTurnedElsewhere() throws IOException {
+    void aDirectoryStaysPinnedWhenItsNameIsRedirected() throws IOException {
         Path first = Files.createDirectory(folder.resolve("first"));
         Files.writeString(first.resolve("a"), "right");
         Files.createDirectory(folder.resolve("other"));

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** On file systems of its own, in files; needs root and a kernel with quotas. */
+/** Uses file systems in image files. Needs root and a kernel with quota support. */
 class ProjectQuotaTest {
     private static final int MEGABYTE = 1 << 20;
     private static final long DISK = 400L * MEGABYTE;
@@ -64,7 +64,7 @@ class ProjectQuotaTest {
         return process.exitValue() == 0 ? "" : said.strip() + " exit " + process.exitValue();
     }
 
-    /** As a container writes: ext4 holds nobody who may use all resources of the machine. */
+    /** Writes as a container does, because ext4 exempts processes with CAP_SYS_RESOURCE from quotas. */
     private static String write(Path file, int megabytes) throws Exception {
         return run(
                 "setpriv",
@@ -84,7 +84,7 @@ class ProjectQuotaTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"ext4", "xfs"})
-    void aFolderHoldsNoMoreThanItsSizeUntilItGrows(String type) throws Exception {
+    void aDirectoryIsLimitedToItsQuotaUntilResized(String type) throws Exception {
         mount(type);
         Path volume = volume("pvc-1");
         Path other = volume("pvc-2");
@@ -103,7 +103,7 @@ class ProjectQuotaTest {
     }
 
     @Test
-    void filesThatNobodyCountedAreNotLimited() throws Exception {
+    void aDirectoryWithUnaccountedFilesIsNotLimited() throws Exception {
         mount("ext4");
         Path volume = volume("pvc-1");
         assertThat(write(volume.resolve("old"), 1)).isEmpty();
@@ -120,10 +120,10 @@ class ProjectQuotaTest {
         assertThat(volume).isEmptyDirectory();
     }
 
-    /** A pipe that nobody writes to answers as little as a share whose server is off. */
+    /** A pipe without a writer blocks like a share whose server is down. */
     @Test
     @Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
-    void aFileSystemThatDoesNotAnswerHoldsUpNoOther() throws Exception {
+    void anUnresponsiveFileSystemBlocksNoOther() throws Exception {
         Path silent = folder.resolve("pvc-1");
         assumeTrue(run("mkfifo", silent.toString()).isEmpty(), "there is no mkfifo");
         Path other = Files.createDirectory(folder.resolve("pvc-2"));

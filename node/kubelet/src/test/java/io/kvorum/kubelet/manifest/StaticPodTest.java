@@ -37,7 +37,7 @@ class StaticPodTest {
     }
 
     @Test
-    void aMirrorBelongsToItsNodeAndIsToldFromItsPod() {
+    void aMirrorPodIsOwnedByItsNodeAndDistinguishedFromItsStaticPod() {
         Node node = new NodeBuilder()
                 .withNewMetadata()
                 .withName("n1")
@@ -58,7 +58,7 @@ class StaticPodTest {
     }
 
     @Test
-    void aFileThatIsNoPodIsRefused() {
+    void aFileThatIsNotAPodIsRejected() {
         assertThatThrownBy(() -> StaticPod.of(new Pod(), "web.yaml", "v1", "n1", NOW))
                 .isInstanceOf(IllegalArgumentException.class);
     }

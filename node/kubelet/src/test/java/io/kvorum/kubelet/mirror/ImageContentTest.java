@@ -34,7 +34,7 @@ class ImageContentTest {
     }
 
     @Test
-    void aTagLeadsToTheManifestThatContainerdHasForIt() throws IOException {
+    void aTagResolvesToContainerdsManifest() throws IOException {
         ImageContent.Found found =
                 content.find(request("/v2/library/web/manifests/1")).orElseThrow();
 
@@ -44,14 +44,14 @@ class ImageContentTest {
     }
 
     @Test
-    void aDigestLeadsToItsFileWhoeverTheImageIsNamedAfter() throws IOException {
+    void aDigestResolvesToItsFileRegardlessOfTheImageName() throws IOException {
         assertThat(content.find(request("/v2/any/blobs/sha256:" + HEX))).isPresent();
         assertThat(content.find(request("/v2/any/blobs/sha256:" + "cd".repeat(32))))
                 .isEmpty();
     }
 
     @Test
-    void nothingButManifestsAndBlobsOfARegistryCanBeAskedFor() {
+    void onlyManifestsAndBlobsOfARegistryCanBeRequested() {
         assertThat(ImageRequest.parse("/v2/web/blobs/1", Optional.of("docker.io")))
                 .isEmpty();
         assertThat(ImageRequest.parse("/v2/web/blobs/sha256:../../secret", Optional.of("docker.io")))
@@ -61,7 +61,7 @@ class ImageContentTest {
     }
 
     @Test
-    void aManifestIsToldByWhatItHolds() {
+    void aManifestTypeIsDetectedFromItsContent() {
         String docker = "application/vnd.docker.distribution.manifest.";
         assertThat(ImageContent.manifestType(
                         "{\"mediaType\":\"%slist.v2+json\",\"manifests\":[{\"mediaType\":\"%sv2+json\"}]}"

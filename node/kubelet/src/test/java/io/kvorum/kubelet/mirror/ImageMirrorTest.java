@@ -22,7 +22,7 @@ class ImageMirrorTest {
     }
 
     @Test
-    void otherNodesAreAskedUnlessTheyAreOff() {
+    void otherNodesAreQueriedUnlessTheyAreDown() {
         List<Node> nodes =
                 List.of(node("10.0.0.1", "True"), node("10.0.0.2", "True"), node("10.0.0.3", "Unknown"), new Node());
 

@@ -18,7 +18,7 @@ import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** With a server that sends half of a body and then nothing, as a machine without power does. */
+/** Uses a server that sends half of a body and then stalls, like a host that lost power. */
 @Timeout(60)
 class ReadTimeoutStreamTest {
     private static final Duration TIMEOUT = Duration.ofMillis(300);
@@ -46,7 +46,7 @@ class ReadTimeoutStreamTest {
             caller.getOutputStream().flush();
             caller.getInputStream().transferTo(OutputStream.nullOutputStream());
         } catch (IOException ended) {
-            // the caller has gone
+            // The client has disconnected.
         }
     }
 }

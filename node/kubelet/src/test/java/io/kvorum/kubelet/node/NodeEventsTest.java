@@ -26,7 +26,7 @@ class NodeEventsTest {
     }
 
     @Test
-    void aNodeTellsOfItsStartAndOfReboots() {
+    void aNodeRecordsStartAndRebootEvents() {
         events.started(status("old", "True"), "new");
 
         assertThat(told)
@@ -43,7 +43,7 @@ class NodeEventsTest {
     }
 
     @Test
-    void onlyChangedConditionsAreTold() {
+    void onlyChangedConditionsAreRecorded() {
         events.changed(status("new", "True"), status("new", "True"));
         assertThat(told).isEmpty();
 

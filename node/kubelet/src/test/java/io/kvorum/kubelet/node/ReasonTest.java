@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 class ReasonTest {
     @Test
-    void aRefusalIsToldInTheServersOwnWords() {
+    void aRejectionIsReportedWithTheServersMessage() {
         var refused = new KubernetesClientException(new StatusBuilder()
                 .withCode(503)
                 .withMessage("no quorum of members since 12:00")
@@ -19,14 +19,14 @@ class ReasonTest {
     }
 
     @Test
-    void aLostConnectionIsToldWithItsCause() {
+    void aLostConnectionIsReportedWithItsCause() {
         var lost = new KubernetesClientException("An error has occurred.", new IOException("connection reset"));
 
         assertThat(Reason.of(lost)).isEqualTo("An error has occurred. (java.io.IOException: connection reset)");
     }
 
     @Test
-    void whateverElseIsToldAsItIs() {
+    void otherFailuresAreReportedUnchanged() {
         assertThat(Reason.of(new IllegalStateException("node object vanished"))).isEqualTo("node object vanished");
     }
 }

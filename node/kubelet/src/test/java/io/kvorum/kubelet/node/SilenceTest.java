@@ -11,7 +11,7 @@ class SilenceTest {
     private static final Duration PERIOD = Duration.ofSeconds(10);
 
     @Test
-    void aNodeThatWasCutOffReportsItselfAnew() {
+    void aNodeReportsItsStatusAgainAfterAPartition() {
         Silence silence = new Silence(START);
 
         silence.heard(START.plusSeconds(11), PERIOD);

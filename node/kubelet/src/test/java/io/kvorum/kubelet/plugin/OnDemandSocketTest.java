@@ -16,7 +16,7 @@ class OnDemandSocketTest {
     private static final String SERVICE = "shop.example.Greeter";
 
     @Test
-    void aClientThatCouldNotBeTakenInIsNotTheLastOne(@TempDir Path folder) {
+    void acceptingContinuesAfterAFailure(@TempDir Path folder) {
         AtomicInteger failuresLeft = new AtomicInteger(2);
         OnDemandSocket.Acceptance withoutDescriptors = door -> {
             if (failuresLeft.getAndDecrement() > 0) {

@@ -49,7 +49,7 @@ class ContainerMountsTest {
     }
 
     @Test
-    void aMountThatHasToBeReadOnlyBelowIsRefusedWhereTheRuntimeCannotDoIt() {
+    void aRecursiveReadOnlyMountIsRejectedIfTheRuntimeLacksSupport() {
         PreparedVolume volume = new PreparedVolume(folder, false);
         assertThatThrownBy(() -> mount(container("Enabled"), volume))
                 .isInstanceOf(SetupFailed.class)
@@ -62,7 +62,7 @@ class ContainerMountsTest {
     }
 
     @Test
-    void aContainerDoesNotBeginAgainWithoutTheFolderOfItsVolume() {
+    void aContainerDoesNotRestartWithoutItsVolumeDirectory() {
         Path gone = folder.resolve("usb/pvc-1");
 
         assertThatThrownBy(() -> mount(container(null), new PreparedVolume(gone, false)))

@@ -53,7 +53,7 @@ class ContainerSpecTest {
     }
 
     @Test
-    void aContainersOwnAppArmorProfileGoesBeforeThePods() {
+    void aContainersAppArmorProfileOverridesThePods() {
         PodSecurityContext ofPod = new PodSecurityContextBuilder()
                 .withNewAppArmorProfile(null, "Unconfined")
                 .build();
@@ -70,7 +70,7 @@ class ContainerSpecTest {
     }
 
     @Test
-    void groupsOfTheImageAreLeftOutWhenThePodWantsOnlyItsOwn() {
+    void imageGroupsAreOmittedUnderTheStrictPolicy() {
         PodSecurityContext strict = new PodSecurityContextBuilder()
                 .withSupplementalGroupsPolicy("Strict")
                 .build();
@@ -82,7 +82,7 @@ class ContainerSpecTest {
     }
 
     @Test
-    void aGroupAloneGoesWithTheUserOfTheImage() {
+    void aGroupWithoutAUserUsesTheImagesUser() {
         PodSecurityContext group =
                 new PodSecurityContextBuilder().withRunAsGroup(3000L).build();
         Image ofNumber = Image.newBuilder()
@@ -110,7 +110,7 @@ class ContainerSpecTest {
     }
 
     @Test
-    void aContainersOwnGroupGoesBeforeThePods() {
+    void aContainersGroupOverridesThePods() {
         PodSecurityContext ofPod = new PodSecurityContextBuilder()
                 .withRunAsUser(1L)
                 .withRunAsGroup(3000L)

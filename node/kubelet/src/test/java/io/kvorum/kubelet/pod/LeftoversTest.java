@@ -30,7 +30,7 @@ class LeftoversTest {
     private Path folder;
 
     @Test
-    void aPodsFolderStaysUntilDriversHaveItsDevicesBack() throws IOException {
+    void aPodDirectoryStaysUntilItsDevicesAreUnprepared() throws IOException {
         NodePaths paths = new NodePaths(folder, folder.resolve("kubelet"), folder, folder, folder);
         HeldObjects objects = new HeldObjects();
         NoMounts mounts = new NoMounts();

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class LogFilesTest {
     @Test
-    void aContainersLogGoesWithAllThatWasRotated(@TempDir Path folder) throws IOException {
+    void aContainersLogIsRemovedWithItsRotatedFiles(@TempDir Path folder) throws IOException {
         for (String name : List.of("1.log", "1.log.20260102-030405", "1.log.20260102-040506", "11.log", "2.log")) {
             Files.writeString(folder.resolve(name), "said\n");
         }
@@ -27,7 +27,7 @@ class LogFilesTest {
     }
 
     @Test
-    void theEndOfALongLineIsCutByBytes(@TempDir Path directory) throws IOException {
+    void theTailOfALongLineIsLimitedInBytes(@TempDir Path directory) throws IOException {
         Path log = Files.writeString(
                 directory.resolve("0.log"), "2026-01-02T03:04:05Z stdout F " + "é".repeat(3000) + "x\n");
 

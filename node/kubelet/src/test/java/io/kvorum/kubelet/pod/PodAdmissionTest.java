@@ -40,13 +40,13 @@ class PodAdmissionTest {
     }
 
     @Test
-    void aPodThatAsksForNothingIsAdmittedAnywhere() {
+    void aPodWithoutRequirementsIsAdmittedAnywhere() {
         assertAdmitted(pod(spec -> {}));
         assertAdmitted(pod(spec -> spec.setHostUsers(true)));
     }
 
     @Test
-    void aPodThatWantsUsersOfItsOwnDoesNotRunWithTheMachines() {
+    void aPodThatRequestsAUserNamespaceDoesNotRunWithHostUsers() {
         assertThatThrownBy(() -> PodAdmission.checkUserNamespace(pod(spec -> spec.setHostUsers(false))))
                 .hasMessageContaining("`spec.hostUsers: false`");
     }
@@ -97,7 +97,7 @@ class PodAdmissionTest {
     }
 
     @Test
-    void aPodOfAnotherSystemIsRefused() {
+    void aPodForAnotherOperatingSystemIsRejected() {
         assertRefused(
                 pod(spec -> spec.setOs(new io.fabric8.kubernetes.api.model.PodOS("windows"))),
                 "PodOSNotSupported",
@@ -105,7 +105,7 @@ class PodAdmissionTest {
     }
 
     @Test
-    void aLabelThatSeLinuxIsNotGivenIsTold() {
+    void anIgnoredSeLinuxLabelIsReported() {
         Pod labelled = new PodBuilder(pod(spec -> {}))
                 .editSpec()
                 .withNewSecurityContext()

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** A pod and what the runtime has of it, put together step by step. */
+/** Builds a pod and its runtime state step by step. */
 final class PodFixture {
     static final Instant NOW = Instant.parse("2026-01-02T03:04:05Z");
 

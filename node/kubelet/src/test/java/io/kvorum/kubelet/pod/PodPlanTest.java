@@ -85,7 +85,7 @@ class PodPlanTest {
     }
 
     @Test
-    void aFailedInitContainerEndsAPodThatNeverRestarts() {
+    void aFailedInitContainerFailsAPodThatNeverRestarts() {
         PodPlan plan = new PodFixture()
                 .policy("Never")
                 .init("i")
@@ -98,7 +98,7 @@ class PodPlanTest {
     }
 
     @Test
-    void theFirstEndIsRestartedAtOnceAndTheSecondWaits() {
+    void theFirstExitRestartsImmediatelyAndTheSecondBacksOff() {
         PodFixture pod = new PodFixture().main("a").sandbox(0, true).exited("a", 0, 1);
         assertThat(pod.plan().actions()).containsExactly(start("a", 1, Duration.ofSeconds(10)));
 
@@ -111,7 +111,7 @@ class PodPlanTest {
     }
 
     @Test
-    void aContainerThatEndedWellIsLeftAloneUnderOnFailure() {
+    void aSucceededContainerIsNotRestartedUnderOnFailure() {
         PodPlan plan = new PodFixture()
                 .policy("OnFailure")
                 .main("a")
@@ -181,7 +181,7 @@ class PodPlanTest {
     }
 
     @Test
-    void aShorterGraceOvertakesAStopUnderWay() {
+    void aShorterGracePeriodOverridesAStopInProgress() {
         PodFixture pod = new PodFixture().main("a").sandbox(0, true).running("a", 0);
         pod.notes.put(
                 "a",
@@ -240,7 +240,7 @@ class PodPlanTest {
     }
 
     @Test
-    void aContainerCreatedButNeverStartedIsMadeAnew() {
+    void aContainerCreatedButNeverStartedIsRecreated() {
         PodPlan plan = new PodFixture()
                 .main("a")
                 .sandbox(0, true)
@@ -252,7 +252,7 @@ class PodPlanTest {
     }
 
     @Test
-    void onlyOneEndedContainerIsKeptBesidesTheNewest() {
+    void onlyOneExitedContainerIsKeptBesidesTheNewest() {
         PodPlan plan = new PodFixture()
                 .main("a")
                 .sandbox(0, true)
@@ -269,7 +269,7 @@ class PodPlanTest {
     }
 
     @Test
-    void anEvictedPodIsClearedFromTheDiskOnceTheApiKnowsHowItEnded() {
+    void anEvictedPodIsClearedFromDiskOnceItsFinalStatusIsStored() {
         PodFixture ended = new PodFixture()
                 .intent(new Intent.Evict(GRACE, NOW))
                 .main("a")
@@ -336,7 +336,7 @@ class PodPlanTest {
     }
 
     @Test
-    void aContainerWhoseBackoffWasEndedStartsAtOnce() {
+    void aContainerWhoseBackoffWasResetStartsImmediately() {
         PodFixture pod = new PodFixture().main("a").sandbox(0, true).exited("a", 5, 1);
         pod.notes.put(
                 "a",

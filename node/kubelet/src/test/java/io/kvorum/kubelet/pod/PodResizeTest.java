@@ -69,7 +69,7 @@ class PodResizeTest {
     }
 
     @Test
-    void aResizeIsAllocatedAsSoonAsTheNodeHasRoom() {
+    void aResizeIsAllocatedAsSoonAsItFits() {
         PodResize other = begin(pod("other", "1500m", "1Gi"));
         PodResize resize = begin(pod("u", "100m", "1Gi"));
         node.allCounted();
@@ -108,7 +108,7 @@ class PodResizeTest {
     }
 
     @Test
-    void anAgentThatStartsAgainGoesOnFromThePodsStatus() {
+    void aRestartedKubeletResumesFromThePodsStatus() {
         Pod resizedMeanwhile = new PodBuilder(pod("u", "1000m", "1Gi"))
                 .withNewStatus()
                 .addNewContainerStatus()
@@ -147,7 +147,7 @@ class PodResizeTest {
     }
 
     @Test
-    void aContainerIsRestartedWhereItsResizePolicyWantsThat() {
+    void aContainerIsRestartedIfItsResizePolicyRequiresIt() {
         Container careful = new ContainerBuilder(container("200m", "1Gi"))
                 .addNewResizePolicy("memory", "RestartContainer")
                 .build();
@@ -188,7 +188,7 @@ class PodResizeTest {
     }
 
     @Test
-    void theStatusTellsWhatIsAllocatedAndWhatAContainerHas() {
+    void theStatusReportsAllocatedAndActualResources() {
         PodFixture pod = running(container("200m", "1Gi"), resources("100m", "1Gi"));
 
         var container = status(pod).getContainerStatuses().getFirst();

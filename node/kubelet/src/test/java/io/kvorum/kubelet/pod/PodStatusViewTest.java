@@ -68,7 +68,7 @@ class PodStatusViewTest {
     }
 
     @Test
-    void aCrashingContainerShowsItsBackOffAndItsLastEnd() {
+    void aCrashingContainerShowsItsBackOffAndLastTermination() {
         PodFixture pod = new PodFixture().main("a").sandbox(0, true).exited("a", 1, 3);
         pod.notes.put("a", ContainerNote.EMPTY.launched("a-1", Duration.ofSeconds(80), true, true));
 
@@ -83,7 +83,7 @@ class PodStatusViewTest {
     }
 
     @Test
-    void aPodWhoseContainersAllEndedWellHasSucceeded() {
+    void aPodWhoseContainersAllSucceededHasSucceeded() {
         PodStatus status = status(
                 new PodFixture().policy("Never").main("a").sandbox(0, true).exited("a", 0, 0));
 
@@ -98,7 +98,7 @@ class PodStatusViewTest {
     }
 
     @Test
-    void theRuntimesWordForAnEndIsKept() {
+    void theRuntimesTerminationReasonIsKept() {
         PodStatus status = status(new PodFixture()
                 .policy("Never")
                 .main("a")
@@ -115,7 +115,7 @@ class PodStatusViewTest {
     }
 
     @Test
-    void aPodThatTheNodeEndedHasFailedForThatReasonOnceItHasStopped() {
+    void aPodTerminatedByTheKubeletFailsWithThatReasonOnceStopped() {
         var ending = Optional.of(new PodStatusView.Ending("DeadlineExceeded", "too long"));
         PodFixture running = new PodFixture().main("a").sandbox(0, true).running("a", 0);
         assertThat(new PodStatusView(running.situation(), PodFixture.HOST, ending)
@@ -156,7 +156,7 @@ class PodStatusViewTest {
     }
 
     @Test
-    void aConditionThatWasWrittenMeanwhileIsKept() {
+    void aConcurrentlyWrittenConditionIsKept() {
         PodCondition evicted = new PodCondition();
         evicted.setType("DisruptionTarget");
         List<PodCondition> computed = status(new PodFixture().main("a")).getConditions();

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 class PodWorkersTest {
     @Test
-    void aPodThatMayWaitForFilesOfAnotherMachineHoldsNoThreadThatCarriesOthers() {
+    void aPodWithPossiblyRemoteFilesDoesNotUseAVirtualThread() {
         assertThat(isVirtual(volume().withNewEmptyDir().endEmptyDir())).isTrue();
 
         assertThat(isVirtual(volume().withNewHostPath("/mnt/share", "Directory")))

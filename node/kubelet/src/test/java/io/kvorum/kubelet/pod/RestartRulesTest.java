@@ -34,7 +34,7 @@ class RestartRulesTest {
     }
 
     @Test
-    void aContainersOwnPolicyComesBeforeItsPods() {
+    void aContainersPolicyOverridesThePods() {
         PodFixture both = pod("Never")
                 .main(container("keeps", "Always"))
                 .main(container("once", null))
@@ -81,7 +81,7 @@ class RestartRulesTest {
     }
 
     @Test
-    void aContainerStoppedForANewImageStartsAgainWhateverItsPolicy() {
+    void aContainerStoppedForANewImageRestartsRegardlessOfPolicy() {
         Container updated = new ContainerBuilder(PodFixture.container("a"))
                 .withImage("busybox:2")
                 .build();

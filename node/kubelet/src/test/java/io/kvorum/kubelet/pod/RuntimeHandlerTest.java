@@ -27,7 +27,7 @@ class RuntimeHandlerTest {
     }
 
     @Test
-    void aPodOfAClassThatIsGoneDoesNotRunByTheUsualRuntime() {
+    void aPodWithAMissingRuntimeClassDoesNotUseTheDefaultRuntime() {
         assertThatThrownBy(() -> RuntimeHandler.of(ofClass("gone"), objects))
                 .isInstanceOf(SetupFailed.class)
                 .hasMessageContaining("RuntimeClass \"gone\" not found");

@@ -52,7 +52,7 @@ class SandboxSpecTest {
     }
 
     @Test
-    void aHostnameThatOverridesTheOthersIsTakenAsItIs() {
+    void aHostnameOverrideIsUsedVerbatim() {
         pod.getSpec().setHostname("till-1");
         pod.getSpec().setSubdomain("tills");
         pod.getSpec().setHostnameOverride("till.shop.example");

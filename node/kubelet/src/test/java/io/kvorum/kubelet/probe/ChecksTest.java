@@ -98,7 +98,7 @@ class ChecksTest {
     }
 
     @Test
-    void aProbesOwnHeadersComeInPlaceOfTheUsualOnes() {
+    void aProbesHeadersReplaceTheDefaults() {
         get("/ready");
         assertThat(asked.get().get("Accept")).containsExactly("*/*");
         assertThat(asked.get().getFirst("User-Agent")).startsWith("kube-probe/");
@@ -109,7 +109,7 @@ class ChecksTest {
     }
 
     @Test
-    void anAnswerThatNeverEndsIsCutOffInTime() throws IOException {
+    void anEndlessResponseTimesOut() throws IOException {
         try (ServerSocket slow = new ServerSocket(0, 1, InetAddress.getByName(ADDRESS))) {
             Thread.ofVirtual().start(() -> trickle(slow));
             CheckOutcome outcome = check(new ProbeBuilder()
@@ -123,7 +123,7 @@ class ChecksTest {
         }
     }
 
-    /** A byte at a time, as long as anybody reads. */
+    /** Sends one byte at a time until the client disconnects. */
     private static void trickle(ServerSocket door) {
         try (Socket caller = door.accept()) {
             while (true) {
@@ -137,7 +137,7 @@ class ChecksTest {
     }
 
     @Test
-    void aSocketProbeWithoutAHostAsksThePod() {
+    void aTcpProbeWithoutAHostConnectsToThePod() {
         int port = server.getAddress().getPort();
         Checks.Subject elsewhere = new Checks.Subject(new Container(), "c", "127.0.0.77");
         Probe probe = new ProbeBuilder()

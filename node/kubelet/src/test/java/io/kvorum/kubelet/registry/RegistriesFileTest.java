@@ -19,7 +19,7 @@ class RegistriesFileTest {
     Path folder;
 
     @Test
-    void aBadEndpointIsToldWithFileLineAndKeyAndTheOthersCount() throws IOException {
+    void aBadEndpointIsReportedWithFileLineAndKeyAndTheOthersApply() throws IOException {
         RegistriesFile.Reading read = read("""
                 mirrors:
                   docker.io:
@@ -56,9 +56,9 @@ class RegistriesFileTest {
                 .hasMessageContaining("registries.yaml line 1: mirrors.docker.io.rewrite is not supported");
     }
 
-    /** containerd refuses a file that has one twice. */
+    /** containerd rejects a file with a duplicate endpoint. */
     @Test
-    void anEndpointThatIsNamedTwiceCountsOnce() throws IOException {
+    void aDuplicateEndpointIsUsedOnce() throws IOException {
         RegistriesFile.Reading read = read("""
                 mirrors:
                   docker.io:
@@ -71,7 +71,7 @@ class RegistriesFileTest {
     }
 
     @Test
-    void aNameThatIsNoRegistryIsLeftOutAndTheRightOneIsNamed() throws IOException {
+    void anInvalidRegistryNameIsIgnoredWithASuggestion() throws IOException {
         RegistriesFile.Reading read = read("""
                 mirrors:
                   docker.io/library: {endpoint: [m.local]}
@@ -86,9 +86,9 @@ class RegistriesFileTest {
         assertThat(read.complaints().getLast()).contains("line 4", "such as \"192.0.2.10:5001\"");
     }
 
-    /** K3s's documentation opens Docker Hub so, and says of its example for all others that it is not for this one. */
+    /** K3s's documentation configures Docker Hub this way, and says that its wildcard example does not cover it. */
     @Test
-    void theUrlOfAMirrorStandsForItsHost() throws IOException {
+    void aMirrorUrlIsAcceptedForItsHost() throws IOException {
         RegistriesFile.Reading read = read("""
                 mirrors:
                   docker.io:
@@ -115,7 +115,7 @@ class RegistriesFileTest {
     }
 
     @Test
-    void aSectionGivenTwiceCountsAsAWhole() throws IOException {
+    void aDuplicateSectionIsMerged() throws IOException {
         RegistriesFile.Reading read = read("""
                 mirrors:
                   docker.io: {endpoint: ["http://192.0.2.10:5000"]}
@@ -147,7 +147,7 @@ class RegistriesFileTest {
                 "\tmirrors: {}",
                 "just text",
             })
-    void nothingInTheFileIsAFailureAndAllOfItIsTold(String yaml) throws IOException {
+    void invalidEntriesAreAllReportedWithoutFailing(String yaml) throws IOException {
         assertThat(read(yaml).complaints())
                 .singleElement()
                 .asString()
@@ -156,7 +156,7 @@ class RegistriesFileTest {
     }
 
     @Test
-    void whatStandsAtAnAnchorIsTakenUp() throws IOException {
+    void yamlAnchorsAreResolved() throws IOException {
         RegistriesFile.Reading read = read("""
                 configs:
                   a.local: &usual

@@ -31,7 +31,7 @@ class RegistryHostsTest {
     }
 
     @Test
-    void mirrorsAreAskedInOrderBeforeTheRegistryItself() throws IOException {
+    void mirrorsAreTriedInOrderBeforeTheRegistry() throws IOException {
         write("""
                 mirrors:
                   docker.io:
@@ -53,7 +53,7 @@ class RegistryHostsTest {
     }
 
     @Test
-    void otherNodesAreAskedFirstForImagesOfRegistriesThatAreNamedAsMirrors() throws IOException {
+    void otherNodesAreTriedFirstForRegistriesListedUnderMirrors() throws IOException {
         write("""
                 mirrors:
                   docker.io:
@@ -80,7 +80,7 @@ class RegistryHostsTest {
     }
 
     @Test
-    void aRegistryIsNotAskedItselfWhereMirrorsAreToBeEnough() throws IOException {
+    void aRegistryIsNotTriedIfTheDefaultEndpointIsDisabled() throws IOException {
         write("""
                 mirrors:
                   docker.io: {endpoint: ["https://mirror.local"]}
@@ -112,7 +112,7 @@ class RegistryHostsTest {
     }
 
     @Test
-    void authoritiesAndCertificatesStandWithTheHostTheyAreFor() throws IOException {
+    void casAndCertificatesAreWrittenUnderTheirHost() throws IOException {
         write("""
                 mirrors:
                   registry.local: {endpoint: ["https://mirror.local:5000"]}
@@ -168,7 +168,7 @@ class RegistryHostsTest {
     }
 
     @Test
-    void aRegistryWithoutMirrorsHasTheTableThatOldContainerdsLookFor() throws IOException {
+    void aRegistryWithoutMirrorsHasTheTableThatOldContainerdsRequire() throws IOException {
         write("configs: {'registry.home:5001': {tls: {insecure_skip_verify: true}}}");
         assertThat(toml("registry.home:5001")).isEqualTo("""
                 # Written at every start from registries.yaml.
@@ -180,7 +180,7 @@ class RegistryHostsTest {
     }
 
     @Test
-    void whatIsSaidOfAllRegistriesHoldsForEachThatHasNothingOfItsOwn() throws IOException {
+    void wildcardSettingsApplyToRegistriesWithoutTheirOwn() throws IOException {
         write("""
                 mirrors:
                   quay.io: {endpoint: ["https://mirror.local"]}
@@ -211,7 +211,7 @@ class RegistryHostsTest {
     }
 
     @Test
-    void aLocalRegistryIsAskedWithTlsOnlyWhenItsOwnSettingsSpeakOfIt() throws IOException {
+    void aLocalRegistryUsesTlsOnlyIfItHasTlsSettings() throws IOException {
         write("""
                 configs:
                   "*": {tls: {insecure_skip_verify: true}}

@@ -42,7 +42,7 @@ class AgentMetricsTest {
     }
 
     @Test
-    void whetherOtherNodesAnswerIsTold() {
+    void theReachabilityOfOtherNodesIsReported() {
         try (CriClient unused = new CriClient(Path.of("/nowhere"))) {
             AgentMetrics metrics = new AgentMetrics(
                     unused,

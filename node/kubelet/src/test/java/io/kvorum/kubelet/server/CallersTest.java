@@ -23,7 +23,7 @@ class CallersTest {
     private final Cluster cluster = new Cluster();
     private final Callers callers = new Callers(cluster, () -> now);
 
-    /** A cluster that knows one token, whose holder may read metrics, and users who may do the same. */
+    /** A cluster with one token and some users, all allowed to read metrics. */
     private static final class Cluster implements AccessReviews {
         final List<String> asked = new ArrayList<>();
         boolean isDown;
@@ -45,7 +45,7 @@ class CallersTest {
     }
 
     @Test
-    void theApiServerAndAdministratorsComeInWithoutAQuestion() {
+    void theApiServerAndAdministratorsAreAllowedWithoutAReview() {
         assertThat(byCertificate("CN=system:admin,O=system:masters")).isEqualTo(Verdict.WELCOME);
         assertThat(byCertificate("CN=kube-apiserver")).isEqualTo(Verdict.WELCOME);
         assertThat(cluster.asked).isEmpty();
@@ -70,7 +70,7 @@ class CallersTest {
     }
 
     @Test
-    void answersCountForAWhileSoThatScrapersDoNotKeepTheApiBusy() {
+    void reviewsAreCachedSoThatScrapersDoNotLoadTheApiServer() {
         byToken("good", METRICS);
         byToken("good", METRICS);
         assertThat(cluster.asked).hasSize(2);
@@ -80,7 +80,7 @@ class CallersTest {
     }
 
     @Test
-    void whileTheApiCannotBeAskedNobodyNewComesIn() {
+    void newCallersAreDeniedWhileTheApiServerIsUnreachable() {
         cluster.isDown = true;
         assertThat(byToken("good", METRICS)).isEqualTo(Verdict.UNKNOWN);
         cluster.isDown = false;
@@ -105,7 +105,7 @@ class CallersTest {
     }
 
     @Test
-    void ofManyAnswersTheOldestAreForgotten() {
+    void aFullCacheEvictsItsOldestEntries() {
         for (int i = 0; i <= 1024; i++) {
             byToken("bad" + i, METRICS);
         }

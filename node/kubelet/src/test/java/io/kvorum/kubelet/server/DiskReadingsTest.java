@@ -34,7 +34,7 @@ class DiskReadingsTest {
     }
 
     @Test
-    void disksAreCalledAsTheMachineCallsThem() {
+    void disksHaveTheHostsDeviceNames() {
         assertThat(DiskReadings.devices("""
             major minor  #blocks  name
 

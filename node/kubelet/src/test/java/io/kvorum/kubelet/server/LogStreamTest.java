@@ -43,14 +43,14 @@ class LogStreamTest {
     }
 
     @Test
-    void aTimestampStandsBeforeEachWholeLine() throws IOException {
+    void aTimestampPrecedesEachWholeLine() throws IOException {
         assertThat(read("timestamps=true"))
                 .isEqualTo(
                         "2026-01-01T00:00:01.500000000Z one\n2026-01-01T00:00:02.000000000Z two\n2026-01-01T00:00:03.000000000Z three\n");
     }
 
     @Test
-    void olderLinesAreLeftOut() throws IOException {
+    void olderLinesAreOmitted() throws IOException {
         assertThat(read("sinceTime=2026-01-01T00:00:03Z")).isEqualTo("three\n");
     }
 

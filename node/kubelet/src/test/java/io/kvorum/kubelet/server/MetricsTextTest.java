@@ -15,7 +15,7 @@ class MetricsTextTest {
     Path cgroups;
 
     @Test
-    void theSamplesOfAFamilyStandTogetherUnderItsType() {
+    void theSamplesOfAFamilyAreGroupedUnderItsType() {
         MetricsText text = new MetricsText()
                 .add("b_total", new TreeMap<>(Map.of("pod", "x")), 1.5)
                 .add("a", new TreeMap<>(), 3_000_000_000.0)

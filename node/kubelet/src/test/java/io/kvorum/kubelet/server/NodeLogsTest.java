@@ -13,7 +13,7 @@ class NodeLogsTest {
     Path folder;
 
     @Test
-    void onlyWhatLiesBelowTheFolderOfLogsIsServed() throws IOException {
+    void onlyFilesUnderTheLogDirectoryAreServed() throws IOException {
         Path root = Files.createDirectories(folder.resolve("log/pods")).getParent();
         Path log = Files.writeString(root.resolve("syslog"), "x");
         Files.writeString(folder.resolve("secret"), "x");

@@ -16,12 +16,12 @@ class ProcessorUseTest {
     }
 
     @Test
-    void theFirstAnswerIsTheAverageOfTheWholeLife() {
+    void theFirstValueIsTheLifetimeAverage() {
         assertThat(after(0, 50)).isEqualTo(SECOND / 2);
     }
 
     @Test
-    void laterAnswersTellOfTheTimeSinceAnEarlierQuestion() {
+    void laterValuesCoverTheTimeSinceAnEarlierSample() {
         after(0, 0);
 
         assertThat(after(20, 40)).isEqualTo(2 * SECOND);
@@ -29,7 +29,7 @@ class ProcessorUseTest {
     }
 
     @Test
-    void questionsInQuickSuccessionShareTheirBegin() {
+    void requestsInQuickSuccessionShareTheirBaseline() {
         after(0, 0);
         after(20, 20);
 
@@ -37,7 +37,7 @@ class ProcessorUseTest {
     }
 
     @Test
-    void aContainerThatIsGoneIsForgotten() {
+    void aRemovedContainerIsForgotten() {
         after(0, 0);
         use.keep(Set.of());
 

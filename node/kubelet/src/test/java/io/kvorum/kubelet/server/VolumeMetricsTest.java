@@ -23,7 +23,7 @@ class VolumeMetricsTest {
     Path folder;
 
     @Test
-    void aClaimTellsWhatItsFileSystemHolds() throws IOException {
+    void aClaimReportsItsFileSystemUsage() throws IOException {
         String labels = "{namespace=\"shop\",persistentvolumeclaim=\"till\"} ";
         assertThat(text(Map.of(new ObjectKey("shop", "till"), folder)))
                 .contains("kubelet_volume_stats_capacity_bytes" + labels
@@ -44,7 +44,7 @@ class VolumeMetricsTest {
     }
 
     @Test
-    void aSilentVolumeHidesNoOtherAndIsAskedOnce() {
+    void anUnresponsiveVolumeHidesNoOtherAndIsQueriedOnce() {
         Path silent = folder.resolve("silent");
         AtomicInteger questions = new AtomicInteger();
         CompletableFuture<String> answer = new CompletableFuture<>();
@@ -69,7 +69,7 @@ class VolumeMetricsTest {
     }
 
     @Test
-    void aFileSystemWithoutALimitOfFilesTellsItsBytes() {
+    void aFileSystemWithoutAnInodeLimitReportsItsBytes() {
         for (String none : List.of("-1", "18446744073709551615")) {
             VolumeMetrics metrics = new VolumeMetrics(
                     () -> new TreeMap<>(Map.of(new ObjectKey("shop", "till"), folder)),
@@ -84,7 +84,7 @@ class VolumeMetricsTest {
     }
 
     @Test
-    void aDriverKnowsItsVolumeBetterThanTheFileSystem() {
+    void driverStatisticsOverrideTheFileSystems() {
         VolumeMetrics metrics = new VolumeMetrics(
                 () -> new TreeMap<>(Map.of(new ObjectKey("shop", "till"), folder)),
                 _ -> Optional.of(new VolumeStatistics(Optional.of(new Usage(9, 4, 5)), Optional.empty())));

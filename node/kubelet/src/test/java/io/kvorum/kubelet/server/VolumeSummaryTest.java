@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 
 class VolumeSummaryTest {
     @Test
-    void aVolumeIsToldWithItsClaimAndWhatIsKnownOfIt() {
+    void aVolumeIsReportedWithItsClaimAndKnownStatistics() {
         Pod pod = new PodBuilder()
                 .withNewMetadata()
                 .withNamespace("shop")

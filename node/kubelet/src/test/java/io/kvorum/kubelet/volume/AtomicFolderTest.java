@@ -55,7 +55,7 @@ class AtomicFolderTest {
     }
 
     @Test
-    void aRefreshLeavesAFolderAloneThatADatedFolderWasTurnedTo() throws IOException {
+    void aRefreshDoesNotTouchTheTargetOfARedirectedDataDirectory() throws IOException {
         Path dated = Files.readSymbolicLink(volume.resolve("..data"));
         Folders.delete(volume.resolve(dated));
         Files.createSymbolicLink(volume.resolve(dated), foreign);
@@ -76,12 +76,12 @@ class AtomicFolderTest {
     }
 
     @Test
-    void aFolderThatHoldsTheSameFilesIsNotWritten() throws IOException {
+    void anUnchangedDirectoryIsNotWritten() throws IOException {
         assertThat(write(Map.of("a", "1"), NOW.plusSeconds(30))).isFalse();
     }
 
     @Test
-    void whatAnInterruptedWriteLeftIsGoneAfterTheNextChange() throws IOException {
+    void theNextChangeCleansUpAnInterruptedWrite() throws IOException {
         Files.createDirectories(volume.resolve("..2026_02_28_00_00_00.000000000/nested"));
 
         write(Map.of("b", "2"), NOW.plusSeconds(30));

@@ -90,7 +90,7 @@ class ClaimedVolumesTest {
     }
 
     @Test
-    void aVolumeWhoseDataIsOnAnotherNodeIsRefused() throws IOException {
+    void aVolumeWhoseDataIsOnAnotherNodeIsRejected() throws IOException {
         Files.createDirectory(data);
         bind(onNode(local(), "h1"));
 
@@ -102,7 +102,7 @@ class ClaimedVolumesTest {
     }
 
     @Test
-    void theFolderOfAClaimIsKnownAsLongAsAPodHasIt() throws IOException {
+    void aClaimsDirectoryIsKnownWhileAPodUsesIt() throws IOException {
         Files.createDirectory(data);
         node.begin(CLAIMED);
         assertThat(node.volumes.claimFolders().all()).isEqualTo(Map.of(new ObjectKey("shop", "orders"), data));
@@ -120,7 +120,7 @@ class ClaimedVolumesTest {
     }
 
     @Test
-    void theFolderOfALocalVolumeIsNeverMade() {
+    void aLocalVolumesDirectoryIsNeverCreated() {
         assertThatThrownBy(() -> node.begin(CLAIMED))
                 .isInstanceOf(SetupFailed.class)
                 .hasMessageContaining(data.toString());
@@ -128,7 +128,7 @@ class ClaimedVolumesTest {
     }
 
     @Test
-    void aBlockDeviceGoesToContainersThatListItAsOne() throws IOException {
+    void aBlockDeviceIsPassedToContainersThatListItAsADevice() throws IOException {
         PersistentVolumeBuilder block =
                 local().editSpec().withVolumeMode("Block").endSpec();
         Files.createFile(data);
@@ -160,7 +160,7 @@ class ClaimedVolumesTest {
     }
 
     @Test
-    void aReadOnlyBlockDeviceOfFibreChannelIsGivenOnlyToAPodThatWantsItReadOnly() {
+    void aReadOnlyFibreChannelDeviceRequiresAReadOnlyClaimReference() {
         bind(local().editSpec()
                 .withLocal(null)
                 .withVolumeMode("Block")
@@ -175,7 +175,7 @@ class ClaimedVolumesTest {
     }
 
     @Test
-    void aFibreChannelVolumeThatNamesNoDiskIsRefused() {
+    void aFibreChannelVolumeWithoutADiskIsRejected() {
         bind(local().editSpec().withLocal(null).withNewFc().withLun(1).endFc().endSpec());
 
         assertThatThrownBy(() -> node.begin(CLAIMED)).hasMessageContaining("set wwids, or targetWWNs");
@@ -197,7 +197,7 @@ class ClaimedVolumesTest {
     }
 
     @Test
-    void aFolderOfAFileServerIsMountedWithTheVolumesOptions() {
+    void anNfsVolumeIsMountedWithItsMountOptions() {
         bind(local().editSpec()
                 .withLocal(null)
                 .withMountOptions("nfsvers=4.1")
@@ -209,12 +209,12 @@ class ClaimedVolumesTest {
         assertThat(node.mounts.shares).containsEntry(place, "nfs nas:/orders [nfsvers=4.1, ro]");
 
         node.mounts.unmount(place);
-        node.refresh(pod(CLAIMED).build()); // as before a container begins again
+        node.refresh(pod(CLAIMED).build()); // As before a container restart.
         assertThat(node.mounts.shares).containsKey(place);
     }
 
     @Test
-    void aHostPathVolumeIsMadeAsItsTypeSays() {
+    void aHostPathVolumeIsCreatedAccordingToItsType() {
         bind(local().editSpec()
                 .withLocal(null)
                 .withNewHostPath(data.toString(), "DirectoryOrCreate")
@@ -224,7 +224,7 @@ class ClaimedVolumesTest {
     }
 
     @Test
-    void theFolderThatAProvisionerMadeIsNotMadeAgain() {
+    void aProvisionedDirectoryIsNotRecreated() {
         bind(local().editMetadata()
                 .addToAnnotations("pv.kubernetes.io/provisioned-by", "rancher.io/local-path")
                 .endMetadata()
@@ -238,7 +238,7 @@ class ClaimedVolumesTest {
     }
 
     @Test
-    void aPodDoesNotBeginWithAClaimThatIsBeingDeleted() throws IOException {
+    void aPodDoesNotStartWithAClaimThatIsBeingDeleted() throws IOException {
         Files.createDirectory(data);
         node.objects.claims.get("orders").claim().getMetadata().setDeletionTimestamp("2026-03-01T12:00:00Z");
 
@@ -246,7 +246,7 @@ class ClaimedVolumesTest {
     }
 
     @Test
-    void aVolumeThatAnotherClaimHoldsIsRefused() throws IOException {
+    void aVolumeBoundToAnotherClaimIsRejected() throws IOException {
         Files.createDirectory(data);
         bind(local().editSpec()
                 .withNewClaimRef()
@@ -273,7 +273,7 @@ class ClaimedVolumesTest {
     }
 
     @Test
-    void aClaimThatThePodWantsReadOnlyIsReadOnly() throws IOException {
+    void aClaimReferencedAsReadOnlyIsReadOnly() throws IOException {
         Files.createDirectory(data);
 
         assertThat(node.begin(volume().withNewPersistentVolumeClaim("orders", true)
@@ -283,7 +283,7 @@ class ClaimedVolumesTest {
     }
 
     @Test
-    void filesAreGivenToTheGroupAtEachBeginUnlessThePodSaysOtherwise() throws IOException {
+    void fsGroupIsAppliedAtEachStartUnlessTheChangePolicyDiffers() throws IOException {
         Path restored = Files.writeString(Files.createDirectory(data).resolve("restored"), "1");
         node.begin(grouped("Always"));
         Files.setAttribute(restored, "unix:mode", 0600);
@@ -320,7 +320,7 @@ class ClaimedVolumesTest {
     }
 
     @Test
-    void anEphemeralVolumeDoesNotTakeSomebodyElsesClaim() throws IOException {
+    void anEphemeralVolumeDoesNotUseAnotherOwnersClaim() throws IOException {
         Files.createDirectory(data);
         node.objects.claims.put("till-v", node.objects.claims.get("orders"));
 

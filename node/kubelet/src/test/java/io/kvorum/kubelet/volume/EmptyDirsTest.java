@@ -75,7 +75,7 @@ class EmptyDirsTest {
     }
 
     @Test
-    void onTheDiskEverybodyMayWriteAndItsContentStays() throws IOException {
+    void aDiskVolumeIsWorldWritableAndKeepsItsContent() throws IOException {
         Volume onDisk = volume().withNewEmptyDir().endEmptyDir().build();
         PreparedVolume made = node.begin(onDisk);
         assertThat((int) Files.getAttribute(made.path(), "unix:mode") & 07777).isEqualTo(0777);
@@ -88,7 +88,7 @@ class EmptyDirsTest {
     }
 
     @Test
-    void hugePagesAreOfTheSizeThatAContainerAsksFor() {
+    void hugePagesHaveTheSizeThatAContainerRequests() {
         Pod asking = pod(onMedium("HugePages"))
                 .editSpec()
                 .editFirstContainer()
@@ -110,7 +110,7 @@ class EmptyDirsTest {
     }
 
     @Test
-    void aMediumThatNamesNoSizeIsRefused() {
+    void aMediumWithoutAPageSizeIsRejected() {
         for (String medium : List.of("HugePages", "HugePages-2Mi,min_size=1G", "Paper")) {
             assertThatThrownBy(() -> node.begin(onMedium(medium)))
                     .isInstanceOf(SetupFailed.class)

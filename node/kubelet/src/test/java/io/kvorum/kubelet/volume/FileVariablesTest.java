@@ -78,7 +78,7 @@ class FileVariablesTest {
     }
 
     @Test
-    void nothingOfTheMachineIsRead() throws IOException {
+    void noHostFileIsRead() throws IOException {
         Files.writeString(folder.resolve("env"), "A='1'\n");
         Files.createSymbolicLink(folder.resolve("link"), folder.resolve("env"));
 

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(60)
 class FileWorkTest {
     @Test
-    void aShareThatIsSilentHoldsOneThreadForEachWorkAndNoneThatCarriesOthers() throws IOException {
+    void anUnresponsiveShareBlocksOneThreadPerOperationAndNoCarrierThread() throws IOException {
         FileWork work = new FileWork(1, Duration.ofSeconds(1));
         Semaphore answer = new Semaphore(0);
         List<Boolean> virtual = Collections.synchronizedList(new ArrayList<>());
@@ -38,7 +38,7 @@ class FileWorkTest {
     }
 
     @Test
-    void whatFailsIsToldAsItIs() {
+    void failuresArePropagatedUnchanged() {
         FileWork work = new FileWork(1, Duration.ofSeconds(30));
 
         assertThatThrownBy(() -> work.run("one", () -> LocalFolders.make(LocalFolder.of("/data", "other"), 0)))

@@ -9,10 +9,10 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Mounts every image, and remembers what was let go of. */
+/** Mounts every image and records the releases. */
 public final class HeldImages implements ImageFolders {
     final List<String> released = new ArrayList<>();
-    /** Whether what is noted of images can be written. */
+    /** Makes releasing an image fail, as on a full disk. */
     boolean isDiskFull;
 
     private final NoMounts mounts;

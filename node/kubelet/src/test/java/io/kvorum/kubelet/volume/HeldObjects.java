@@ -19,7 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** What a test says the API holds; namespaces make no difference. */
+/** In-memory API objects. Namespaces are ignored. */
 public class HeldObjects implements ClusterObjects {
     final Map<String, ConfigMap> configMaps = new TreeMap<>();
     public final Map<String, Secret> secrets = new TreeMap<>();

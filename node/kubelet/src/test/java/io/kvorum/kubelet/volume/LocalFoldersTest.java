@@ -36,7 +36,7 @@ class LocalFoldersTest {
     }
 
     @Test
-    void aFolderThatAnEarlierLifeLeftHalfMadeIsOpenedAndOneWithDataStaysAsItIs() throws IOException {
+    void aHalfCreatedDirectoryIsMadeWritableAndOneWithDataIsUnchanged() throws IOException {
         Path volume = Files.createDirectory(folder.resolve(NAME));
         Files.setPosixFilePermissions(volume, PosixFilePermissions.fromString("rwxr-xr-x"));
 
@@ -63,7 +63,7 @@ class LocalFoldersTest {
     }
 
     @Test
-    void noNewVolumeBeginsOnADiskThatIsNearlyFull() throws IOException {
+    void noVolumeIsCreatedOnANearlyFullDisk() throws IOException {
         LocalFolders.requireRoom(Path.of("/data"), 6L << 30, 100L << 30);
 
         assertThatThrownBy(() -> LocalFolders.requireRoom(Path.of("/data"), 4L << 30, 100L << 30))
@@ -81,7 +81,7 @@ class LocalFoldersTest {
         "/data/../etc, pvc-1",
         "'', pvc-1",
     })
-    void nothingElseIsMadeOrRemoved(String parent, String name) {
+    void nothingElseIsCreatedOrRemoved(String parent, String name) {
         assertThatThrownBy(() -> LocalFolder.of(parent, name)).isInstanceOf(IllegalArgumentException.class);
     }
 
@@ -98,12 +98,12 @@ class LocalFoldersTest {
 
     @ParameterizedTest
     @CsvSource({"/data, ../etc", "/data, shop/../../etc", "/data, /etc", "/data, .", "/data, ''", "/, etc", "'', etc"})
-    void aNameNeverLeadsOutOfTheFolderForVolumes(String root, String name) {
+    void aNameCannotEscapeTheVolumeDirectory(String root, String name) {
         assertThatThrownBy(() -> LocalFolder.below(root, name)).isInstanceOf(IllegalArgumentException.class);
     }
 
     @Test
-    void aLinkThatAContainerMadeIsNeverFollowed() throws IOException {
+    void aLinkCreatedByAContainerIsNeverFollowed() throws IOException {
         Path kept = Files.createDirectories(folder.resolve("kept/data"));
         Files.createDirectories(folder.resolve("volumes/shop"));
         Files.createSymbolicLink(folder.resolve("volumes/shop/db"), folder.resolve("kept"));

@@ -10,10 +10,10 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** Remembers what would be mounted where. */
+/** Records mounts without performing them. */
 public final class NoMounts implements Mounts {
     final Map<Path, Tmpfs> tmpfs = new TreeMap<>();
-    /** By target, what the source really was at the time. */
+    /** By target, the resolved source at the time of the mount. */
     final Map<Path, Path> binds = new TreeMap<>();
 
     /** By target: kind, source and options. */

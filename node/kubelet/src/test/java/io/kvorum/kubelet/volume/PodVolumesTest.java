@@ -35,7 +35,7 @@ class PodVolumesTest {
     }
 
     @Test
-    void volumesFromTheApiAreReadOnlyWhateverThePodSays() {
+    void volumesFromTheApiAreAlwaysReadOnly() {
         assertThat(List.of(
                         CONFIG_MAP,
                         SECRET,
@@ -72,7 +72,7 @@ class PodVolumesTest {
     }
 
     @Test
-    void secretsThatAnEarlierVersionWroteToTheDiskGoWhenThePodBeginsAnew() throws IOException {
+    void secretsThatAnEarlierVersionWroteToDiskAreRemovedWhenThePodRestarts() throws IOException {
         Path place = plainFilesOfBefore();
         Path leftover = Files.writeString(place.resolve("leftover"), "secret");
 
@@ -82,7 +82,7 @@ class PodVolumesTest {
         assertThat(node.mounts.tmpfs).containsKey(place);
     }
 
-    /** As the disk is when nothing was mounted before the files were written. */
+    /** The disk contents if no tmpfs was mounted before the files were written. */
     private Path plainFilesOfBefore() {
         Path place = node.begin(SECRET).path();
         node.mounts.unmount(place);
@@ -90,7 +90,7 @@ class PodVolumesTest {
     }
 
     @Test
-    void aContainerThatWantsABlockDeviceIsRefused() {
+    void aBlockDeviceThatIsNotAClaimIsRejected() {
         Pod pod = pod(SECRET)
                 .editSpec()
                 .editFirstContainer()
@@ -105,7 +105,7 @@ class PodVolumesTest {
     }
 
     @Test
-    void aProjectedSourceThatCannotBeServedIsRefused() {
+    void anUnsupportedProjectedSourceIsRejected() {
         Volume bundle = volume().withNewProjected()
                 .addNewSource()
                 .withNewClusterTrustBundle()
@@ -121,7 +121,7 @@ class PodVolumesTest {
     }
 
     @Test
-    void aContainerRestartsWithItsVolumesWhileNoServerAnswers() {
+    void aContainerRestartsWithItsVolumesWhileTheApiServerIsUnreachable() {
         PreparedVolume before = node.begin(CONFIG_MAP);
         node.objects.unreachable = true;
 
@@ -129,7 +129,7 @@ class PodVolumesTest {
     }
 
     @Test
-    void aPodDoesNotBeginWithoutAnAnswer() {
+    void aPodDoesNotStartWhileTheApiServerIsUnreachable() {
         node.objects.unreachable = true;
 
         assertThatThrownBy(() -> node.begin(CONFIG_MAP))
@@ -138,7 +138,7 @@ class PodVolumesTest {
     }
 
     @Test
-    void aPodsEndUnmountsAndDeletesAll() throws IOException {
+    void tearDownUnmountsAndDeletesEverything() throws IOException {
         PreparedVolume volume = node.begin(SECRET);
         node.volumes.mountPart(volume, "a", node.paths.pod(VolumeFixture.UID).resolve("part"), false);
 
@@ -149,7 +149,7 @@ class PodVolumesTest {
     }
 
     @Test
-    void anImagesFilesAreMountedOnceForNobodyToWriteAndLetGoOfWithThePod() throws IOException {
+    void anImageVolumeIsMountedOnceReadOnlyAndReleasedWithThePod() throws IOException {
         Volume image = volume().withNewImage("IfNotPresent", "models:1").build();
 
         PreparedVolume volume = node.begin(image);
@@ -162,7 +162,7 @@ class PodVolumesTest {
     }
 
     @Test
-    void aPodIsToldThatTheNodesDiskIsFull() {
+    void aFullDiskIsReportedForThePod() {
         node.images.isDiskFull = true;
 
         assertThatThrownBy(() -> node.begin(

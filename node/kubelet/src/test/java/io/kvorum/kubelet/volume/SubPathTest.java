@@ -29,7 +29,7 @@ class SubPathTest {
     }
 
     @Test
-    void aLinkThatLeadsOutIsNotFollowed() throws IOException {
+    void aLinkOutOfTheVolumeIsNotFollowed() throws IOException {
         Files.createSymbolicLink(volume.resolve("up"), Path.of("../foreign"));
         Files.createSymbolicLink(volume.resolve("absolute"), folder.resolve("foreign"));
 
@@ -39,7 +39,7 @@ class SubPathTest {
     }
 
     @Test
-    void aPathThatNamesTheFolderAboveIsRefused() {
+    void aPathToTheParentDirectoryIsRejected() {
         assertThatThrownBy(() -> real("a/../b")).hasMessageContaining("points outside its volume");
         assertThatThrownBy(() -> real("/etc")).hasMessageContaining("points outside its volume");
         assertThat(volume).isEmptyDirectory();
@@ -55,7 +55,7 @@ class SubPathTest {
     }
 
     @Test
-    void linksInACircleEnd() throws IOException {
+    void aSymlinkLoopTerminates() throws IOException {
         Files.createSymbolicLink(volume.resolve("a"), Path.of("b"));
         Files.createSymbolicLink(volume.resolve("b"), Path.of("a"));
 
@@ -63,7 +63,7 @@ class SubPathTest {
     }
 
     @Test
-    void aMissingFolderIsMadeAsOpenAsTheVolume() throws IOException {
+    void aMissingDirectoryIsCreatedWithTheVolumesMode() throws IOException {
         Files.setAttribute(volume, "unix:mode", 0777);
 
         Path made = real("data/db");

@@ -20,7 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** A node of 1 GiB and pod "till" on it, with a ConfigMap "settings" and a Secret "keys" that both say a=1. */
+/** A node with 1 GiB and the pod "till", with a ConfigMap "settings" and a Secret "keys" that both contain a=1. */
 public final class VolumeFixture {
     static final long NODE_BYTES = 1L << 30;
     static final String UID = "1234";
@@ -73,7 +73,7 @@ public final class VolumeFixture {
         return new PodFields(pod, "192.0.2.1", List.of(), 1000, NODE_BYTES);
     }
 
-    /** Sets up a pod with this volume alone, and says where it is. */
+    /** Sets up a pod with only this volume. */
     PreparedVolume begin(Volume volume) {
         return begin(pod(volume).build());
     }

@@ -17,12 +17,12 @@ import org.xbill.DNS.SOARecord;
 import org.xbill.DNS.Section;
 import org.xbill.DNS.Type;
 
-/** Answers from outside, for at most half a minute; the least used goes when it is full. Any thread. */
+/** An LRU cache that keeps upstream responses for at most 30 seconds. Thread-safe. */
 final class AnswerCache {
     private static final int MOST_ANSWERS = 1024;
     private static final Duration LONGEST = Duration.ofSeconds(30);
 
-    /** Names compare without regard to case; {@code secure} asks for signatures, {@code unchecked} for no check of them. */
+    /** A cache key. Names are case-insensitive; {@code secure} is the DO bit and {@code unchecked} the CD bit. */
     private record Question(Name name, int type, boolean secure, boolean unchecked) {
         static Question of(Message query) {
             Record question = query.getQuestion();
@@ -78,7 +78,7 @@ final class AnswerCache {
         }
     }
 
-    /** The shortest life of any record; a denial lives as its zone says, and one without a word of it not at all. */
+    /** The smallest TTL of any record. A negative response has its SOA's TTL, and is not cached without one. */
     private static long lifeSeconds(Message answer) {
         long shortest = LONGEST.toSeconds();
         for (int section : new int[] {Section.ANSWER, Section.AUTHORITY, Section.ADDITIONAL}) {

@@ -21,8 +21,8 @@ import org.xbill.DNS.Name;
 import org.xbill.DNS.TextParseException;
 
 /**
- * Cluster DNS of this node. It listens at an address of the node alone; the service proxy leads the cluster's DNS address
- * there. Made before the informers start, started once their first lists are in; one owner starts and closes it.
+ * This node's cluster DNS server. It listens on a node-local address, to which the service proxy redirects the cluster DNS address.
+ * Create it before the informers start, and start it after they have synced. One owner starts and closes it.
  */
 public final class ClusterDns implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterDns.class);

@@ -5,7 +5,7 @@ import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSlice;
 import java.util.List;
 import java.util.Optional;
 
-/** The cluster's objects as names need them; answers at once, from any thread. */
+/** The API objects that cluster DNS needs. Thread-safe; never blocks. */
 interface ClusterView {
     Optional<Service> service(String namespace, String name);
 

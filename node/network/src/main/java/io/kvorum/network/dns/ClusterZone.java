@@ -29,10 +29,7 @@ import org.xbill.DNS.TXTRecord;
 import org.xbill.DNS.TextParseException;
 import org.xbill.DNS.Type;
 
-/**
- * The names of the cluster as Kubernetes' DNS specification 1.1.0 lays them down, and the names of its nodes. Keeps nothing;
- * any thread.
- */
+/** Resolves the names of the Kubernetes DNS specification 1.1.0, and node names. Stateless. */
 final class ClusterZone {
     static final long TTL_SECONDS = 5;
     private static final long NODE_TTL_SECONDS = 60;
@@ -61,7 +58,7 @@ final class ClusterZone {
         return name.labels() == 2 ? node(name, type) : new NotOurs();
     }
 
-    /** A name and the type of record wanted for it; whoever asks for any gets addresses. */
+    /** A name and a record type. A query for ANY returns addresses. */
     private record Question(Name name, int type) {
         boolean wants(int other) {
             return type == other || type == Type.ANY;
@@ -235,7 +232,7 @@ final class ClusterZone {
                 .orElseGet(NoName::new);
     }
 
-    /** From {@code 10-42-0-5} or {@code fd00--5} to the address. */
+    /** Converts {@code 10-42-0-5} or {@code fd00--5} to the address. */
     private static Optional<String> podAddress(String label) {
         boolean looksLikeIpv4 = label.matches("\\d{1,3}(-\\d{1,3}){3}");
         try {
@@ -342,7 +339,7 @@ final class ClusterZone {
         }
     }
 
-    /** Goes with answers that deny, so that resolvers know how long to believe them. */
+    /** The SOA record of negative responses, which tells resolvers how long to cache them. */
     SOARecord authority(Name owner) {
         Name zone = owner.subdomain(domain) ? domain : owner;
         return new SOARecord(

@@ -5,9 +5,9 @@ import com.google.re2j.PatternSyntaxException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** CoreDNS's configuration language: lines of words, and blocks in braces behind them. Pure; one use. */
+/** Parses the Corefile syntax of CoreDNS: lines of tokens with optional blocks in braces. Pure; single use. */
 final class Corefile {
-    /** A plugin and its arguments, or the zones of a server; {@code block} holds what stands in its braces. */
+    /** A plugin with its arguments, or the zones of a server; {@code block} holds the entries in its braces. */
     record Entry(int line, List<String> words, List<Entry> block) {
         Entry {
             words = List.copyOf(words);
@@ -23,7 +23,7 @@ final class Corefile {
         }
     }
 
-    /** Text that is no such configuration. */
+    /** A Corefile syntax error. */
     static final class Malformed extends IllegalArgumentException {
         Malformed(int line, String what) {
             super("line " + line + ": " + what);
@@ -43,7 +43,7 @@ final class Corefile {
         this.tokens = tokens;
     }
 
-    /** @throws Malformed saying in which line */
+    /** @throws Malformed with the line number */
     static List<Entry> parse(String text) {
         var file = new Corefile(tokens(text));
         List<Entry> entries = file.entries();
@@ -54,10 +54,9 @@ final class Corefile {
     }
 
     /**
-     * A regular expression as Go has it, which no name that somebody asks for can keep busy; letters' case does not matter in
-     * names.
+     * Compiles a case-insensitive regular expression in Go's syntax. No query name can make matching slow.
      *
-     * @throws IllegalArgumentException when it is none
+     * @throws IllegalArgumentException if it is invalid
      */
     static Pattern pattern(String expression) {
         try {
@@ -91,7 +90,7 @@ final class Corefile {
             next++;
             words.add(token.text());
             if (token.text().endsWith(",") && next < tokens.size()) {
-                line = tokens.get(next).line(); // a list of zones goes on
+                line = tokens.get(next).line(); // The list of zones continues.
             }
         }
         return new Entry(first.line(), named(words, first), List.of());

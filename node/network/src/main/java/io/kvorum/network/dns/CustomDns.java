@@ -5,10 +5,10 @@ import java.util.List;
 import org.xbill.DNS.Name;
 
 /**
- * What the ConfigMap {@code coredns-custom} adds to cluster DNS, see {@link CustomDnsReader}. Any thread.
+ * The configuration from the ConfigMap {@code coredns-custom}; see {@link CustomDnsReader}. Thread-safe.
  *
- * @param overrides holds for all names that no server is for
- * @param problems what was not understood and is left out
+ * @param overrides applies to all names that no server block matches
+ * @param problems the entries that are invalid or unsupported and are ignored
  */
 record CustomDns(ServerBlock overrides, List<ServerBlock> servers, List<String> problems) {
     static final CustomDns NONE = new CustomDns(ServerBlock.NONE, List.of(), List.of());

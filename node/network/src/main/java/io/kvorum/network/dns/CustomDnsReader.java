@@ -13,8 +13,8 @@ import org.xbill.DNS.Name;
 import org.xbill.DNS.TextParseException;
 
 /**
- * Reads the ConfigMap {@code coredns-custom} as K3s's CoreDNS imports it: what is in {@code *.override} holds for all names,
- * each block in {@code *.server} for those of its zones. Beside it {@code NodeHosts} has lines as in /etc/hosts. One use.
+ * Parses the ConfigMap {@code coredns-custom} as K3s's CoreDNS imports it: {@code *.override} applies to all names, and each block in
+ * {@code *.server} to its zones. {@code NodeHosts} has the format of /etc/hosts. Single use.
  */
 final class CustomDnsReader {
     /** The key of K3s's ConfigMap {@code coredns}. */
@@ -29,8 +29,8 @@ final class CustomDnsReader {
 
     /**
      * @param files the ConfigMap's data, and {@link #NODE_HOSTS}
-     * @param ourselves the addresses that lead back to this server
-     * @param forwarders makes what asks these servers
+     * @param ourselves the addresses of this server
+     * @param forwarders creates a forwarder for a list of servers
      */
     CustomDnsReader(
             SortedMap<String, String> files,
@@ -40,7 +40,7 @@ final class CustomDnsReader {
         this.plugins = new PluginReader(files, ourselves, forwarders);
     }
 
-    /** Takes what it understands; the result names the rest. */
+    /** Parses the supported entries; the result lists the others as problems. */
     CustomDns read() {
         List<Corefile.Entry> overrides = new ArrayList<>();
         List<ServerBlock> servers = new ArrayList<>();
@@ -95,7 +95,7 @@ final class CustomDnsReader {
         }
     }
 
-    /** From {@code dns://shop.example:53} and shorter forms. */
+    /** Parses {@code dns://shop.example:53} and shorter forms. */
     private static Name zone(String text) {
         String rest = text.startsWith("dns://") ? text.substring("dns://".length()) : text;
         int colon = rest.lastIndexOf(':');
@@ -105,7 +105,7 @@ final class CustomDnsReader {
         return name(colon < 0 ? rest : rest.substring(0, colon));
     }
 
-    /** @throws IllegalArgumentException when it is none */
+    /** @throws IllegalArgumentException if it is not a valid name */
     static Name name(String text) {
         try {
             return Name.fromString(text, Name.root);

@@ -18,8 +18,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Follows the ConfigMap {@code coredns-custom}, and what people add to K3s's {@code coredns}. Nobody waits for them: without
- * them, or while they cannot be read, names are looked up as usual. One owner starts and closes it; any thread asks.
+ * Watches the ConfigMap {@code coredns-custom} and additions to K3s's {@code coredns}. If they are missing or unreadable, names resolve
+ * as usual. One owner starts and closes it; reads are thread-safe.
  */
 final class CustomDnsWatch implements Supplier<CustomDns>, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(CustomDnsWatch.class);
@@ -33,7 +33,7 @@ final class CustomDnsWatch implements Supplier<CustomDns>, AutoCloseable {
     private final Map<String, SortedMap<String, String>> data = new HashMap<>();
     private volatile CustomDns current = CustomDns.NONE;
 
-    /** @param reader makes sense of the ConfigMaps' data */
+    /** @param reader parses the ConfigMaps' data */
     CustomDnsWatch(KubernetesClient client, Function<SortedMap<String, String>, CustomDns> reader) {
         this.informers = new Informers(client);
         this.reader = reader;

@@ -5,13 +5,13 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * What cluster DNS is told at start; immutable.
+ * The settings of cluster DNS. Immutable.
  *
- * @param serviceAddress what pods ask, such as {@code 10.43.0.10}
- * @param listen where this node's server listens in truth: an address of this node alone, never a wildcard
+ * @param serviceAddress the address that pods query, such as {@code 10.43.0.10}
+ * @param listen the address that this node's server binds; node-local, never a wildcard
  * @param domain such as {@code cluster.local}
- * @param ownRanges the ranges of pods and Services; no other server is asked for names of their addresses
- * @param resolvConf names the servers that are asked for everything else
+ * @param ownRanges the pod and Service CIDRs, whose reverse lookups are never forwarded
+ * @param resolvConf lists the upstream name servers
  */
 public record DnsConfig(
         String serviceAddress, InetSocketAddress listen, String domain, List<String> ownRanges, Path resolvConf) {

@@ -19,10 +19,10 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The two sockets of a DNS server; each question is answered on a virtual thread of its own. One owner opens and closes it. */
+/** The UDP and TCP listeners of a DNS server. Each query runs on a separate virtual thread. One owner opens and closes it. */
 final class DnsServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(DnsServer.class);
-    /** Beyond these, datagrams are dropped, as in a full socket buffer: clients ask again. */
+    /** Further UDP queries are dropped, as with a full socket buffer, and clients retry. */
     private static final int MOST_QUESTIONS = 2048;
 
     /** Beyond these, connections are closed at once. */
@@ -45,7 +45,7 @@ final class DnsServer implements AutoCloseable {
         this.connections = connections;
     }
 
-    /** Listens at this address by UDP and TCP; port 0 takes any free one for UDP, and the same for TCP. */
+    /** Listens on this address over UDP and TCP. Port 0 selects a free UDP port and uses the same one for TCP. */
     static DnsServer open(InetSocketAddress address, Responder responder) throws IOException {
         DatagramSocket datagrams = new DatagramSocket(address);
         try {

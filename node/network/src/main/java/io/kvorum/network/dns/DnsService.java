@@ -12,8 +12,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the Service {@code kube-dns}, under which people and tools look for cluster DNS and which reserves its address.
- * Made once per server; works on a virtual thread of its own until the Service is there.
+ * Creates the Service {@code kube-dns}, which reserves the cluster DNS address and which tools look for. One instance per server retries
+ * on a virtual thread until the Service exists.
  */
 public final class DnsService implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(DnsService.class);

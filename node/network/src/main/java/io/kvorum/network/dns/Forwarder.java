@@ -20,13 +20,13 @@ import org.slf4j.LoggerFactory;
 import org.xbill.DNS.Message;
 import org.xbill.DNS.Rcode;
 
-/** Asks the servers outside, one after the other, and remembers answers for a short while. Any thread; waits. */
+/** Forwards queries to the upstream name servers in order, and caches responses briefly. Thread-safe; blocks. */
 final class Forwarder {
     private static final Logger LOG = LoggerFactory.getLogger(Forwarder.class);
-    /** More callers at once are told to try again; a dead server must not gather threads without end. */
+    /** Further concurrent queries fail, so that a dead upstream server cannot accumulate threads. */
     private static final int MOST_AT_ONCE = 256;
 
-    /** How long a server that did not answer is asked last. */
+    /** The time for which an unresponsive server is tried last. */
     private static final Duration SULK = Duration.ofSeconds(10);
 
     private final Supplier<List<InetSocketAddress>> servers;
@@ -47,7 +47,7 @@ final class Forwarder {
         this.exchange = new UpstreamExchange(random);
     }
 
-    /** Empty when no server answered. */
+    /** Empty if no server responded. */
     Optional<Message> forward(Message query, Transport transport) {
         Optional<Message> known = cache.find(query);
         if (known.isPresent()) {

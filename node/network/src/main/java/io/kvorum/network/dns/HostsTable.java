@@ -19,7 +19,7 @@ import org.xbill.DNS.ReverseMap;
 import org.xbill.DNS.TextParseException;
 import org.xbill.DNS.Type;
 
-/** Names and addresses as in /etc/hosts. Filled by one thread, then read by any. */
+/** Names and addresses as in /etc/hosts. One thread fills it; afterwards reads are thread-safe. */
 final class HostsTable implements AddedNames {
     static final long USUAL_TTL_SECONDS = 3600;
 
@@ -28,7 +28,7 @@ final class HostsTable implements AddedNames {
     private final long ttlSeconds;
     private final boolean fallsThrough;
 
-    /** @param fallsThrough whether others may know the names that are not here */
+    /** @param fallsThrough true if unknown names go to the next source */
     HostsTable(long ttlSeconds, boolean fallsThrough) {
         this.ttlSeconds = ttlSeconds;
         this.fallsThrough = fallsThrough;

@@ -12,7 +12,7 @@ import io.kvorum.client.ObjectKey;
 import java.util.List;
 import java.util.Optional;
 
-/** {@link ClusterView} on informers: nothing is kept beside their copies but indexes. Any thread. */
+/** {@link ClusterView} backed by informers and their indexes. Thread-safe. */
 final class InformedCluster implements ClusterView {
     private static final String SERVICE_NAME = "kubernetes.io/service-name";
     private static final String BY_ADDRESS = "dns-address";
@@ -23,7 +23,7 @@ final class InformedCluster implements ClusterView {
     private final Informer<Node> nodes;
     private final Informer<Namespace> namespaces;
 
-    /** To be made before the informers start. */
+    /** Create it before the informers start. */
     InformedCluster(Informers informers) {
         this.services = informers.of(Service.class);
         this.slices = informers.of(EndpointSlice.class);

@@ -9,9 +9,9 @@ import org.xbill.DNS.Name;
 import org.xbill.DNS.TextParseException;
 
 /**
- * A rule that looks a name up under another one.
+ * A rule that rewrites a query name.
  *
- * @param goesOn whether further rules see the new name
+ * @param goesOn true if further rules apply to the new name
  */
 record NameRewrite(Pattern pattern, String replacement, boolean goesOn) {
     private static final List<String> KINDS = List.of("exact", "prefix", "suffix", "substring", "regex");

@@ -9,10 +9,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/**
- * One address behind a headless Service and the label it is known by: the pod's hostname where it has a subdomain, else the
- * address with dashes.
- */
+/** One address of a headless Service and its DNS label: the pod's hostname if it has a subdomain, otherwise the address with dashes. */
 record NamedEndpoint(String label, String address, List<Port> ports) {
     private static final String SERVICE_NAME = "kubernetes.io/service-name";
 

@@ -13,11 +13,11 @@ import java.util.stream.Stream;
 import org.xbill.DNS.Name;
 import org.xbill.DNS.Type;
 
-/** Reads the plugins of a block of CoreDNS's configuration, those that decide what a name stands for. One thread. */
+/** Parses the plugins of a Corefile block that affect name resolution. Not thread-safe. */
 final class PluginReader {
     private static final int PORT = 53;
 
-    /** They hold here anyway, or change no answer. */
+    /** Plugins that are always in effect or that change no response. */
     private static final List<String> WITHOUT_EFFECT = List.of(
             "any",
             "bufsize",
@@ -50,7 +50,7 @@ final class PluginReader {
         this.forwarders = forwarders;
     }
 
-    /** @param problems told of each plugin that is left out */
+    /** @param problems receives a message for each ignored plugin */
     ServerBlock read(List<Name> zones, List<Corefile.Entry> plugins, List<String> problems) {
         List<NameRewrite> rewrites = new ArrayList<>();
         List<AddedNames> templates = new ArrayList<>();
@@ -71,7 +71,7 @@ final class PluginReader {
                 problems.add(String.join(" ", plugin.words()) + ": " + unusable.getMessage());
             }
         }
-        // CoreDNS's order, whatever stands first
+        // CoreDNS's plugin order, regardless of the order in the file.
         List<AddedNames> added =
                 Stream.of(templates, tables, files).flatMap(List::stream).toList();
         return new ServerBlock(zones, rewrites, added, ServerBlock.NO_HOSTS, forwards);
@@ -101,7 +101,7 @@ final class PluginReader {
         List<Pattern> patterns = new ArrayList<>();
         List<String> answers = new ArrayList<>();
         boolean deniesNames = false;
-        boolean fallsThrough = zones.contains(Name.root); // no mistake takes the cluster's own names away
+        boolean fallsThrough = zones.contains(Name.root); // A mistake must not hide the cluster's own names.
         for (Corefile.Entry entry : plugin.block()) {
             switch (entry.name()) {
                 case "match" -> entry.arguments().forEach(each -> patterns.add(Corefile.pattern(each)));
@@ -177,7 +177,7 @@ final class PluginReader {
         return NameRewrite.parse(words);
     }
 
-    /** Empty when the servers are those that are asked anyway. */
+    /** Empty if the servers are the default upstream servers. */
     private Optional<ServerBlock.Forwarding> forward(Corefile.Entry plugin) {
         List<String> words = plugin.arguments();
         if (words.size() < 2) {
@@ -203,7 +203,7 @@ final class PluginReader {
                 CustomDnsReader.name(words.getFirst()), exceptions, forwarders.apply(servers)));
     }
 
-    /** From {@code 192.168.1.1}, {@code 192.168.1.1:5353}, {@code fd00::1} and {@code [fd00::1]:5353}. */
+    /** Parses {@code 192.168.1.1}, {@code 192.168.1.1:5353}, {@code fd00::1} and {@code [fd00::1]:5353}. */
     private static InetSocketAddress server(String text) {
         String rest = text.startsWith("dns://") ? text.substring("dns://".length()) : text;
         if (rest.contains("://")) {

@@ -19,12 +19,12 @@ import org.xbill.DNS.Record;
 import org.xbill.DNS.Type;
 
 /**
- * Records made for whatever name is asked for, such as all below {@code shop.example}.
+ * CoreDNS's template plugin: generates records for all matching names, such as those under {@code shop.example}.
  *
- * @param type of the questions it is for, {@link Type#ANY} for all
- * @param answers lines of a zone file, with {@code {{ .Name }}} and its like for parts of the question
- * @param deniesNames instead of answering
- * @param fallsThrough whether others may know the names that no pattern matches
+ * @param type the query type that it matches; {@link Type#ANY} for all
+ * @param answers zone file lines, with placeholders such as {@code {{ .Name }}}
+ * @param deniesNames true if it responds with NXDOMAIN
+ * @param fallsThrough true if names that match no pattern go to the next plugin
  */
 record RecordTemplate(
         int type,
@@ -90,7 +90,7 @@ record RecordTemplate(
         return records.isEmpty() ? new NoData() : new Found(records, List.of());
     }
 
-    /** Of {@code .Group.x} and {@code index .Match 1}: what that part of the pattern matched. */
+    /** The text of the capture group that {@code .Group.x} or {@code index .Match 1} refers to. */
     private static String matched(Matcher match, String expression) {
         String group = expression.substring(Math.max(expression.lastIndexOf('.'), expression.lastIndexOf(' ')) + 1);
         try {

@@ -15,7 +15,7 @@ import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The name servers a resolv.conf names, without ourselves; read again when the file changes. Any thread. */
+/** The name servers in a resolv.conf, excluding cluster DNS itself. Reloaded when the file changes. Thread-safe. */
 final class ResolvConf {
     private static final Logger LOG = LoggerFactory.getLogger(ResolvConf.class);
     private static final int DNS_PORT = 53;
@@ -56,7 +56,7 @@ final class ResolvConf {
                         .log("loaded the upstream name servers");
             }
         } catch (IOException unreadable) {
-            // What was read last stays good: editors and DHCP clients replace this file.
+            // Keep the last list, because editors and DHCP clients replace this file.
             LOG.atDebug().addKeyValue("file", file).log("failed to read the upstream name servers");
         }
     }

@@ -25,12 +25,9 @@ import org.xbill.DNS.Record;
 import org.xbill.DNS.Section;
 import org.xbill.DNS.Type;
 
-/**
- * From a query's bytes to the answer's: the cluster's names and those that an administrator added here, all others by
- * {@link Forwarder}. Any thread; may wait.
- */
+/** Answers a DNS query: cluster names and custom names locally, all others through the {@link Forwarder}. Thread-safe; may block. */
 final class Responder {
-    /** Whether an answer may be of any size. */
+    /** The transport of a query, which determines the size limit of the response. */
     enum Transport {
         UDP,
         TCP
@@ -55,7 +52,7 @@ final class Responder {
         this.random = random;
     }
 
-    /** Empty for what deserves no answer. */
+    /** Empty if the message must not be answered. */
     Optional<byte[]> respond(byte[] bytes, Transport transport) {
         Message query;
         try {
@@ -117,7 +114,7 @@ final class Responder {
         return renamed(answer(renamed(query, question, other), block, transport), other, question);
     }
 
-    /** The same message as if the other question had been asked. */
+    /** A copy of the message with the other question. */
     private static Message renamed(Message message, Record from, Record to) {
         Message renamed = message.clone();
         renamed.removeAllRecords(Section.QUESTION);
@@ -166,7 +163,7 @@ final class Responder {
         return withOptions(query, reply);
     }
 
-    /** Clients take the first address; so no one is always first. */
+    /** Clients use the first address, so shuffling spreads the load. */
     private List<Record> shuffled(List<Record> records) {
         List<Record> shuffled = new ArrayList<>(records);
         Collections.rotate(shuffled, random.nextInt(Math.max(1, shuffled.size())));

@@ -6,8 +6,8 @@ import java.util.Optional;
 import org.xbill.DNS.Name;
 
 /**
- * What an administrator added for some names, in the order in which it counts: a name is rewritten, looked up among
- * the added ones, then in the cluster, then among the hosts, then outside. Any thread.
+ * The custom configuration of some zones. A name is rewritten, then looked up in the added names, the cluster, the hosts tables and the
+ * upstream servers, in that order. Thread-safe.
  */
 record ServerBlock(
         List<Name> zones,
@@ -29,7 +29,7 @@ record ServerBlock(
         return new ServerBlock(zones, rewrites, added, some, forwards);
     }
 
-    /** Names that servers of their own know, apart from some. */
+    /** A zone that is forwarded to dedicated servers, with exceptions. */
     record Forwarding(Name zone, List<Name> exceptions, Forwarder servers) {
         Forwarding {
             exceptions = List.copyOf(exceptions);
@@ -40,7 +40,7 @@ record ServerBlock(
         }
     }
 
-    /** How many labels its closest zone shares with the name, the root counted; 0 when the name is in none of them. */
+    /** The number of labels, including the root, of the closest zone that contains the name; 0 if none does. */
     int closeness(Name name) {
         return zones.stream()
                 .filter(name::subdomain)
@@ -72,7 +72,7 @@ record ServerBlock(
                 .orElseGet(NotOurs::new);
     }
 
-    /** @param usual asked for names without servers of their own */
+    /** @param usual for names without dedicated servers */
     Forwarder forwarder(Name name, Forwarder usual) {
         return forwards.stream()
                 .filter(each -> each.isFor(name))

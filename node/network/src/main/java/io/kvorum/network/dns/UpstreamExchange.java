@@ -16,7 +16,7 @@ import java.util.random.RandomGenerator;
 import org.xbill.DNS.Flags;
 import org.xbill.DNS.Message;
 
-/** One question to one server, from a port of its own and under a number of its own. Any thread; waits. */
+/** One query to one upstream server, with its own source port and ID. Thread-safe; blocks. */
 final class UpstreamExchange {
     private static final int LARGEST_BYTES = 65_535;
     private static final int LARGEST_DATAGRAM = 8192;
@@ -27,7 +27,7 @@ final class UpstreamExchange {
         this.random = random;
     }
 
-    /** The answer under the query's own number; an answer cut short is asked for again by TCP when the caller uses it. */
+    /** The response, with the original query's ID. A truncated response is retried over TCP if the client uses TCP. */
     Message ask(InetSocketAddress server, Message query, Transport transport, Duration timeout) throws IOException {
         Message onward = query.clone();
         onward.getHeader().setID(random.nextInt(1 << 16));

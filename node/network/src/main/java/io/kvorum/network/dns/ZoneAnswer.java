@@ -4,9 +4,9 @@ import java.util.List;
 import org.xbill.DNS.Name;
 import org.xbill.DNS.Record;
 
-/** What the cluster knows about a name. */
+/** Result of a lookup in the cluster zone. */
 sealed interface ZoneAnswer {
-    /** Records of the type asked for, and what helps to use them. */
+    /** Records of the requested type, and additional records. */
     record Found(List<Record> records, List<Record> additional) implements ZoneAnswer {
         public Found {
             records = List.copyOf(records);
@@ -14,15 +14,15 @@ sealed interface ZoneAnswer {
         }
     }
 
-    /** The name stands for another one. */
+    /** The name is an alias (CNAME). */
     record Alias(Name target) implements ZoneAnswer {}
 
-    /** The name exists, without such a record. */
+    /** The name exists but has no record of this type. */
     record NoData() implements ZoneAnswer {}
 
     /** The name does not exist. */
     record NoName() implements ZoneAnswer {}
 
-    /** Others decide about this name. */
+    /** The name is outside the zone. */
     record NotOurs() implements ZoneAnswer {}
 }

@@ -20,12 +20,12 @@ import org.xbill.DNS.Type;
 
 /** A zone's records, read from a master file (RFC 1035). Immutable. */
 final class ZoneFile implements AddedNames {
-    /** A line with {@code $GENERATE} may stand for millions. */
+    /** A {@code $GENERATE} line may expand to millions of records. */
     private static final int MOST_RECORDS = 100_000;
 
     private final Name zone;
     private final boolean fallsThrough;
-    /** By owner. A name that only longer ones have records for is there without any. */
+    /** By owner name. An empty non-terminal has an empty list. */
     private final Map<Name, List<Record>> records;
 
     private ZoneFile(Name zone, boolean fallsThrough, Map<Name, List<Record>> records) {
@@ -35,14 +35,14 @@ final class ZoneFile implements AddedNames {
     }
 
     /**
-     * @param fallsThrough whether others may know the names that are not here
-     * @throws IllegalArgumentException saying in which line it is no such file
+     * @param fallsThrough true if unknown names go to the next source
+     * @throws IllegalArgumentException with the number of the invalid line
      */
     static ZoneFile parse(String text, Name zone, boolean fallsThrough) {
         Map<Name, List<Record>> records = new HashMap<>();
         int count = 0;
         try (var file = new Master(new ByteArrayInputStream(text.getBytes(StandardCharsets.UTF_8)), zone)) {
-            file.disableIncludes(true); // who may write a ConfigMap may not read the node's files by it
+            file.disableIncludes(true); // Write access to a ConfigMap must not allow reading the node's files.
             for (Record record = file.nextRecord(); record != null; record = file.nextRecord()) {
                 if (++count > MOST_RECORDS) {
                     throw new IllegalArgumentException("a zone may have at most %d records".formatted(MOST_RECORDS));

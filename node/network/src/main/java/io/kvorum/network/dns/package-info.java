@@ -1,4 +1,4 @@
-/** Cluster DNS, answered by every node for its own pods. */
+/** Cluster DNS, which every node serves to its own pods. */
 @NullMarked
 package io.kvorum.network.dns;
 

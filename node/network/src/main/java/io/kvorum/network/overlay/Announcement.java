@@ -3,7 +3,7 @@ package io.kvorum.network.overlay;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** What a node says about itself in annotations, the same as flannel, so that both understand each other. */
+/** The overlay annotations of a Node. They are flannel's, so that the two interoperate. */
 final class Announcement {
     static final String BACKEND_TYPE = "flannel.alpha.coreos.com/backend-type";
     static final String BACKEND_DATA = "flannel.alpha.coreos.com/backend-data";

@@ -20,8 +20,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the ways to the pods of all other nodes. Made before the informers start, started after; its own thread does the
- * work. Closing leaves routes and device, so that pods go on while the process restarts.
+ * Maintains the routes to the pods of all other nodes, on a background thread. Create it before the informers start, and start it
+ * afterwards. Closing leaves the routes and the device, so that pods keep working while the process restarts.
  */
 public final class NodeOverlay implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NodeOverlay.class);
@@ -31,13 +31,13 @@ public final class NodeOverlay implements AutoCloseable {
     private static final Duration PAUSE_PER_NODE = Duration.ofMillis(1);
 
     private static final Duration RETRY = Duration.ofSeconds(10);
-    /** Somebody may have changed routes by hand, or the uplink was away. */
+    /** Routes may have been changed manually, or the uplink may have been down. */
     private static final Duration RENEWAL = Duration.ofMinutes(1);
 
     private final OverlayConfig config;
     private final Supplier<List<Node>> nodes;
     private final Consumer<String> annotate;
-    /** One waiting change stands for all. */
+    /** Coalesces pending changes. */
     private final BlockingQueue<Boolean> changed = new ArrayBlockingQueue<>(1);
 
     private OverlayLinks links;
@@ -61,7 +61,7 @@ public final class NodeOverlay implements AutoCloseable {
         });
     }
 
-    /** @param annotate takes a merge patch of this node */
+    /** @param annotate applies a merge patch to this Node */
     NodeOverlay(OverlayConfig config, Supplier<List<Node>> nodes, Consumer<String> annotate) {
         this.config = config;
         this.nodes = nodes;
@@ -86,7 +86,7 @@ public final class NodeOverlay implements AutoCloseable {
         worker = Thread.ofVirtual().name("node-overlay").start(this::follow);
     }
 
-    /** Nodes may have come, gone or moved. */
+    /** Signals that nodes may have been added, removed or changed. */
     void look() {
         changed.offer(true);
     }
@@ -117,7 +117,7 @@ public final class NodeOverlay implements AutoCloseable {
             for (Node node : all) {
                 if (isOwn(node)) {
                     if (node.getSpec() == null || node.getSpec().getPodCIDR() == null) {
-                        return true; // its range comes with a change of the node
+                        return true; // Its pod CIDR will arrive with a Node update.
                     }
                     announce(node, links.ensureDevice(node.getSpec().getPodCIDR()));
                     links.connect(peers(all));
@@ -126,7 +126,7 @@ public final class NodeOverlay implements AutoCloseable {
             }
             return true;
         } catch (RuntimeException failure) {
-            links = new OverlayLinks(config); // whatever stands now, the next attempt replaces it
+            links = new OverlayLinks(config); // The next attempt replaces the whole state.
             LOG.atError().setCause(failure).log("failed to set routes to other nodes, retrying");
             return false;
         }

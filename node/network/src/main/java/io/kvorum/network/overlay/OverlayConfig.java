@@ -1,17 +1,17 @@
 package io.kvorum.network.overlay;
 
 /**
- * What the network between nodes is told at start; immutable.
+ * The settings of the overlay network. Immutable.
  *
- * @param nodeAddress where other nodes reach this one
+ * @param nodeAddress the address at which other nodes reach this one
  * @param clusterCidr the range of all pods, such as {@code 10.42.0.0/16}
  */
 public record OverlayConfig(String nodeName, String nodeAddress, String clusterCidr, Backend backend) {
-    /** How packets get from node to node. */
+    /** The flannel backend that carries packets between nodes. */
     public enum Backend {
         /** Inside UDP packets: works wherever nodes reach each other. */
         VXLAN("vxlan", 50),
-        /** By plain routes: for nodes of one link. */
+        /** Plain routes, for nodes on the same link. */
         HOST_GATEWAY("host-gw", 0);
 
         private final String flannelName;
@@ -27,7 +27,7 @@ public record OverlayConfig(String nodeName, String nodeAddress, String clusterC
             return flannelName;
         }
 
-        /** Bytes of each packet that the encapsulation takes. */
+        /** The encapsulation overhead of each packet. */
         int headerBytes() {
             return headerBytes;
         }

@@ -12,7 +12,7 @@ import java.util.TreeMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Device, routes and neighbours on this machine; remembers what it set. One thread. */
+/** Configures the host's overlay device, routes and neighbour entries, and remembers what it set. Not thread-safe. */
 final class OverlayLinks {
     private static final Logger LOG = LoggerFactory.getLogger(OverlayLinks.class);
     private static final Duration DEADLINE = Duration.ofSeconds(30);
@@ -27,7 +27,7 @@ final class OverlayLinks {
         this.config = config;
     }
 
-    /** Makes the device for this node's range of pods, where one is needed; its hardware address, or nothing. */
+    /** Creates the device for this node's pod CIDR if the backend needs one. Returns its MAC address, or an empty string. */
     String ensureDevice(String podCidr) {
         if (!podCidr.equals(devicePodCidr)) {
             if (config.backend() == OverlayConfig.Backend.VXLAN) {
@@ -59,7 +59,7 @@ final class OverlayLinks {
         connected = new TreeMap<>(peers);
     }
 
-    /** With -force the rest is done when one line fails; deleting what is gone already is no failure. */
+    /** With -force, the batch continues after a failed line. Deleting a missing entry is not a failure. */
     private static void run(List<String> words, String batch) {
         if (batch.isEmpty()) {
             return;
@@ -75,7 +75,7 @@ final class OverlayLinks {
         }
     }
 
-    /** Takes away what an earlier process set for nodes that are gone since. */
+    /** Removes the entries that an earlier process set for nodes that no longer exist. */
     private void sweep(SortedMap<String, Peer> peers) {
         boolean isVxlan = config.backend() == OverlayConfig.Backend.VXLAN;
         Set<String> wanted = new HashSet<>(peers.keySet());

@@ -9,20 +9,20 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Another node as packets find it.
+ * Another node in the overlay network.
  *
- * @param hardwareAddress of its VXLAN device; empty without VXLAN
+ * @param hardwareAddress the MAC address of its VXLAN device; empty without VXLAN
  */
 record Peer(String node, String podCidr, String address, String hardwareAddress) {
     private static final Pattern HARDWARE_ADDRESS =
             Pattern.compile("\"VtepMAC\"\\s*:\\s*\"([0-9a-fA-F]{2}(?::[0-9a-fA-F]{2}){5})\"");
 
-    /** The first address of its pods' range: what stands for the node on the VXLAN device. */
+    /** The first address of its pod CIDR, which represents the node on the VXLAN device. */
     String gateway() {
         return podCidr.substring(0, podCidr.indexOf('/'));
     }
 
-    /** Empty until the node has said all that is needed; what is no address never gets into a command. */
+    /** Empty until the Node has all required fields. Invalid addresses never reach a command. */
     static Optional<Peer> of(Node node, OverlayConfig.Backend backend) {
         Map<String, String> annotations =
                 Optional.ofNullable(node.getMetadata().getAnnotations()).orElse(Map.of());

@@ -7,14 +7,14 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** From the peers that were to those that are, as lines for {@code ip -batch} and {@code bridge -batch}. Pure. */
+/** Computes the {@code ip -batch} and {@code bridge -batch} commands for a change of peers. Pure. */
 record PeerRoutes(List<String> routes, List<String> forwarding) {
     PeerRoutes {
         routes = List.copyOf(routes);
         forwarding = List.copyOf(forwarding);
     }
 
-    /** Both maps by pod range; what is gone goes first. */
+    /** Both maps are keyed by pod CIDR. Deletions come first. */
     static PeerRoutes vxlan(SortedMap<String, Peer> before, SortedMap<String, Peer> after) {
         String device = " dev " + VxlanDevice.NAME;
         List<String> routes = new ArrayList<>();

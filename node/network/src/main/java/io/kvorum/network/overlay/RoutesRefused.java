@@ -1,6 +1,6 @@
 package io.kvorum.network.overlay;
 
-/** The kernel did not take a route to another node. */
+/** The kernel rejected a route to another node. */
 public final class RoutesRefused extends RuntimeException {
     RoutesRefused(String said) {
         super("the kernel rejected routes to other nodes: %s; check `ip route` and the node addresses".formatted(said));

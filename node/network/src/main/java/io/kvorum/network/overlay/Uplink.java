@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 
-/** The device that carries this node's address, and the largest packet it takes. */
+/** The network interface that has this node's address, and its MTU. */
 record Uplink(String device, int mtuBytes) {
     private static final Duration DEADLINE = Duration.ofSeconds(10);
 
@@ -37,7 +37,7 @@ record Uplink(String device, int mtuBytes) {
         return mtuAsListed(device);
     }
 
-    /** Where /sys shows another network namespace. */
+    /** The fallback if /sys shows another network namespace. */
     private static int mtuAsListed(String device) {
         String listed =
                 Command.of(DEADLINE, "ip", "-o", "link", "show", "dev", device).runOrThrow();

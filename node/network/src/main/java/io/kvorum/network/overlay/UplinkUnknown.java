@@ -1,6 +1,6 @@
 package io.kvorum.network.overlay;
 
-/** No device of this machine has the node's address. */
+/** No network interface of this host has the node's address. */
 public final class UplinkUnknown extends RuntimeException {
     UplinkUnknown(String address) {
         super("no network interface of this host has the node's address %s; correct --node-ip".formatted(address));

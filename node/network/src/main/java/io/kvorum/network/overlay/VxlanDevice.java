@@ -5,7 +5,7 @@ import io.kvorum.network.CommandFailed;
 import java.time.Duration;
 import java.util.List;
 
-/** The device flannel.1, which packs packets for other nodes into UDP. One thread. */
+/** The VXLAN device flannel.1. Not thread-safe. */
 final class VxlanDevice {
     static final String NAME = "flannel.1";
     static final int NETWORK = 1;
@@ -14,7 +14,7 @@ final class VxlanDevice {
 
     private VxlanDevice() {}
 
-    /** Makes it, or makes it anew when it is on another uplink; returns its hardware address, which stays when it can. */
+    /** Creates the device, or recreates it if its uplink changed. Returns its MAC address, which is kept if possible. */
     static String ensure(OverlayConfig config, Uplink uplink, String podCidr) {
         String found = list();
         if (!isRight(found, config, uplink)) {
@@ -49,7 +49,7 @@ final class VxlanDevice {
                 && found.contains(" dstport " + PORT + " ");
     }
 
-    /** A command that a killed process left behind may be at it too: what that makes meanwhile is as good. */
+    /** A command left by a killed process may create the device concurrently, which is accepted. */
     private static void make(OverlayConfig config, Uplink uplink, String podCidr) {
         try {
             ip(
@@ -76,7 +76,7 @@ final class VxlanDevice {
         }
     }
 
-    /** Made from the addresses, so that a device made anew is known to the others already; locally administered. */
+    /** A locally administered address derived from the IP addresses, so that other nodes already know a recreated device. */
     static String hardwareAddress(String nodeAddress, String podCidr) {
         int mixed = (nodeAddress + " " + podCidr).hashCode();
         int more = (podCidr + " " + nodeAddress).hashCode();

@@ -1,4 +1,4 @@
-/** Ways for pods' packets between nodes, as flannel's. */
+/** The flannel-compatible network between the pods of different nodes. */
 @NullMarked
 package io.kvorum.network.overlay;
 

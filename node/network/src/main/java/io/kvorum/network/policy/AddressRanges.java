@@ -6,11 +6,11 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** IPv4 addresses as ranges that neither overlap nor touch, as the kernel wants them; a value. */
+/** A set of IPv4 addresses as ranges that neither overlap nor touch, as the kernel requires. Immutable. */
 record AddressRanges(List<Range> ranges) {
     private static final long LAST = 0xffff_ffffL;
 
-    /** Both ends belong to it. */
+    /** An inclusive range. */
     record Range(long first, long last) {
         private String text() {
             return first == last ? address(first) : address(first) + "-" + address(last);
@@ -25,7 +25,7 @@ record AddressRanges(List<Range> ranges) {
         ranges = List.copyOf(ranges);
     }
 
-    /** All that any of the blocks holds; those of IPv6 hold nothing. */
+    /** The union of the blocks. IPv6 blocks are ignored. */
     static AddressRanges of(List<Peer.Block> blocks) {
         List<Range> all = new ArrayList<>();
         blocks.forEach(block -> all.addAll(of(block)));
@@ -87,7 +87,7 @@ record AddressRanges(List<Range> ranges) {
         return ranges.isEmpty();
     }
 
-    /** As elements of a set with intervals. */
+    /** The elements of an nft interval set. */
     String text() {
         return ranges.stream().map(Range::text).collect(Collectors.joining(", "));
     }

@@ -12,13 +12,13 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Some ports at which some peers may connect; a value. What no allowance names is refused.
+ * The ports and peers that one policy rule allows. Traffic that no rule allows is rejected. Immutable.
  *
- * @param ports empty for all, also of protocols without ports
+ * @param ports empty for all ports, including protocols without ports
  */
 record Allowance(Optional<Ports> ports, List<Peer> peers) {
 
-    /** Ports of one protocol; both ends belong to the range. */
+    /** An inclusive port range of one protocol. */
     record Ports(String protocol, int first, int last) {
         static final int MOST = 65_535;
     }
@@ -28,9 +28,9 @@ record Allowance(Optional<Ports> ports, List<Peer> peers) {
     }
 
     /**
-     * What a policy allows a pod that it selects.
+     * The traffic that a policy allows for a pod that it selects.
      *
-     * @param allPods have the ports that names of egress rules stand for
+     * @param allPods resolve the named ports of egress rules
      */
     static List<Allowance> of(
             NetworkPolicy policy, Direction direction, PolicyPod pod, List<PolicyPod> allPods, RuleBudget budget) {

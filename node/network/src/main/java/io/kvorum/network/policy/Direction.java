@@ -3,19 +3,19 @@ package io.kvorum.network.policy;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicySpec;
 import java.util.List;
 
-/** Which of a pod's connections a rule is about. */
+/** The direction of a rule: ingress or egress. */
 enum Direction {
-    /** Those that others open. */
+    /** Connections to the pod. */
     INGRESS("Ingress", "in-", "from-", "saddr"),
-    /** Those that the pod opens. */
+    /** Connections from the pod. */
     EGRESS("Egress", "out-", "to-", "daddr");
 
     private final String policyType;
-    /** How chains begin that choose by port. */
+    /** The name prefix of the chains that match on the port. */
     final String portChain;
-    /** How chains begin that choose by the other side. */
+    /** The name prefix of the chains that match on the peer. */
     final String peerChain;
-    /** Where a packet has the other side's address. */
+    /** The packet field with the peer's address. */
     final String peerField;
 
     Direction(String policyType, String portChain, String peerChain, String peerField) {
@@ -25,7 +25,7 @@ enum Direction {
         this.peerField = peerField;
     }
 
-    /** Without types a policy is about ingress, and about egress if it has such rules. */
+    /** Without policyTypes, a policy applies to ingress, and to egress if it has egress rules. */
     boolean concerns(NetworkPolicySpec spec) {
         List<String> types = spec.getPolicyTypes();
         return types.isEmpty() ? this == INGRESS || !spec.getEgress().isEmpty() : types.contains(policyType);

@@ -34,16 +34,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps this node's nftables in line with the cluster's NetworkPolicies. Made before the informers start, started after; its
- * own thread does the work. Closing leaves the rules in force, so that nothing opens while the process restarts.
+ * Enforces NetworkPolicies with this node's nftables, on a background thread. Create it before the informers start, and start it
+ * afterwards. Closing leaves the rules, so that pods stay isolated while the process restarts.
  */
 public final class NetworkPolicies implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NetworkPolicies.class);
-    /** Changes come in flocks; one transaction takes them all. */
+    /** Changes come in bursts, which are batched into one transaction. */
     private static final long SHORTEST_GATHER_MILLIS = 50;
 
     private static final long LONGEST_GATHER_MILLIS = 500;
-    /** With thousands of policies a change costs enough that a long flock must not take a whole core. */
+    /** With thousands of policies an update is expensive, and a long burst must not use a whole CPU. */
     private static final int REST = 4;
 
     private static final Duration LOOK = Duration.ofSeconds(10);
@@ -60,7 +60,7 @@ public final class NetworkPolicies implements AutoCloseable {
             new TreeMap<>(Map.of(new PortName("udp", "dns"), 53, new PortName("tcp", "dns-tcp"), 53)),
             "");
 
-    /** What is watched only once there is a policy. */
+    /** The informers that start only once a policy exists. */
     private record Peers(Informers informers, Informer<Pod> pods, Informer<Namespace> namespaces) {}
 
     private final Informer<NetworkPolicy> policies;
@@ -68,10 +68,10 @@ public final class NetworkPolicies implements AutoCloseable {
     private final String nodeName;
     private final BudgetWarnings warnings;
     private final StartingPods starting = new StartingPods();
-    /** One waiting change stands for all. */
+    /** Coalesces pending changes. */
     private final BlockingQueue<Boolean> changed = new ArrayBlockingQueue<>(1);
 
-    /** What the kernel has; null when that is not known. */
+    /** The rules in the kernel; null if unknown. */
     private @Nullable NftRuleset loaded;
 
     private @Nullable Peers peers;
@@ -95,7 +95,7 @@ public final class NetworkPolicies implements AutoCloseable {
         this.nodeName = nodeName;
     }
 
-    /** Of an earlier start, where policies are not to be enforced. */
+    /** Removes the rules of an earlier run when network policies are disabled. */
     public static void removeRules() {
         try {
             load(PolicyTable.NONE.whole());
@@ -113,9 +113,9 @@ public final class NetworkPolicies implements AutoCloseable {
     }
 
     /**
-     * Waits until the kernel enforces what policies say of this pod, which has an address but runs nothing yet.
+     * Waits until the policies of this pod are enforced. The pod has an address but no running container yet.
      *
-     * @throws PoliciesNotInForce after some seconds
+     * @throws PoliciesNotInForce after a few seconds
      */
     public void awaitInForce(Pod pod, String address) {
         Optional<PolicyPod> seen = address.contains(":") ? Optional.empty() : PolicyPod.of(pod, address);
@@ -127,7 +127,7 @@ public final class NetworkPolicies implements AutoCloseable {
                         .anyMatch(policy -> LabelSelectors.matches(
                                 policy.getSpec().getPodSelector(),
                                 pod.getMetadata().getLabels()));
-        // last: rules that know of the pod then know of the policies that select it
+        // Added last, so that rules that include the pod also include the policies that select it.
         Starting own = starting.add(pod.getMetadata().getUid(), seen.get(), isSelected);
         if (isSelected && own.inForce().getCount() > 0) {
             changed.offer(true);
@@ -146,10 +146,10 @@ public final class NetworkPolicies implements AutoCloseable {
         }
     }
 
-    /** The pod is gone from this node. */
+    /** Signals that the pod was removed from this node. */
     public void forget(String podUid) {
         starting.forget(podUid);
-        changed.offer(true); // the API may have told before that it is gone
+        changed.offer(true); // The API server may have reported its deletion earlier.
     }
 
     private void follow() {

@@ -9,11 +9,11 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Whom a rule lets a pod talk with. */
+/** The peers that a policy rule allows. */
 sealed interface Peer {
     Peer EVERYONE = new Block("0.0.0.0/0", List.of());
 
-    /** Addresses, whoever has them. */
+    /** IP addresses, of pods or not. */
     record Block(String cidr, List<String> except) implements Peer {
         public Block {
             except = List.copyOf(except);
@@ -23,8 +23,8 @@ sealed interface Peer {
     /**
      * Pods that both selectors match.
      *
-     * @param policyNamespace counts where no selector of namespaces is given
-     * @param port that they must have; empty when the port has no name or is the other side's
+     * @param policyNamespace applies if there is no namespace selector
+     * @param port a named port that they must have; empty if the port is numeric or belongs to the other side
      */
     record Pods(
             String policyNamespace,
@@ -46,7 +46,7 @@ sealed interface Peer {
         }
     }
 
-    /** A port's name stands for another number in each pod. */
+    /** A named port with its number, which may differ between pods. */
     record NumberedPort(PortName name, int number) {}
 
     static Peer of(String policyNamespace, NetworkPolicyPeer peer) {
@@ -55,7 +55,7 @@ sealed interface Peer {
                 : new Block(peer.getIpBlock().getCidr(), peer.getIpBlock().getExcept());
     }
 
-    /** Those of it that have the port; empty for addresses, which name no port. */
+    /** The part of this peer that has the named port; empty for IP blocks, which have no named ports. */
     static Optional<Peer> having(Peer peer, NumberedPort port) {
         return switch (peer) {
             case Pods some ->

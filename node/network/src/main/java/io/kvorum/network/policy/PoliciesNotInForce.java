@@ -1,6 +1,6 @@
 package io.kvorum.network.policy;
 
-/** The kernel did not get a pod's rules in time; the pod is not to run before. */
+/** A pod's policy rules were not loaded in time, so the pod must not start yet. */
 public final class PoliciesNotInForce extends RuntimeException {
     PoliciesNotInForce(String pod) {
         super("the network policies for pod " + pod + " are not enforced yet; see the node's log");

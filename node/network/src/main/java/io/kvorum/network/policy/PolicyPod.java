@@ -16,9 +16,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A pod as policies see it: one with an address of its own; immutable.
+ * A pod with its own IP address, as network policies see it. Immutable.
  *
- * @param ports the numbers of ports with a name
+ * @param ports the numbers of its named ports
  */
 record PolicyPod(
         String namespace, Map<String, String> labels, String address, SortedMap<PortName, Integer> ports, String node) {
@@ -42,7 +42,7 @@ record PolicyPod(
         return pod.getStatus() == null ? Optional.empty() : address(pod).flatMap(address -> of(pod, address));
     }
 
-    /** With an address that the API need not know yet. */
+    /** Uses an address that may not be in the pod's status yet. */
     static Optional<PolicyPod> of(Pod pod, String address) {
         if (PodState.isFinished(pod) || Boolean.TRUE.equals(pod.getSpec().getHostNetwork())) {
             return Optional.empty();

@@ -16,21 +16,21 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
- * From policies to the table that enforces them for the pods of one node. A new connection costs a few look-ups however many
- * policies there are. Names come from what they stand for, so that a pod which comes or goes changes elements alone. Pure; one
- * use.
+ * Builds the nftables table that enforces policies for the pods of one node. A new connection costs a few lookups, regardless
+ * of the number of policies. Names are derived from content, so that adding or removing a pod changes only set elements. Pure;
+ * single use.
  *
  * <pre>
- *   forward -> map egress (the sender's address) -> out-X: by port -> to-Y: is the receiver in set to-Y?
- *           -> map ingress (the receiver's)      -> in-X: by port -> from-Y: is the sender in set from-Y?
- *   input   -> map egress: what pods send to their own node
+ *   forward -> map egress (source address)       -> out-X: by port -> to-Y: is the destination in set to-Y?
+ *           -> map ingress (destination address) -> in-X: by port -> from-Y: is the source in set from-Y?
+ *   input   -> map egress: traffic from pods to their own node
  * </pre>
  */
 final class PolicyTable {
     static final String TABLE = "kvorum-policies";
     static final NftRuleset NONE = NftRuleset.none(TABLE);
     static final String REFUSE = "refuse";
-    /** K3s's documentation has people look there, by tcpdump or ulogd. */
+    /** The NFLOG group that K3s's documentation tells users to read with tcpdump or ulogd. */
     static final String LOG = "limit rate 10/second burst 10 packets log prefix \"DROP by network policy \" group 100";
 
     static final String REJECT = "counter reject";
@@ -54,7 +54,7 @@ final class PolicyTable {
     private final SortedMap<String, ElementSet> sets = new TreeMap<>();
     private final SortedMap<String, List<String>> chains = new TreeMap<>();
 
-    /** For nft to say whether the kernel can log; it may lack the module. */
+    /** A script that tests whether the kernel can log; it may lack the module. */
     static String logTrial() {
         return "table ip %s-trial {\n chain some {\n %s\n }\n}\n".formatted(TABLE, LOG);
     }
@@ -65,9 +65,9 @@ final class PolicyTable {
     }
 
     /**
-     * Nothing at all when no policy selects a pod of this node.
+     * Empty if no policy selects a pod of this node.
      *
-     * @param refusal what happens to packets that no policy allows
+     * @param refusal the rules for packets that no policy allows
      * @param overBudget receives the policies of each pod that is isolated because they need too many rules
      */
     static NftRuleset of(View view, String node, List<String> refusal, Consumer<NetworkPolicy> overBudget) {
@@ -107,7 +107,7 @@ final class PolicyTable {
 
     private void addHooks() {
         String answers = "ct state established,related accept";
-        // As K3s: policies are about ports, which pings have none of.
+        // As in K3s: policies apply to ports, and ICMP has none.
         String pings = "icmp type { echo-request, destination-unreachable, time-exceeded } accept";
         String egress = "ip saddr vmap @egress";
         chains.put(
@@ -119,7 +119,7 @@ final class PolicyTable {
                         "ip saddr . ip daddr @" + ITSELF + " accept",
                         egress,
                         "ip daddr vmap @ingress"));
-        // What a node sends to its own pods, probes above all, passes no hook of ours.
+        // Traffic from a node to its own pods, such as probes, passes none of our hooks.
         chains.put("input", List.of("type filter hook input priority -5; policy accept;", answers, pings, egress));
     }
 
@@ -146,7 +146,7 @@ final class PolicyTable {
         }
     }
 
-    /** Chooses by port; comes back where the connection is allowed. */
+    /** A chain that matches on the port and returns if the connection is allowed. */
     private String portChain(Direction direction, List<Allowance> allowances, RuleBudget budget) {
         String name = direction.portChain + id(allowances);
         if (!chains.containsKey(name)) {
@@ -215,7 +215,7 @@ final class PolicyTable {
                 .collect(Collectors.toMap(PolicyPod::address, pod -> "", (one, other) -> one, TreeMap::new));
     }
 
-    /** Long enough that nobody finds another policy with the same. */
+    /** Long enough that a colliding policy cannot be found. */
     private static String id(List<?> meaning) {
         return Sha256.hex(meaning.toString()).substring(0, 32);
     }

@@ -8,7 +8,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * One protocol's ports cut where the peers change, so that a look-up of the port finds all who may connect there. Pure.
+ * Splits one protocol's port ranges where the peers change, so that one lookup of a port finds all allowed peers. Pure.
  *
  * <pre>
  *   80-90 from A, 85 from B   becomes   80-84 A, 85 A and B, 86-90 A
@@ -19,7 +19,7 @@ final class PortSections {
 
     private PortSections() {}
 
-    /** Only those sections where somebody may connect who may not do so at all ports. */
+    /** Only the sections that allow a peer that is not allowed on all ports. */
     static List<Section> of(String protocol, List<Allowance> allowances, RuleBudget budget) {
         List<Rule> rules = allowances.stream()
                 .flatMap(each -> each.ports().stream().map(ports -> new Rule(ports, each.peers())))
@@ -71,7 +71,7 @@ final class PortSections {
         }
     }
 
-    /** Who may connect at all ports, and by any protocol. */
+    /** The peers that are allowed on all ports and protocols. */
     static List<Peer> everywhere(List<Allowance> allowances) {
         return allowances.stream()
                 .filter(each -> each.ports().isEmpty())

@@ -23,7 +23,7 @@ final class RuleBudget {
         this.left = entries;
     }
 
-    /** @throws Exceeded before the entries are made; nothing is charged then */
+    /** @throws Exceeded before the entries are created; nothing is charged then */
     void charge(long entries) {
         if (entries > left) {
             throw new Exceeded();

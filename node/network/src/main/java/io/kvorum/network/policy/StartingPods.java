@@ -11,11 +11,13 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.stream.Collectors;
 
-/** The addresses of this node's pods as the node knows them, which is before the API does. Any thread. */
+/** The addresses of this node's starting pods, which the node knows before the API server does. Thread-safe. */
 final class StartingPods {
     /**
-     * @param isSelected by a policy, when it was added
-     * @param inForce opens once the kernel has the rules for it
+     * A starting pod.
+     *
+     * @param isSelected true if a policy selected it when it was added
+     * @param inForce opens once its rules are loaded
      */
     record Starting(String uid, PolicyPod pod, boolean isSelected, CountDownLatch inForce) {
         private boolean has(String address) {
@@ -44,8 +46,8 @@ final class StartingPods {
     }
 
     /**
-     * All pods that have an address, by what was known here when {@code starting} was taken, else by the API. After a restart of
-     * the machine the API still tells addresses that other pods may have by now.
+     * All pods with an address, from {@code starting} if it has them, otherwise from the API. After a reboot, the API still shows
+     * addresses that other pods may have by now.
      */
     static List<PolicyPod> merge(List<Pod> listed, List<Starting> starting) {
         Map<String, Pod> others = new LinkedHashMap<>();

@@ -1,4 +1,4 @@
 package io.kvorum.network.proxy;
 
-/** Where a connection to a service port may end; {@code local} if that is on this node. */
+/** An endpoint of a Service port; {@code local} is true if it is on this node. */
 record Backend(String address, int port, boolean local) {}

@@ -14,10 +14,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The addresses of this node at which the ports of load balancers answer, from annotations of its Node.
+ * The addresses on which this node serves load balancer ports, from the annotations of its Node.
  *
  * @param networks an address must be in one of these
- * @param boundPorts nft elements of the address, protocol and port of each socket that a program of the host has bound
+ * @param boundPorts nft elements with the address, protocol and port of each socket that a host process has bound
  */
 record BalancerScope(List<IpNetwork> networks, List<String> boundPorts) {
     static final BalancerScope ALL = new BalancerScope(List.of(IpNetwork.parse("0.0.0.0/0")), List.of());

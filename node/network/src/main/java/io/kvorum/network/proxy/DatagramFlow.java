@@ -6,8 +6,8 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * Datagrams to a Service and the backend they go to; the kernel remembers them and would go on sending them there. Without a
- * backend they go nowhere, which it remembers as well. {@code address} is empty for a node port.
+ * A UDP flow from a Service address to a backend, or to none. Conntrack keeps either result until the entry is deleted. {@code address}
+ * is empty for a node port.
  */
 record DatagramFlow(String address, int port, String backend) implements Comparable<DatagramFlow> {
     static SortedSet<DatagramFlow> of(List<ServicePortRules> rules) {
@@ -34,7 +34,7 @@ record DatagramFlow(String address, int port, String backend) implements Compara
         return rule.backends().stream().map(Backend::address).distinct().toList();
     }
 
-    /** The words of the command that makes the kernel forget. */
+    /** The command that deletes the flow's conntrack entries. */
     List<String> forget() {
         List<String> words = new ArrayList<>(List.of("conntrack", "-D", "-p", "udp"));
         if (!address.isEmpty()) {

@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** On which nodes the endpoints of Services are, and where those nodes are asked whether they answer. Pure. */
+/** The nodes that host Service endpoints, and the addresses for checking their reachability. Pure. */
 final class EndpointNodes {
     private static final int USUAL_KUBELET_PORT = 10250;
 
@@ -37,7 +37,7 @@ final class EndpointNodes {
         }
     }
 
-    /** Where other nodes reach it; empty until it has told. */
+    /** The kubelet's address; empty until the Node reports it. */
     static Optional<InetSocketAddress> kubelet(@Nullable Node node) {
         Optional<NodeStatus> status = Optional.ofNullable(node).map(Node::getStatus);
         int port = status.map(NodeStatus::getDaemonEndpoints)
@@ -78,7 +78,7 @@ final class EndpointNodes {
                 .toList();
     }
 
-    /** Those of API servers do not name their node, but have its address. */
+    /** API server endpoints have no node name, so they are matched by address. */
     Optional<String> of(Endpoint endpoint) {
         return Optional.ofNullable(endpoint.getNodeName())
                 .or(() -> endpoint.getAddresses().stream()
@@ -87,7 +87,7 @@ final class EndpointNodes {
                         .findFirst());
     }
 
-    /** The other nodes that have endpoints of Services, with the address to ask at whether they answer. */
+    /** The other nodes that host Service endpoints, with the address to probe. */
     SortedMap<String, InetSocketAddress> others(List<EndpointSlice> slices) {
         SortedMap<String, InetSocketAddress> others = new TreeMap<>(kubelets);
         others.keySet()

@@ -17,11 +17,11 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Resets new connections from an ingress controller to pods on nodes that do not answer. Such a proxy connects to the pods of a
- * Service directly, and would otherwise wait for each of them until its node is marked as not ready.
+ * Resets new connections from an ingress controller to pods on unreachable nodes. Such a proxy connects to a Service's pods directly,
+ * and would otherwise wait for each of them until its node is marked as not ready.
  *
  * @param callers this node's pods of the Services that have the annotation
- * @param unreachable pods that all their Services can do without
+ * @param unreachable pods on unreachable nodes whose Services all have other endpoints
  */
 record FailFast(List<String> callers, List<String> unreachable) {
     static final FailFast NONE = new FailFast(List.of(), List.of());
@@ -33,7 +33,7 @@ record FailFast(List<String> callers, List<String> unreachable) {
         unreachable = List.copyOf(unreachable);
     }
 
-    /** Addresses that have left the EndpointSlices stay unreachable, because the callers learn of that later than this node. */
+    /** Addresses removed from the EndpointSlices stay unreachable, because the callers see the removal later than this node. */
     FailFast next(String node, List<Service> services, List<EndpointSlice> slices, Predicate<Endpoint> answers) {
         Map<ObjectKey, List<Endpoint>> endpoints = new HashMap<>();
         slices.forEach(slice -> ServiceTable.service(slice)
@@ -57,7 +57,7 @@ record FailFast(List<String> callers, List<String> unreachable) {
         return new FailFast(addresses(callers), List.copyOf(unreachable));
     }
 
-    /** Only in kube-system, because whoever writes EndpointSlices could name the pods of others. */
+    /** Only in kube-system, because a user who can write EndpointSlices could list other users' pods. */
     private static boolean isRequestedBy(Service service) {
         Map<String, String> annotations =
                 Objects.requireNonNullElse(service.getMetadata().getAnnotations(), Map.of());

@@ -1,6 +1,6 @@
 package io.kvorum.network.proxy;
 
-/** What a load balancer learns about a Service on this node. */
+/** The health check response of a Service on this node, for external load balancers. */
 record HealthCheck(String namespace, String name, int localEndpoints) {
     int httpStatus() {
         return localEndpoints > 0 ? 200 : 503;

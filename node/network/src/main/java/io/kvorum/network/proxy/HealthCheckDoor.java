@@ -15,7 +15,10 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Gives one answer to whatever HTTP request comes in, and hangs up. One owner; answers on threads of its own. */
+/**
+ * A listener that sends the same response to every HTTP request and closes the connection. It has one owner and responds on its own
+ * threads.
+ */
 final class HealthCheckDoor implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(HealthCheckDoor.class);
     /** More callers at once are hung up on. */

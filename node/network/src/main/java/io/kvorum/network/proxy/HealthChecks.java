@@ -11,13 +11,13 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The health check ports of Services. Changed by one thread. */
+/** Serves the health check node ports of Services. One thread updates it. */
 final class HealthChecks implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(HealthChecks.class);
 
     private final String address;
     private final SortedMap<Integer, HealthCheckDoor> doors = new TreeMap<>();
-    /** As many as there are doors. */
+    /** One entry per listener. */
     private final Map<Integer, HealthCheck> current = new ConcurrentHashMap<>();
 
     HealthChecks(String address) {

@@ -8,15 +8,14 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Which of a Service's endpoints the hints of its EndpointSlices mean for one node: those for the node itself, else those for its
- * zone. Pure.
+ * Selects a Service's endpoints by their topology hints: those for this node, otherwise those for its zone. Pure.
  *
- * @param zone empty while the node has no label that names it
+ * @param zone empty while the node has no zone label
  */
 record NearEndpoints(String node, Optional<String> zone) {
     /**
-     * All of them where any lacks such a hint, for others may count on it, and where none is near. Those on the node stay in any
-     * case: a traffic policy may want them.
+     * All endpoints if any lacks a hint, as other proxies may expect, or if none is near. Endpoints on this node are always kept,
+     * because a traffic policy may need them.
      */
     List<Endpoint> of(List<Endpoint> ready) {
         return Stream.of(byNode(ready), byZone(ready))

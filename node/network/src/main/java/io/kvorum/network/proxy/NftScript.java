@@ -9,16 +9,16 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The table of Services as nft transactions: the whole, or the way from one state to the next. A connection costs one map
- * look-up however many Services there are. Pure.
+ * Renders the Service table as nft transactions, in full or as a change from the previous state. A connection costs one map
+ * lookup, regardless of the number of Services. Pure.
  *
  * <pre>
  *   prerouting, output -> services -> map addresses (address . protocol . port) -> chains that choose a backend
  *                                  -> map node-ports (protocol . port), node's own addresses
  *                                  -> balancers -> map balancer-ports (protocol . port), node's own addresses
- *   postrouting: what carries the mark is masqueraded
- *   loopback: packets of other machines with loopback addresses are dropped
- *   forward, input, output: maps of what has no backend; it is refused or dropped
+ *   postrouting: marked packets are masqueraded
+ *   loopback: packets from other hosts with loopback addresses are dropped
+ *   forward, input, output: maps of the ports without a backend, which are rejected or dropped
  * </pre>
  */
 final class NftScript {
@@ -41,7 +41,7 @@ final class NftScript {
         return ruleset(table).whole();
     }
 
-    /** The way between two states; what they share is not touched, nor is what the kernel has learnt about callers. */
+    /** The change between two states. Shared rules and learned session affinity are not touched. */
     static String change(NftTable before, NftTable after) {
         return ruleset(after).changeFrom(ruleset(before));
     }
@@ -69,8 +69,7 @@ final class NftScript {
                         "ip daddr . meta l4proto . th dport vmap @addresses",
                         "fib daddr type local meta l4proto . th dport vmap @node-ports",
                         "fib daddr type local jump balancers"));
-        // before the rules of hostPorts, so that a pod that was bound to the node later does not take a load balancer's
-        // port
+        // Before the hostPort rules, so that a pod bound to the node later does not take a load balancer's port.
         chains.put(
                 "prerouting", List.of("type nat hook prerouting priority dstnat - 1; policy accept;", "jump services"));
         chains.put("output", List.of("type nat hook output priority -101; policy accept;", "jump services"));
@@ -81,7 +80,7 @@ final class NftScript {
                         "meta mark and 0x4000 != 0x4000 return",
                         "meta mark set meta mark xor 0x4000",
                         "masquerade fully-random"));
-        // Node ports answer on loopback addresses, for which the kernel routes them; nobody else may send there.
+        // The kernel routes loopback addresses for node ports; other hosts must not be able to use that.
         chains.put(
                 "loopback",
                 List.of(

@@ -6,11 +6,11 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * What the kernel's table of Services holds, apart from what never changes; a value.
+ * The variable contents of the nftables Service table. Immutable.
  *
  * @param chains the rules of each chain
  * @param maps the verdict of each key, for each of {@link NftScript}'s maps
- * @param affinitySets the seconds that callers are remembered, by set
+ * @param affinitySets the session affinity timeout in seconds, by set
  */
 record NftTable(
         SortedMap<String, List<String>> chains,

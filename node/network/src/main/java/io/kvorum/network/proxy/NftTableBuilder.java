@@ -9,13 +9,13 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * From the ports of Services to the table. Names come from what they stand for, so that an unchanged Service is unchanged in
- * the table. Pure; one use.
+ * Builds the nftables table from Service ports. Names are derived from content, so that an unchanged Service has unchanged
+ * rules. Pure; single use.
  *
  * <pre>
  *   addresses:  cluster address -> in-X ; external address -> out-X ; load balancer -> lb-X -> out-X
  *   balancer-ports: any address of the node -> lb-X -> out-X
- *   node-ports: -> out-X ; out-X of a Local Service: callers of the cluster -> all-X
+ *   node-ports: -> out-X ; out-X of a Local Service: in-cluster clients -> all-X
  *   in-X, all-X, out-X -> ep-X-Y: dnat
  * </pre>
  */
@@ -56,7 +56,7 @@ final class NftTableBuilder {
         builder.chains.put("fail-fast", failFast.chain());
         config.clusterDns().ifPresent(builder::addDns);
         rules.forEach(builder::add);
-        // Two Services may claim one external address: the first has it, and is not refused for the other's sake.
+        // If two Services claim one external address, the first gets it and is not rejected because of the other.
         builder.refusals.keySet().removeAll(builder.addresses.keySet());
         builder.nodePortRefusals.keySet().removeAll(builder.nodePorts.keySet());
         SortedMap<String, SortedMap<String, String>> maps = new TreeMap<>();
@@ -68,7 +68,7 @@ final class NftTableBuilder {
         return new NftTable(builder.chains, maps, builder.affinitySets);
     }
 
-    /** This node answers, whatever endpoints there are; so the source stays as it is. */
+    /** This node serves DNS regardless of the endpoints, so the source address is preserved. */
     private void addDns(ProxyConfig.ClusterDns dns) {
         String target = dns.localAddress() + ":" + dns.localPort();
         for (String protocol : List.of("tcp", "udp")) {
@@ -146,7 +146,10 @@ final class NftTableBuilder {
         }
     }
 
-    /** A Local Service without backends here is silent, so that load balancers turn elsewhere; callers of the cluster do not get here. */
+    /**
+     * A Local Service without local backends drops packets, so that load balancers try another node. In-cluster clients do not reach
+     * this rule.
+     */
     private void refuseOutside(ServicePortRules rule, String verdict) {
         ServicePortRules.Outside outside = rule.outside();
         outside.externalAddresses().forEach(each -> refusals.putIfAbsent(rule.door(each), verdict));
@@ -180,7 +183,7 @@ final class NftTableBuilder {
         return "stay-" + endpoint + "-" + seconds;
     }
 
-    /** Makes the chain of one backend; its name without the prefix. A pod that calls itself must see another source. */
+    /** Creates the chain of one backend and returns its name without the prefix. Hairpin traffic is masqueraded. */
     private String endpoint(ServicePortRules rule, Backend backend, String id) {
         String name = id + "-" + id(backend.address() + ":" + backend.port());
         List<String> lines = new ArrayList<>();

@@ -3,36 +3,33 @@ package io.kvorum.network.proxy;
 import java.time.Duration;
 
 /**
- * Whether one node answers, judged by the questions it was asked. Times are those of {@link System#nanoTime}. One thread.
+ * Tracks the reachability of one node from probe results. Times are from {@link System#nanoTime}. Not thread-safe.
  *
  * <pre>
- *   answers -- {@value #MOST_UNANSWERED} questions in a row without an answer --> silent -- takes connections for a while --> answers
+ *   reachable -- {@value #MOST_UNANSWERED} consecutive unanswered probes --> silent -- accepts connections for a while --> reachable
  * </pre>
  *
- * One that has never answered is not silent: a firewall may keep the question from it.
+ * A node that has never responded is not silent, because a firewall may be dropping the probes.
  */
 final class NodeCheck {
-    /** What came of a question. */
+    /** Result of a probe. */
     enum Answer {
-        /** The node agent listens. */
+        /** The kubelet accepted the connection. */
         TAKEN,
-        /** The machine runs, and so may its pods while the node agent starts anew. */
+        /** The host is up, and its pods may be running while the kubelet restarts. */
         REFUSED
     }
 
-    /** Packets get lost, and a busy machine is late. */
+    /** Tolerates packet loss and a slow host. */
     static final int MOST_UNANSWERED = 6;
-    /** Between questions while an answer is due; one from the same site takes a millisecond. */
+    /** The probe interval while a response is overdue. A response from the same site takes a millisecond. */
     static final Duration AGAIN = Duration.ofMillis(100);
-    /**
-     * A node that had no power has to find out which of its pods run, and to tell the API. A link that comes and goes is not
-     * relied on either.
-     */
+    /** After a power failure, a node needs time to report which of its pods are running. This also damps a flapping link. */
     static final Duration RETURN = Duration.ofSeconds(10);
 
     private long nextAt;
     private int unanswered;
-    /** What slow answers took lately: behind a slow link, or at a busy machine, there is more time for the next one. */
+    /** The recent response time of slow probes, which extends the timeout for a slow link or a busy host. */
     private long slowNanos;
 
     private boolean hasAnswered;
@@ -45,15 +42,15 @@ final class NodeCheck {
         this.nextAt = firstAt;
     }
 
-    /** How long there is nothing to ask; not above zero when a question is due. */
+    /** The time until the next probe; zero or less if one is due. */
     long nanosUntilNext(long now) {
         return nextAt - now;
     }
 
     /**
-     * To be called with each question, when it is due and all answers so far have been {@linkplain #answered told}.
+     * Call for each probe, when it is due and all responses so far have been {@linkplain #answered reported}.
      *
-     * @param usual between questions while the node answers, or has long not done so
+     * @param usual the probe interval while the node responds, or has been silent for long
      */
     void asked(long now, Duration usual) {
         if (unanswered >= MOST_UNANSWERED) {
@@ -64,14 +61,14 @@ final class NodeCheck {
         nextAt = now + (unanswered > MOST_UNANSWERED ? usual.toNanos() : Math.max(AGAIN.toNanos(), slowNanos));
     }
 
-    /** @param askedAt when the question was asked, which need not be the last one */
+    /** @param askedAt the start time of the probe, which need not be the latest one */
     void answered(Answer answer, long askedAt, long now, Duration usual) {
         slowNanos = Math.max(now - askedAt, slowNanos - slowNanos / 16);
         unanswered = 0;
         hasAnswered = true;
         hasTaken |= answer == Answer.TAKEN;
         nextAt = now + usual.toNanos();
-        boolean isBack = answer == Answer.TAKEN || !hasTaken; // a firewall may refuse in the node's name
+        boolean isBack = answer == Answer.TAKEN || !hasTaken; // A firewall may reject on the node's behalf.
         if (!isBack || !isReturning) {
             backSince = now;
         }

@@ -21,18 +21,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Asks other nodes all the time whether they are there, each by a TCP connection that ends at once. That it is refused is an
- * answer too: the node's kernel gives it. A thread of its own; the methods from any.
+ * Probes other nodes continuously with TCP connections that close immediately. A refused connection also counts as a response, because
+ * the node's kernel sends it. Runs on a background thread. Thread-safe.
  */
 final class NodeChecks implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NodeChecks.class);
     private static final Duration USUAL = Duration.ofMillis(500);
     /**
-     * Between any two questions on average: of many nodes each is asked less often. A question costs both sides together some
-     * 0.2 ms of processor time.
+     * The average time between any two probes, so that each node is probed less often in a large cluster. A probe costs both sides
+     * together about 0.2 ms of CPU time.
      */
     private static final Duration APART = Duration.ofMillis(40);
-    /** Later the kernel would ask a second time by itself. */
+    /** After this time the kernel would retransmit the SYN. */
     private static final Duration LONGEST_WAIT = Duration.ofSeconds(1);
 
     private record Asked(InetSocketAddress address, NodeCheck check) {}
@@ -48,7 +48,7 @@ final class NodeChecks implements AutoCloseable {
     /** The thread's own. */
     private SortedMap<String, Asked> asked = new TreeMap<>();
 
-    /** @param changed told when {@link #silent} has changed; must not block */
+    /** @param changed called when {@link #silent} has changed; must not block */
     NodeChecks(Runnable changed) {
         this.changed = changed;
         try {
@@ -59,7 +59,7 @@ final class NodeChecks implements AutoCloseable {
         Thread.ofPlatform().name("node-checks").daemon().start(this::run);
     }
 
-    /** @param nodes all that are to be asked from now on, by name */
+    /** @param nodes the nodes to probe from now on, by name */
     void ask(SortedMap<String, InetSocketAddress> nodes) {
         if (!nodes.equals(wanted)) {
             wanted = Collections.unmodifiableSortedMap(new TreeMap<>(nodes));
@@ -68,12 +68,12 @@ final class NodeChecks implements AutoCloseable {
         }
     }
 
-    /** All that are asked. */
+    /** All probed nodes. */
     SortedSet<String> nodes() {
         return Collections.unmodifiableSortedSet(new TreeSet<>(wanted.keySet()));
     }
 
-    /** Those that have stopped answering. */
+    /** The nodes that have stopped responding. */
     SortedSet<String> silent() {
         return silent;
     }
@@ -95,7 +95,7 @@ final class NodeChecks implements AutoCloseable {
         }
     }
 
-    /** @return how long to wait for answers until the next question, at least 1 ms; 0 is for ever */
+    /** @return the time to wait for responses until the next probe, at least 1 ms; 0 means forever */
     private long askWhoIsDue() {
         long now = System.nanoTime();
         if (hasNewNodes.getAndSet(false)) {
@@ -165,7 +165,7 @@ final class NodeChecks implements AutoCloseable {
         end(key);
     }
 
-    /** One answer stands for all questions: the kernel's second try of one that got lost would look like a slow one. */
+    /** One response settles all pending probes, because a retransmitted probe would look like a slow one. */
     private void answered(Question question, NodeCheck.Answer answer) {
         question.node().check().answered(answer, question.at(), System.nanoTime(), usual());
         end(other -> other.node().equals(question.node()));

@@ -4,13 +4,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What the service proxy is told at start; immutable.
+ * The settings of the service proxy. Immutable.
  *
- * @param nodeAddress where health checks of Services are answered
- * @param externalAddresses that others know the node by; a router on the way may turn them into {@code nodeAddress}
+ * @param nodeAddress the address that serves Service health checks
+ * @param externalAddresses the node's external addresses; a router may translate them to {@code nodeAddress}
  * @param clusterCidr the range of all pods
- * @param clusterDns what leads cluster DNS to this node's own server; empty where pods do it
- * @param leadsServices whether all other Services are led too, or something else does that
+ * @param clusterDns redirects cluster DNS to this node's server; empty if pods serve it
+ * @param leadsServices false if another component proxies all other Services
  */
 public record ProxyConfig(
         String nodeName,
@@ -32,7 +32,7 @@ public record ProxyConfig(
         this(nodeName, nodeAddress, externalAddresses, clusterCidr, clusterDns, true);
     }
 
-    /** The Service's address, and where this node answers for it; both with port 53 in front, by UDP and TCP. */
+    /** The cluster DNS address and the local listener to which its UDP and TCP port 53 is redirected. */
     public record ClusterDns(String serviceAddress, String localAddress, int localPort) {
         static final int PORT = 53;
 

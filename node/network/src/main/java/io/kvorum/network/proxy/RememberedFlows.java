@@ -14,8 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What the kernel remembers of callers and the backends they got, and follows whatever the rules say by now. It is made to
- * forget datagrams to backends that are gone, and all that goes to nodes that do not answer. One thread.
+ * Deletes stale conntrack entries, which would otherwise override the current rules: UDP flows to removed backends, and all flows to
+ * unreachable nodes. Not thread-safe.
  */
 final class RememberedFlows {
     private static final Logger LOG = LoggerFactory.getLogger(RememberedFlows.class);
@@ -29,15 +29,15 @@ final class RememberedFlows {
         this(List.of());
     }
 
-    /** @param place the words of a command that runs another one elsewhere, such as in a network namespace */
+    /** @param place a command prefix, for example to enter a network namespace */
     RememberedFlows(List<String> place) {
         this.place = List.copyOf(place);
     }
 
     /**
-     * Only after the new rules are in force, or the kernel would learn the old way again.
+     * Call only after the new rules are loaded, or conntrack would record the old backend again.
      *
-     * @param silent addresses of endpoints on nodes that do not answer
+     * @param silent the addresses of endpoints on unreachable nodes
      */
     void follow(List<ServicePortRules> rules, Set<String> silent) {
         SortedSet<String> backendsNow = rules.stream()
@@ -56,8 +56,8 @@ final class RememberedFlows {
         datagrams = datagramsNow;
 
         List<List<String>> commands = new ArrayList<>();
-        // The next packet of an open connection then gets to another pod, which refuses it: its caller can begin anew.
-        // A connection that is being opened gets a backend that answers.
+        // The next packet of an open connection then reaches another pod, which resets it, so that the client can
+        // reconnect. A connection that is being opened gets a reachable backend.
         replaced.forEach(address -> commands.add(List.of("conntrack", "-D", "--dst-nat=" + address)));
         gone.forEach(flow -> commands.add(flow.forget()));
         forget(commands);

@@ -4,10 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * One port of one Service as the rules need it. {@code affinitySeconds} is present when a caller stays with the backend it
- * got first.
- */
+/** One port of one Service, as input for the rules. {@code affinitySeconds} is present if the Service has session affinity. */
 record ServicePortRules(
         String name,
         String protocol,
@@ -19,10 +16,10 @@ record ServicePortRules(
         Optional<Integer> affinitySeconds) {
 
     /**
-     * How callers from outside come in.
+     * The external access to a Service port.
      *
-     * @param sourceRanges who may come by load balancer addresses; all when empty
-     * @param local only to backends of this node, which then see the true source
+     * @param sourceRanges the clients allowed on load balancer addresses; empty for all
+     * @param local true if only this node's backends are used, which preserves the source address
      */
     record Outside(
             Optional<Integer> nodePort,

@@ -30,13 +30,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps this node's nftables in line with the cluster's Services. Made before the informers start, started after; its own
- * thread does the work. Closing leaves the rules, so that connections go on while the process restarts.
+ * The equivalent of kube-proxy: syncs this node's nftables with the cluster's Services, on a background thread. Create it before the
+ * informers start, and start it afterwards. Closing leaves the rules, so that connections keep working while the process restarts.
  */
 public final class ServiceProxy implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ServiceProxy.class);
     private static final String ZONE = "topology.kubernetes.io/zone";
-    /** Changes come in flocks; one transaction takes them all. */
+    /** Changes come in bursts, which are batched into one transaction. */
     private static final Duration GATHER = Duration.ofMillis(50);
 
     /** Finding the rules that changed visits every endpoint, so a larger cluster handles more changes at a time. */
@@ -55,10 +55,10 @@ public final class ServiceProxy implements AutoCloseable {
     private final HealthChecks healthChecks;
     private final BudgetWarnings warnings;
     private final KernelSettings loopback = KernelSettings.loopback();
-    /** One waiting change stands for all. */
+    /** Coalesces pending changes. */
     private final BlockingQueue<Boolean> changed = new ArrayBlockingQueue<>(1);
 
-    /** What the kernel has; null when that is not known. */
+    /** The rules in the kernel; null if unknown. */
     private @Nullable NftTable loaded;
 
     private FailFast failFast = FailFast.NONE;
@@ -98,7 +98,7 @@ public final class ServiceProxy implements AutoCloseable {
         return node != null && node.getMetadata().getName().equals(config.nodeName());
     }
 
-    /** Only this node's own matters; that of others stands in the EndpointSlices. */
+    /** Only this node's zone is needed; the zones of others are in the EndpointSlices. */
     private Optional<String> zone(@Nullable Node node) {
         return Optional.ofNullable(node)
                 .filter(this::isOwn)
@@ -180,7 +180,7 @@ public final class ServiceProxy implements AutoCloseable {
             healthChecks.serve(table.healthChecks(allServices, rules));
             return true;
         } catch (RuntimeException failure) {
-            // one strange object must not end the thread that serves all others
+            // One malformed object must not stop the thread that serves all others.
             loaded = null; // whatever is there now, the next attempt replaces it
             LOG.atError().setCause(failure).log("failed to load the Service rules, retrying");
             return false;
@@ -206,7 +206,7 @@ public final class ServiceProxy implements AutoCloseable {
                 .collect(Collectors.toSet());
     }
 
-    /** Whether each of the other nodes with endpoints of Services answers. */
+    /** The reachability of each other node that hosts Service endpoints. */
     public SortedMap<String, Boolean> answeringNodes() {
         SortedSet<String> silent = nodeChecks.silent();
         SortedMap<String, Boolean> answering = new TreeMap<>();

@@ -24,7 +24,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
-/** From Services and EndpointSlices to the rules they ask for, in an order that does not change by itself. Pure. */
+/** Computes the rules for Services and EndpointSlices, in a stable order. Pure. */
 final class ServiceTable {
     private static final String SERVICE_NAME = "kubernetes.io/service-name";
     private static final int USUAL_AFFINITY_SECONDS = 10_800;
@@ -41,8 +41,8 @@ final class ServiceTable {
     private final Predicate<Endpoint> answers;
 
     /**
-     * @param zone of the node; empty while no label names it
-     * @param answers whether the node of an endpoint answers this one
+     * @param zone the node's zone; empty if it has no zone label
+     * @param answers tests whether an endpoint's node is reachable
      */
     ServiceTable(ProxyConfig node, Optional<String> zone, Predicate<Endpoint> answers) {
         this.node = node;
@@ -57,7 +57,7 @@ final class ServiceTable {
                 .map(name -> new ObjectKey(slice.getMetadata().getNamespace(), name));
     }
 
-    /** @param overBudget receives each Service that is left out because its namespace needs too many rules */
+    /** @param overBudget receives each Service that is omitted because its namespace needs too many rules */
     List<ServicePortRules> rules(List<Service> services, List<EndpointSlice> slices, Consumer<Service> overBudget) {
         Map<ObjectKey, List<EndpointSlice>> byService = new TreeMap<>();
         for (EndpointSlice slice : slices) {
@@ -159,7 +159,7 @@ final class ServiceTable {
                 .toList();
     }
 
-    /** Services whose load balancers ask each node whether it has backends, by the port they ask at. */
+    /** The health checks of Services with a health check node port, by port. */
     SortedMap<Integer, HealthCheck> healthChecks(List<Service> services, List<ServicePortRules> rules) {
         SortedMap<Integer, HealthCheck> checks = new TreeMap<>();
         for (Service service : services) {
@@ -220,8 +220,8 @@ final class ServiceTable {
     }
 
     /**
-     * The ready ones that are near; without any ready one, those that still serve while they end. Those on nodes that do not
-     * answer stand behind all others.
+     * The near ready endpoints or, if none is ready, the terminating ones that still serve. Endpoints on unreachable nodes are the last
+     * resort.
      */
     private List<Endpoint> chosen(List<Endpoint> ready, List<Endpoint> ending) {
         List<Endpoint> readyThere = ready.stream().filter(answers).toList();

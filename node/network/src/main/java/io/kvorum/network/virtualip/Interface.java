@@ -9,9 +9,9 @@ import java.util.HexFormat;
 import java.util.Optional;
 
 /**
- * The interface that carries a node's own address.
+ * The network interface that has a node's address.
  *
- * @param hardware its MAC address in hexadecimal digits; empty where there are no neighbours
+ * @param hardware its MAC address in hexadecimal; empty if the link has no neighbours
  */
 record Interface(String name, int index, String hardware) {
     private static final int MAC_BYTES = 6;

@@ -4,7 +4,7 @@ import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
-/** Addresses of one interface, as netlink sets them. One thread. */
+/** Adds and removes the addresses of one interface with netlink. Not thread-safe. */
 final class InterfaceAddresses implements AutoCloseable {
     private static final short RTM_NEWADDR = 20;
     private static final short RTM_DELADDR = 21;
@@ -16,7 +16,7 @@ final class InterfaceAddresses implements AutoCloseable {
     private static final short IFA_CACHEINFO = 6;
     private static final byte AF_INET = 2;
     private static final byte AF_INET6 = 10;
-    /** Without the search for duplicates, in which an IPv6 address would not answer for a second. */
+    /** Skips duplicate address detection, during which an IPv6 address is unusable for a second. */
     private static final byte IFA_F_NODAD = 2;
 
     private static final int HEADER_BYTES = 16;
@@ -25,9 +25,9 @@ final class InterfaceAddresses implements AutoCloseable {
     private final KernelSocket socket = KernelSocket.forAddresses();
 
     /**
-     * Puts the address on the interface, or gives one that is there more time.
+     * Adds the address to the interface, or extends its lifetime.
      *
-     * @param lifetimeSeconds after which the kernel removes it by itself
+     * @param lifetimeSeconds the time after which the kernel removes it
      */
     void lend(InetAddress address, int interfaceIndex, int lifetimeSeconds) {
         String attempt = "adding the address %s to an interface".formatted(address.getHostAddress());
@@ -55,7 +55,7 @@ final class InterfaceAddresses implements AutoCloseable {
         return -answer.getInt(HEADER_BYTES);
     }
 
-    /** See netlink(7) and rtnetlink(7): a header, the interface, and attributes of their own lengths. */
+    /** See netlink(7) and rtnetlink(7): a header, the interface, and variable-length attributes. */
     private static byte[] message(
             short type, short flags, InetAddress address, int interfaceIndex, int lifetimeSeconds) {
         byte[] raw = address.getAddress();

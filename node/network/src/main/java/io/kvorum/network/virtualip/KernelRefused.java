@@ -1,6 +1,6 @@
 package io.kvorum.network.virtualip;
 
-/** The kernel did not do what it was asked to with a virtual address. */
+/** The kernel rejected an operation on a virtual IP address. */
 final class KernelRefused extends RuntimeException {
     private static final int EPERM = 1;
     private static final int ENODEV = 19;

@@ -10,7 +10,7 @@ import java.lang.foreign.ValueLayout;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.VarHandle;
 
-/** A Linux socket of a family that Java does not have. Nothing here waits. One thread. */
+/** A non-blocking Linux socket of an address family that Java does not support. Not thread-safe. */
 final class KernelSocket implements AutoCloseable {
     private static final int AF_NETLINK = 16;
     private static final int AF_PACKET = 17;
@@ -28,7 +28,7 @@ final class KernelSocket implements AutoCloseable {
     private KernelSocket(int family) {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment state = arena.allocate(CALL_STATE);
-            // protocol 0 is routing for netlink; for frames it means that none are to be received
+            // Protocol 0 is NETLINK_ROUTE for netlink; for a packet socket it disables receiving.
             descriptor = calls.open(state, family);
             if (descriptor < 0) {
                 throw new KernelRefused("opening a socket of family " + family, (int) ERRNO.get(state, 0L));
@@ -36,7 +36,7 @@ final class KernelSocket implements AutoCloseable {
         }
     }
 
-    /** Asks the kernel about addresses of interfaces (netlink's NETLINK_ROUTE). */
+    /** A NETLINK_ROUTE socket, for interface addresses. */
     static KernelSocket forAddresses() {
         return new KernelSocket(AF_NETLINK);
     }
@@ -61,7 +61,7 @@ final class KernelSocket implements AutoCloseable {
         }
     }
 
-    /** What is there already: netlink has answered when the question was sent. */
+    /** Does not block, because netlink responds synchronously. */
     byte[] receive(String attempt) {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment state = arena.allocate(CALL_STATE);

@@ -4,7 +4,7 @@ import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.util.List;
 
-/** The Ethernet frames that tell all neighbours where an address is from now on. Pure. */
+/** Builds the Ethernet frames that announce a moved address to all neighbours. Pure. */
 final class NeighbourFrames {
     private static final byte[] EVERYBODY = {-1, -1, -1, -1, -1, -1};
     private static final byte[] ALL_IPV6_NODES = {0x33, 0x33, 0, 0, 0, 1};
@@ -15,7 +15,7 @@ final class NeighbourFrames {
     private static final short ARP_REPLY = 2;
     private static final byte ICMPV6 = 58;
     private static final byte NEIGHBOUR_ADVERTISEMENT = (byte) 136;
-    /** Replaces what the neighbours have; the flags for an answer and for a router stay off. */
+    /** Overrides the neighbours' cache entries; the Solicited and Router flags stay off. */
     private static final int OVERRIDE = 0x20000000;
 
     private static final byte TARGET_HARDWARE_ADDRESS = 2;

@@ -16,14 +16,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Virtual addresses on this node's interface while it is the one to have them. The kernel only lends them for two seconds:
- * when this process is killed or stands still, they go without it. Any thread.
+ * Holds virtual IP addresses on this node's interface. Each has a kernel lifetime of two seconds and is renewed, so that it expires if
+ * this process is killed or stalls. Thread-safe.
  */
 public final class VirtualAddresses implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(VirtualAddresses.class);
     private static final int LIFETIME_SECONDS = 2;
     private static final Duration RENEWAL = Duration.ofMillis(500);
-    /** As long as an earlier holder that was killed may still answer for an address, and some more. */
+    /** Somewhat longer than a killed previous holder may still respond for the address. */
     private static final int RENEWALS_ANNOUNCED_AT_FIRST = 10;
     /** Later a neighbour can only have missed it. */
     private static final int RENEWALS_BETWEEN_ANNOUNCEMENTS = 20;
@@ -32,13 +32,13 @@ public final class VirtualAddresses implements AutoCloseable {
     private final Supplier<? extends Collection<InetAddress>> due;
     private final InterfaceAddresses addresses = new InterfaceAddresses();
     private final KernelSocket frames = KernelSocket.forFrames();
-    /** One waiting look stands for all. */
+    /** Coalesces pending checks. */
     private final BlockingQueue<Boolean> looks = new ArrayBlockingQueue<>(1);
 
     private final Thread keeper;
     private volatile boolean isClosed;
 
-    /** How often each was renewed; the keeper alone uses this and what follows. */
+    /** The renewal count of each address. Only the keeper thread uses this and the following fields. */
     private final SortedMap<InetAddress, Integer> held =
             new TreeMap<>(Comparator.comparing(InetAddress::getHostAddress));
 
@@ -46,9 +46,8 @@ public final class VirtualAddresses implements AutoCloseable {
     private String lastFailure = "";
 
     /**
-     * @param nodeAddress whose interface gets them
-     * @param due the addresses that this node is to have now; asked after each {@link #look} and at each renewal, and must answer
-     *     at once
+     * @param nodeAddress selects the interface
+     * @param due the addresses that this node should hold; called after each {@link #look} and at each renewal, and must not block
      */
     public VirtualAddresses(String nodeAddress, Supplier<? extends Collection<InetAddress>> due) {
         this.nodeAddress = InetAddress.ofLiteral(nodeAddress);
@@ -123,7 +122,7 @@ public final class VirtualAddresses implements AutoCloseable {
         }
     }
 
-    /** What cannot be removed is gone two seconds later. */
+    /** An address that cannot be removed expires two seconds later. */
     private boolean giveUp(InetAddress address) {
         try {
             if (device != null) {

@@ -1,4 +1,4 @@
-/** Addresses of the site's network that move between nodes: on the interface, and announced to the neighbours. */
+/** Virtual IP addresses that move between nodes: assigns them to the interface and announces them to the neighbours. */
 @NullMarked
 package io.kvorum.network.virtualip;
 

@@ -58,7 +58,7 @@ class ClusterZoneTest {
             example.org                                    | A    | not ours
             kubernetes.default.svc.cluster.local.lan       | A    | not ours
             """)
-    void namesAreAnsweredAsTheSpecificationSays(String name, String type, String expected) throws Exception {
+    void namesResolveAccordingToTheSpecification(String name, String type, String expected) throws Exception {
         assertThat(text(zone.answer(Name.fromString(name + "."), Type.value(type))))
                 .isEqualTo(expected);
     }

@@ -26,7 +26,7 @@ import org.xbill.DNS.Record;
 import org.xbill.DNS.Section;
 import org.xbill.DNS.Type;
 
-/** Answers with a ConfigMap as people write it for K3s. */
+/** Tests DNS responses with ConfigMaps as users write them for K3s. */
 class CustomDnsTest {
     private ForeignServer outside;
     private ForeignServer branch;
@@ -52,7 +52,7 @@ class CustomDnsTest {
         custom = new CustomDnsReader(new TreeMap<>(files), address -> false, this::forwarder).read();
     }
 
-    /** Whatever addresses are configured, the branch's server is asked. */
+    /** Forwards to the branch's server, regardless of the configured addresses. */
     private Forwarder forwarder(List<InetSocketAddress> servers) {
         assertThat(servers).isNotEmpty();
         return forwarderTo(branch);
@@ -86,7 +86,7 @@ class CustomDnsTest {
 
     /** K3s keeps its nodes' names there, and people add theirs. */
     @Test
-    void nodeHostsAreKnownUnlessTheClusterKnowsBetter() throws IOException {
+    void nodeHostsResolveUnlessTheClusterHasTheName() throws IOException {
         configure("NodeHosts", """
                 10.20.30.40 nas.home.example nas # in the cellar
                 10.20.30.41 web.default.svc.cluster.local
@@ -99,7 +99,7 @@ class CustomDnsTest {
     }
 
     @Test
-    void namesOfAnOverrideAreKnownBesideAllOthers() throws IOException {
+    void overrideNamesResolveAlongsideAllOthers() throws IOException {
         configure("nas.override", """
                 hosts {
                   10.20.30.40 nas.home.example nas
@@ -118,7 +118,7 @@ class CustomDnsTest {
     }
 
     @Test
-    void aServerAnswersForItsZoneAlone() throws IOException {
+    void aServerBlockAppliesOnlyToItsZone() throws IOException {
         configure("shop.server", """
                 shop.example:53 {
                   errors
@@ -134,7 +134,7 @@ class CustomDnsTest {
     }
 
     @Test
-    void namesOfAPrivateZoneAreAskedForAtItsOwnServers() throws IOException {
+    void aPrivateZoneIsForwardedToItsOwnServers() throws IOException {
         configure("corp.server", """
                 corp.example, 10.in-addr.arpa {
                   cache 30
@@ -164,7 +164,7 @@ class CustomDnsTest {
         "web.example,      'rewrite continue name web.example a.example\nrewrite name a.example web.shop.svc.cluster.local'",
         "web.example,      'rewrite stop {\n  name regex web\\.example web.shop.svc.cluster.local\n  answer auto\n}'",
     })
-    void aRewrittenNameIsAnsweredUnderTheNameThatWasAsked(String name, String rule) throws IOException {
+    void aRewrittenNameIsAnsweredUnderTheQueriedName(String name, String rule) throws IOException {
         configure("rules.override", rule);
 
         assertThat(addresses(name)).containsExactly("10.43.0.7");
@@ -195,7 +195,7 @@ class CustomDnsTest {
     }
 
     @Test
-    void aZoneIsServedFromAFileBesideItsServer() throws IOException {
+    void aZoneIsServedFromAFileInTheConfigMap() throws IOException {
         configure(Map.of("shop.server", """
                 shop.example:53 {
                   log
@@ -264,7 +264,7 @@ class CustomDnsTest {
     }
 
     @Test
-    void anExternalNameLeadsToAddedNames() throws IOException {
+    void anExternalNameResolvesToCustomNames() throws IOException {
         configure("docs.override", "hosts {\n  10.20.30.42 docs.example.org\n}\n");
 
         assertThat(ask("docs.shop.svc.cluster.local", Type.A).getSection(Section.ANSWER))

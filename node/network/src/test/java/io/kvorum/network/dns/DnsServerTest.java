@@ -91,7 +91,7 @@ class DnsServerTest {
     }
 
     @Test
-    void anAnswerTooLargeForADatagramIsCutAndWholeByConnection() throws IOException {
+    void aLargeResponseIsTruncatedOverUdpAndCompleteOverTcp() throws IOException {
         for (int i = 0; i < 300; i++) {
             cluster.slice("shop", "db", null, "10.42.7." + (i % 256), true);
         }
@@ -104,7 +104,7 @@ class DnsServerTest {
     }
 
     @Test
-    void whoAnnouncesRoomGetsMoreByDatagram() throws IOException {
+    void aLargerEdnsBufferAllowsLargerUdpResponses() throws IOException {
         for (int i = 0; i < 60; i++) {
             cluster.slice("shop", "db", null, "10.42.7." + i, true);
         }
@@ -119,7 +119,7 @@ class DnsServerTest {
     }
 
     @Test
-    void otherNamesAreAskedForOutsideWhicheverServerAnswersAndOnlyOnce() throws IOException {
+    void otherNamesAreForwardedToAResponsiveServerAndCached() throws IOException {
         Message query = query("www.example.org.", Type.A);
 
         assertThat(addresses(udp(query))).containsExactly(ForeignServer.ANSWER);
@@ -141,7 +141,7 @@ class DnsServerTest {
     }
 
     @Test
-    void whatIsNoQuestionIsRefusedOrIgnored() throws IOException {
+    void aMessageThatIsNotAQueryIsRejectedOrIgnored() throws IOException {
         Message zoneTransfer = query("cluster.local.", Type.AXFR);
         assertThat(udp(zoneTransfer).getRcode()).isEqualTo(Rcode.REFUSED);
 
@@ -155,7 +155,7 @@ class DnsServerTest {
     }
 
     @Test
-    void aStandardResolverTakesTheAnswersByDatagramAndByConnection() throws IOException {
+    void aStandardResolverAcceptsResponsesOverUdpAndTcp() throws IOException {
         var resolver = new SimpleResolver(server.address());
         resolver.setTimeout(Duration.ofSeconds(5));
         resolver.setEDNS(0);

@@ -14,7 +14,7 @@ import org.xbill.DNS.Rcode;
 import org.xbill.DNS.Section;
 import org.xbill.DNS.Type;
 
-/** A name server outside the cluster that knows one answer to every question, or keeps silent. */
+/** A fake upstream name server that gives the same answer to every query, or none. */
 final class ForeignServer implements AutoCloseable {
     static final String ANSWER = "198.51.100.7";
 

@@ -9,12 +9,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** A cluster in lists. */
+/** An in-memory {@link ClusterView}. */
 final class MemoryCluster implements ClusterView {
     private final List<Service> services = new CopyOnWriteArrayList<>();
     private final List<EndpointSlice> slices = new CopyOnWriteArrayList<>();
 
-    /** What most tests ask about. */
+    /** The objects that most tests query. */
     static MemoryCluster usual() {
         var cluster = new MemoryCluster();
         cluster.service("default", "kubernetes", "10.43.0.1", "https", 443);

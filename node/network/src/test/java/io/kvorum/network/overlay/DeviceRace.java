@@ -7,7 +7,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
-/** Two at once make sure of the VXLAN device, time and again; ends with an exception when one of them fails. */
+/** Creates the VXLAN device from two threads at once, repeatedly, and throws if one of them fails. */
 final class DeviceRace {
     private static final int ROUNDS = 15;
 

@@ -44,7 +44,7 @@ class NodeOverlayTest {
 
     @ParameterizedTest
     @EnumSource(Backend.class)
-    void podsOfTwoNodesReachEachOtherUntilANodeGoes(Backend backend) {
+    void podsOfTwoNodesReachEachOtherUntilANodeIsRemoved(Backend backend) {
         hosts.drive("a", backend, "192.0.2.10");
         hosts.drive("b", backend, "192.0.2.11");
         hosts.tell("a", a() + " " + b("192.0.2.11"));
@@ -76,7 +76,7 @@ class NodeOverlayTest {
     }
 
     @Test
-    void theDeviceLeavesRoomForItsHeader() {
+    void theDeviceMtuAllowsForTheVxlanHeader() {
         hosts.in("a", "ip", "link", "set", "eth0", "mtu", "1400");
         hosts.drive("a", Backend.VXLAN, "192.0.2.10");
         hosts.tell("a", a());
@@ -94,9 +94,9 @@ class NodeOverlayTest {
                 .contains(A_HARDWARE);
     }
 
-    /** As after a kill, when a command of the former process is still under way. */
+    /** As after a kill, when a command of the previous process is still running. */
     @Test
-    void aDeviceThatSomebodyElseMakesMeanwhileIsTaken() {
+    void aConcurrentlyCreatedDeviceIsAdopted() {
         hosts.in(
                 "a",
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),

@@ -10,8 +10,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * One node's overlay as a process of its own. Arguments are the way, this node's name and its address; each line of standard
- * input is the list of nodes from then on, as {@code name,podCidr,address,hardwareAddress} separated by blanks.
+ * Runs one node's overlay as a separate process. The arguments are the backend, the node's name and its address. Each line of standard
+ * input is the new list of nodes, as {@code name,podCidr,address,hardwareAddress} separated by spaces.
  */
 final class OverlayDriver {
     private OverlayDriver() {}

@@ -53,7 +53,7 @@ final class TwoHosts implements AutoCloseable {
         }
     }
 
-    /** Starts the host's overlay; an earlier one ends, as with a new start of the node. */
+    /** Starts the host's overlay and stops an earlier one, as in a node restart. */
     void drive(String host, OverlayConfig.Backend backend, String address) {
         Process earlier = drivers.remove(host);
         if (earlier != null) {
@@ -81,7 +81,7 @@ final class TwoHosts implements AutoCloseable {
         }
     }
 
-    /** Tells the host's overlay which nodes there are. */
+    /** Sends the list of nodes to the host's overlay. */
     void tell(String host, String nodes) {
         try {
             var out = drivers.get(host).getOutputStream();

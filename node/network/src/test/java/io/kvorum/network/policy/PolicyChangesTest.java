@@ -19,7 +19,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** The kernel judges: what it holds after a change is what it holds after a new start. */
+/** Checks that the kernel's rules after an incremental change equal those after a full load. */
 class PolicyChangesTest {
     private static final List<String> RULES = List.of(
             "{from: [{podSelector: {matchLabels: {app: a}}}]}",
@@ -66,7 +66,7 @@ class PolicyChangesTest {
                 _ -> {});
     }
 
-    /** Each chain and set as one text, since their order tells only when each came. */
+    /** Each chain and set as one text, because their order reflects only when they were added. */
     private static SortedSet<String> inKernel(NodeWithPod hosts) {
         String listed = hosts.in("node", "nft", "-s", "list", "ruleset").replaceAll("\\s+", " ");
         return Arrays.stream(listed.split("(?= (?:chain|set|map) [a-z0-9-]+ \\{)"))
@@ -75,7 +75,7 @@ class PolicyChangesTest {
     }
 
     @Test
-    void aChangeLeavesWhatANewStartWouldMake() {
+    void anIncrementalChangeEqualsAFullLoad() {
         try (var hosts = new NodeWithPod()) {
             NftRuleset before = PolicyTable.NONE;
             for (int round = 0; round < 60; round++) {

@@ -26,8 +26,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * Measures what a new connection between two pods of a node costs under no policy, one, and 1,000 that all select the called
- * pod; in turn, so that other work on the machine slows all of them. Run by name.
+ * Measures the cost of a new connection between two pods of a node with no policy, one, and 1,000 that all select the server pod. The
+ * cases alternate, so that other load on the host affects them equally. Run by name.
  */
 class PolicyFigures {
     private static final int ROUNDS = 40;
@@ -46,7 +46,7 @@ class PolicyFigures {
             }
             """;
 
-    /** Accepts and waits for the caller to hang up. */
+    /** Accepts a connection and waits for the client to close it. */
     static final class Called {
         public static void main(String[] arguments) throws IOException {
             try (var door = new ServerSocket(PORT, 1000)) {
@@ -61,7 +61,7 @@ class PolicyFigures {
         }
     }
 
-    /** Connects many times for each line it reads; says what one connection took: time and processor time, in µs. */
+    /** Connects many times for each line that it reads, and prints the elapsed and CPU time per connection in µs. */
     static final class Caller {
         public static void main(String[] arguments) throws IOException {
             var threads = ManagementFactory.getThreadMXBean();
@@ -127,7 +127,7 @@ class PolicyFigures {
         }
     }
 
-    /** @param took time and processor time */
+    /** The elapsed time and the CPU time of a connection. */
     private record Round(double took, double processor) {}
 
     private static Round round(Process caller) throws IOException {
@@ -173,7 +173,7 @@ class PolicyFigures {
         }
     }
 
-    /** What a pod of another node costs that comes while 1,000 policies are in force. */
+    /** Measures the cost of adding a pod on another node with 1,000 policies. */
     private static void printChange(NodeWithPod hosts) {
         PolicyTable.View without = view(1000);
         PolicyTable.View with = view(1000, "10.42.1.9");

@@ -74,7 +74,7 @@ class PolicyTrafficTest {
         return hosts.succeeds(from, "curl", "-sf", "--max-time", "2", "-o", "/dev/null", "http://" + address + "/BSD");
     }
 
-    /** Who reaches the pod {@code pod} at this port. */
+    /** The clients that reach the pod {@code pod} on this port. */
     private static SortedSet<String> callers(int port) {
         SortedSet<String> callers = new TreeSet<>();
         for (String from : List.of("front", "monitor", "other")) {
@@ -104,14 +104,14 @@ class PolicyTrafficTest {
     }
 
     @Test
-    void withoutAPolicyEverybodyConnects() {
+    void withoutAPolicyAllClientsConnect() {
         enforce();
 
         assertThat(callers(8080)).containsExactly("front", "monitor", "other");
     }
 
     @Test
-    void aPolicyWithoutRulesRefusesEverybodyButTheNode() {
+    void aPolicyWithoutRulesRejectsAllClientsButTheNode() {
         enforce("{podSelector: {}, policyTypes: [Ingress]}");
 
         assertThat(callers(8080)).isEmpty();
@@ -132,7 +132,7 @@ class PolicyTrafficTest {
     }
 
     @Test
-    void anEmptyRuleAllowsEverybody() {
+    void anEmptyRuleAllowsAllClients() {
         enforce("{podSelector: {}, ingress: [{}]}");
 
         assertThat(callers(8080)).containsExactly("front", "monitor", "other");
@@ -168,7 +168,7 @@ class PolicyTrafficTest {
     }
 
     @Test
-    void anIpBlockLeavesOutItsExceptions() {
+    void anIpBlockExcludesItsExceptions() {
         enforce("{podSelector: {}, ingress: [{from: [{ipBlock: {cidr: 0.0.0.0/0, except: [10.42.0.6/32]}}]}]}");
 
         assertThat(callers(8080)).containsExactly("monitor", "other");
@@ -200,7 +200,7 @@ class PolicyTrafficTest {
     }
 
     @Test
-    void whatOnePolicyAllowsNoOtherTakesAway() {
+    void policiesAreAdditive() {
         enforce(
                 "{podSelector: {}}",
                 "{podSelector: {}, ingress: [{from: [{podSelector: {}}], ports: [{port: 8080}]}]}",
@@ -211,7 +211,7 @@ class PolicyTrafficTest {
     }
 
     @Test
-    void egressIsRefusedButForWhatIsAllowed() {
+    void egressIsRejectedUnlessAllowed() {
         enforce("{podSelector: {matchLabels: {app: front}}, policyTypes: [Egress]}");
         assertThat(reaches("front", NodeWithPod.OTHER + ":8080")).isFalse();
         assertThat(reaches("front", NodeWithPod.POD + ":8080")).isFalse();
@@ -247,7 +247,7 @@ class PolicyTrafficTest {
     }
 
     @Test
-    void whatIsRefusedIsToldAtOnce() {
+    void aRejectedConnectionFailsImmediately() {
         enforce("{podSelector: {}}");
 
         assertThat(hosts.succeeds(
@@ -257,7 +257,7 @@ class PolicyTrafficTest {
     }
 
     @Test
-    void theKernelIsAskedWhetherItCanLog() {
+    void kernelLogSupportIsDetected() {
         hosts.load("node", PolicyTable.logTrial());
         hosts.in("node", "nft", "delete", "table", "ip", PolicyTable.TABLE + "-trial");
     }

@@ -30,12 +30,12 @@ class PortSectionsTest {
     }
 
     @Test
-    void whoMayConnectEverywhereNeedsNoSection() {
+    void aPeerAllowedOnAllPortsNeedsNoSection() {
         assertThat(sections("tcp", List.of(new Allowance(Optional.empty(), List.of(A)), at("tcp", 80, 80, A))))
                 .isEmpty();
     }
 
-    /** As if each port were asked for alone. */
+    /** Compares with evaluating each port separately. */
     @Test
     void eachPortHasThePeersOfAllItsRules() {
         var random = new Random(3);

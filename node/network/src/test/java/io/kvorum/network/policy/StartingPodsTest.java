@@ -52,7 +52,7 @@ class StartingPodsTest {
     }
 
     @Test
-    void anotherSandboxsAddressReplacesTheFirstAndIsWaitedForAnew() {
+    void aNewSandboxAddressReplacesTheFirstAndIsAwaitedAgain() {
         Pod pod = pod("a", "Running", "10.42.0.5");
         Starting first = add(pod, "10.42.0.5");
         first.inForce().countDown();
@@ -65,7 +65,7 @@ class StartingPodsTest {
     }
 
     @Test
-    void theAddressOfAPodThatEndedMayBeAnothers() {
+    void aTerminatedPodsAddressMayBeReused() {
         add(pod("a", "Running", "10.42.0.5"), "10.42.0.5");
 
         assertThat(addresses(pod("a", "Succeeded", "10.42.0.5"))).isEmpty();

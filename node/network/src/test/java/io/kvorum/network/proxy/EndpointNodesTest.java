@@ -47,7 +47,7 @@ class EndpointNodesTest {
     }
 
     @Test
-    void otherNodesWithEndpointsAreAskedAtTheirKubelets() {
+    void otherNodesWithEndpointsAreProbedAtTheirKubeletPorts() {
         assertThat(NODES.others(List.of(on("h1", "h2"), on("h4", "gone"))))
                 .containsOnlyKeys("h2")
                 .containsValue(new InetSocketAddress(InetAddress.ofLiteral("10.0.0.2"), 10250));
@@ -55,7 +55,7 @@ class EndpointNodesTest {
                 .containsValue(new InetSocketAddress(InetAddress.ofLiteral("fd00::3"), 10250));
     }
 
-    /** Those of the Service kubernetes name no node. */
+    /** The endpoints of the Service kubernetes have no node name. */
     @Test
     void anEndpointWithANodesAddressIsOnThatNode() {
         assertThat(NODES.of(endpoint("10.0.0.2"))).contains("h2");

@@ -38,21 +38,21 @@ class NearEndpointsTest {
     }
 
     @Test
-    void whoHasNobodyNearGoesAnywhere() {
+    void allEndpointsAreUsedIfNoneIsNear() {
         assertThat(near("c1", "c", inZone("a1", "a"), inZone("b1", "b"))).containsExactly("a1", "b1");
         assertThat(new NearEndpoints("a2", Optional.empty()).of(List.of(inZone("a1", "a"), inZone("b1", "b"))))
                 .hasSize(2);
     }
 
     @Test
-    void hintsCountOnlyWhereAllHaveOne() {
+    void hintsApplyOnlyIfAllEndpointsHaveOne() {
         Endpoint without = new EndpointBuilder().withNodeName("b1").build();
 
         assertThat(near("a2", "a", inZone("a1", "a"), without)).containsExactly("a1", "b1");
     }
 
     @Test
-    void theOwnNodeComesBeforeTheZoneWhereTheServicePrefersIt() {
+    void theSameNodeIsPreferredToTheZoneIfTheServiceRequestsIt() {
         Endpoint[] all = {onNode("a1", "a"), onNode("a2", "a"), onNode("b1", "b")};
 
         assertThat(near("a1", "a", all)).containsExactly("a1");

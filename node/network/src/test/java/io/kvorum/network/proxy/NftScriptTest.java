@@ -61,7 +61,7 @@ class NftScriptTest {
     }
 
     @Test
-    void aServiceWithoutBackendsRefuses() {
+    void aServiceWithoutBackendsRejectsConnections() {
         assertThat(NftScript.whole(table(EMPTY)))
                 .contains("10.43.0.8 . udp . 53 : goto refuse")
                 .contains("udp . 30053 : goto refuse");
@@ -89,7 +89,7 @@ class NftScriptTest {
     }
 
     @Test
-    void clusterDnsIsAnsweredByThisNodeWhateverItsServiceSays() {
+    void clusterDnsIsServedLocallyRegardlessOfItsService() {
         ServicePortRules kubeDns = new ServicePortRules(
                 "kube-system/kube-dns:53/udp",
                 "udp",
@@ -124,7 +124,7 @@ class NftScriptTest {
     }
 
     @Test
-    void theKernelTakesEveryWayBetweenTwoStates() {
+    void theKernelAcceptsEveryTransitionBetweenTwoStates() {
         assumeTrue(canMakeNamespaces(), "this machine cannot make network namespaces");
         List<NftTable> states = List.of(
                 table(),
@@ -192,13 +192,13 @@ class NftScriptTest {
                 Optional.empty());
     }
 
-    /** The table after these transactions in a network namespace of its own. */
+    /** The table after these transactions, in a separate network namespace. */
     private static String loaded(List<String> scripts) {
         String all = run(scripts, "nft list table ip " + NftScript.TABLE);
         return all.substring(all.indexOf("table ip"));
     }
 
-    /** The milliseconds of each transaction, one a line, and then what the last command says. */
+    /** The milliseconds of each transaction, one per line, and then the output of the last command. */
     private static String run(List<String> scripts, String last) {
         StringBuilder input = new StringBuilder("now() { echo $(($(date +%s%N) / 1000000)); }\n");
         for (String script : scripts) {

@@ -12,7 +12,7 @@ class NodeCheckTest {
     private final NodeCheck check = new NodeCheck(0);
     private long now;
 
-    /** Goes to the next question. */
+    /** Advances to the next probe. */
     private void ask() {
         now += Math.max(0, check.nanosUntilNext(now));
         check.asked(now, USUAL);
@@ -30,7 +30,7 @@ class NodeCheckTest {
     }
 
     @Test
-    void aNodeThatStopsAnsweringIsSilentWithinAboutASecond() {
+    void aNodeThatStopsRespondingIsSilentWithinAboutASecond() {
         askAndHear();
         long last = now;
 
@@ -56,7 +56,7 @@ class NodeCheckTest {
     }
 
     @Test
-    void aNodeThatAnswersNowAndThenIsNotSilent() {
+    void aNodeThatRespondsIntermittentlyIsNotSilent() {
         askAndHear();
         for (int i = 0; i < 20; i++) {
             askInVain(NodeCheck.MOST_UNANSWERED);
@@ -65,7 +65,7 @@ class NodeCheckTest {
         }
     }
 
-    /** How long a silent node stays so that answers each question in this way; a minute at most. */
+    /** The time that a silent node stays silent if each probe has this result; at most a minute. */
     private Duration untilBack(Answer answer) {
         long begun = now;
         while (check.isSilent() && now - begun < Duration.ofMinutes(1).toNanos()) {
@@ -86,7 +86,7 @@ class NodeCheckTest {
     }
 
     @Test
-    void aFirewallThatRefusesInANodesNameDoesNotKeepItAway() {
+    void aFirewallThatRejectsProbesDoesNotKeepANodeSilent() {
         check.answered(Answer.REFUSED, now, now, USUAL);
         askInVain(20);
         assertThat(check.isSilent()).isTrue();
@@ -95,7 +95,7 @@ class NodeCheckTest {
     }
 
     @Test
-    void aNodeWhoseAgentStartsAnewIsNotSilent() {
+    void aNodeWhoseKubeletRestartsIsNotSilent() {
         askAndHear();
         for (int i = 0; i < 20; i++) {
             ask();
@@ -105,14 +105,14 @@ class NodeCheckTest {
     }
 
     @Test
-    void aNodeThatHasNeverAnsweredIsNotSilent() {
+    void aNodeThatHasNeverRespondedIsNotSilent() {
         askInVain(20);
 
         assertThat(check.isSilent()).isFalse();
     }
 
     @Test
-    void aSilentNodeIsAskedAsOftenAsOneThatAnswers() {
+    void aSilentNodeIsProbedAsOftenAsAReachableOne() {
         askAndHear();
         askInVain(NodeCheck.MOST_UNANSWERED + 1);
 

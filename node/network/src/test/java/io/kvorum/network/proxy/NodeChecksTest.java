@@ -19,7 +19,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** The kernel drops what comes to a socket with many callers that nobody takes, as if the machine were off. */
+/** Simulates a powered-off host with a socket whose accept backlog is full, so that the kernel drops its packets. */
 class NodeChecksTest {
     private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
     private static final Duration SOON = Duration.ofSeconds(20);
@@ -54,7 +54,7 @@ class NodeChecksTest {
                 .isTrue();
     }
 
-    /** More than the kernel takes in advance. */
+    /** Overflows the accept backlog. */
     private void crowd() throws IOException {
         for (int i = 0; i < 4; i++) {
             SocketChannel caller = SocketChannel.open();
@@ -65,7 +65,7 @@ class NodeChecksTest {
     }
 
     @Test
-    void aNodeThatStopsAnsweringIsSilent() throws Exception {
+    void aNodeThatStopsRespondingIsSilent() throws Exception {
         checks.ask(one("till", node.getLocalPort()));
         node.accept().close();
         crowd();
@@ -76,7 +76,7 @@ class NodeChecksTest {
     }
 
     @Test
-    void aNodeThatIsNotAskedAnyMoreIsNotSilent() throws Exception {
+    void aNodeThatIsNoLongerProbedIsNotSilent() throws Exception {
         checks.ask(one("till", node.getLocalPort()));
         node.accept().close();
         crowd();

@@ -65,7 +65,7 @@ class NodePortTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void aNodePortAnswersOnEveryAddressOfTheNode(boolean local) {
+    void aNodePortIsReachableOnEveryAddressOfTheNode(boolean local) {
         loadService(local);
         awaitServer("node", NodeWithPod.POD + ":8080");
 
@@ -76,9 +76,9 @@ class NodePortTest {
                 .isTrue();
     }
 
-    /** For the loopback's node ports the kernel routes such packets, from wherever they come. */
+    /** For loopback node ports, the kernel routes such packets regardless of their source. */
     @Test
-    void otherMachinesDoNotReachWhatListensOnTheNodesLoopback() {
+    void otherHostsCannotReachTheNodesLoopbackListeners() {
         loadService(false);
         hosts.start("node", "busybox", "httpd", "-f", "-p", "127.0.0.1:7777", "-h", "/usr/share/common-licenses");
         awaitServer("node", "127.0.0.1:7777");
@@ -111,7 +111,7 @@ class NodePortTest {
     }
 
     @Test
-    void aLoadBalancerAnswersOnAllAddressesUnlessTheNodeRestrictsThem() {
+    void aLoadBalancerIsReachableOnAllAddressesUnlessTheNodeRestrictsThem() {
         hosts.in("node", "ip", "address", "add", "100.64.0.1/32", "dev", "lo");
         awaitServer("node", NodeWithPod.POD + ":8080");
         String[] all = {"127.0.0.1", "100.64.0.1", NodeWithPod.NODE};

@@ -18,12 +18,12 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A caller from outside with an open connection to one of two pods, through the kernel. */
+/** Tests an external client's open connection to one of two pods, through the kernel. */
 class RememberedFlowsTest {
     private static final ProxyConfig CONFIG =
             new ProxyConfig("node", NodeWithPod.NODE, List.of(), "10.42.0.0/16", Optional.empty());
     private static final String OTHER_POD = "10.42.0.6";
-    /** Connects, waits for a word, and only then asks for a page. */
+    /** Connects, waits for input, and only then sends a request. */
     private static final String CALLER = """
             exec 3<>/dev/tcp/$0/30080 || exit 9
             touch connected
@@ -77,7 +77,7 @@ class RememberedFlowsTest {
         }
     }
 
-    /** What a caller reads on a connection that was open before the Service got another pod. */
+    /** The data that a client reads on a connection opened before the Service's pod changed. */
     private String readAcrossAChange(Set<String> silent) throws Exception {
         flows.follow(leadTo(NodeWithPod.POD), Set.of());
         await(
@@ -105,12 +105,12 @@ class RememberedFlowsTest {
     }
 
     @Test
-    void aConnectionToANodeThatDoesNotAnswerIsRefusedSoThatItsCallerCanBeginAnew() throws Exception {
+    void aConnectionToAnUnreachableNodeIsResetSoThatTheClientCanReconnect() throws Exception {
         assertThat(readAcrossAChange(Set.of(NodeWithPod.POD))).contains("reset").doesNotContain("200 OK");
     }
 
     @Test
-    void aConnectionToAPodThatEndsGoesOn() throws Exception {
+    void aConnectionToATerminatingPodContinues() throws Exception {
         assertThat(readAcrossAChange(Set.of())).contains("200 OK");
     }
 }

@@ -65,7 +65,7 @@ class ServiceTableTest {
     }
 
     @Test
-    void whatARouterTurnsIntoTheNodesOwnAddressIsServedToo() {
+    void trafficThatARouterTranslatesToTheNodeAddressIsServed() {
         assertThat(doors(List.of("203.0.113.9"))).containsExactly("10.43.0.7", "203.0.113.9", "10.0.0.9");
         assertThat(doors(List.of())).containsExactly("10.43.0.7", "203.0.113.9");
     }
@@ -81,7 +81,7 @@ class ServiceTableTest {
                 .build();
     }
 
-    /** Where callers on the node {@code till} are sent while the node {@code off} does not answer. */
+    /** The backends for clients on the node {@code till} while the node {@code off} is unreachable. */
     private static List<String> backends(Endpoint... endpoints) {
         EndpointSlice slice = new EndpointSliceBuilder()
                 .withNewMetadata()
@@ -105,14 +105,14 @@ class ServiceTableTest {
     }
 
     @Test
-    void podsOfANodeThatDoesNotAnswerAreLeftOut() {
+    void podsOnAnUnreachableNodeAreExcluded() {
         assertThat(backends(
                         pod("10.42.0.5", "till", true), pod("10.42.1.5", "off", true), pod("10.42.2.5", "other", true)))
                 .containsExactly("10.42.0.5", "10.42.2.5");
     }
 
     @Test
-    void podsThatEndTakeTheirPlaceWhereNoOtherIsReady() {
+    void terminatingPodsAreUsedIfNoOtherIsReady() {
         assertThat(backends(pod("10.42.1.5", "off", true), pod("10.42.2.5", "other", false)))
                 .containsExactly("10.42.2.5");
     }
@@ -124,7 +124,7 @@ class ServiceTableTest {
     }
 
     @Test
-    void callersLeaveTheirZoneWhenItsPodsDoNotAnswer() {
+    void trafficLeavesTheZoneWhenItsPodsAreUnreachable() {
         Endpoint near = new EndpointBuilder(pod("10.42.1.5", "off", true))
                 .withNewHints()
                 .addNewForZone("a")
@@ -175,7 +175,7 @@ class ServiceTableTest {
     }
 
     @Test
-    void endpointPortOutOfRangeIsLeftOut() {
+    void endpointPortOutOfRangeIsIgnored() {
         assertThat(TABLE.rules(List.of(WEB), List.of(slice(70_000, 1)), _ -> {})
                         .getFirst()
                         .backends())
@@ -195,7 +195,7 @@ class ServiceTableTest {
     }
 
     @Test
-    void serviceOverTheBudgetIsLeftOutAlone() {
+    void onlyTheServiceOverTheBudgetIsExcluded() {
         Service huge = new ServiceBuilder(WEB)
                 .editSpec()
                 .withPorts(IntStream.rangeClosed(1, 1000)

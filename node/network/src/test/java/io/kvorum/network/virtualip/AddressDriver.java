@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 
-/** A node's virtual addresses as a process of its own; each line of standard input lists those that are due from then on. */
+/** Holds a node's virtual addresses in a separate process. Each line of standard input is the new list of addresses. */
 final class AddressDriver {
     private AddressDriver() {}
 

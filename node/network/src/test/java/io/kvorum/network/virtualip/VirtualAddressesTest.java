@@ -69,7 +69,7 @@ class VirtualAddressesTest {
     }
 
     @Test
-    void neighboursLearnAtOnceWhereAnAddressIsFromNowOn() throws IOException {
+    void aMovedAddressIsAnnouncedImmediately() throws IOException {
         for (String address : List.of(IPV4, IPV6)) {
             in("near", "ip", "neigh", "add", address, "lladdr", "02:00:00:00:00:99", "dev", "eth0", "nud", "stale");
         }
@@ -93,7 +93,7 @@ class VirtualAddressesTest {
     }
 
     @Test
-    void anAddressStaysForAsLongAsItIsDueAndGoesWhenItsProcessIsKilled() throws IOException {
+    void anAddressStaysWhileAssignedAndExpiresWhenItsProcessIsKilled() throws IOException {
         due(IPV4 + " " + IPV6);
         await(() -> has(IPV4) && has(IPV6));
         long begun = System.nanoTime();
@@ -106,9 +106,9 @@ class VirtualAddressesTest {
         await(() -> !has(IPV4) && !has(IPV6));
     }
 
-    /** A thread that looks again by itself waits for a time. */
+    /** A polling thread would be in a timed wait. */
     @Test
-    void aNodeThatIsToHaveNoneSleeps() {
+    void aNodeWithoutAddressesSleeps() {
         try (var addresses = new VirtualAddresses("192.0.2.11", List::of)) {
             addresses.look();
 

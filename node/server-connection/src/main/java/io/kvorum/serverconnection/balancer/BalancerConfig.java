@@ -5,22 +5,24 @@ import java.nio.file.Path;
 import java.time.Duration;
 
 /**
- * How the balancer listens and how patient it is.
+ * The settings of the agent's load balancer.
  *
- * @param listen on the loopback; port 0 takes any free one
- * @param file that keeps the list of servers
- * @param serverUrl the address the node was told to join by, which stays the last resort
- * @param spread nodes with different texts prefer different servers
- * @param maxConnections above it a new connection is closed at once
+ * @param listen a loopback address; port 0 selects a free port
+ * @param file stores the server list
+ * @param serverUrl the address that the node joined through, which stays the last resort
+ * @param spread a seed: nodes with different values prefer different servers
+ * @param maxConnections further connections are closed immediately
  */
 public record BalancerConfig(
         InetSocketAddress listen, Path file, String serverUrl, String spread, int maxConnections, Patience patience) {
 
     /**
-     * @param connect to one server
-     * @param firstAnswer of one server, after what the client says first; the last server left gets {@code lastAnswer}
-     * @param checkEvery so often each server is asked whether it serves
-     * @param steady a server that came back is preferred again after it served for so long
+     * The timeouts and intervals of the load balancer.
+     *
+     * @param connect the timeout for connecting to one server
+     * @param firstAnswer the timeout for a server's first response; the last remaining server gets {@code lastAnswer}
+     * @param checkEvery the health check interval
+     * @param steady the time that a recovered server must stay healthy before it is preferred again
      */
     public record Patience(
             Duration connect, Duration firstAnswer, Duration lastAnswer, Duration checkEvery, Duration steady) {
@@ -35,7 +37,7 @@ public record BalancerConfig(
         }
     }
 
-    /** For one node's traffic: the agent's few connections and whatever tools run on the node. */
+    /** Sized for one node: the agent's few connections and any tools on the node. */
     public static BalancerConfig usual(InetSocketAddress listen, Path file, String serverUrl, String nodeName) {
         return new BalancerConfig(listen, file, serverUrl, nodeName, 1024, Patience.usual());
     }

@@ -6,8 +6,8 @@ import java.io.InputStream;
 import java.util.Arrays;
 
 /**
- * All that a client says before it must hear an answer: its TLS hello, which can be said again to another server as long
- * as nothing came back.
+ * The bytes that a client sends before it needs a response: its TLS ClientHello. They can be replayed to another server as long as none
+ * has responded.
  */
 final class FirstFlight {
     private static final int HANDSHAKE = 22;

@@ -1,6 +1,6 @@
 package io.kvorum.serverconnection.balancer;
 
-/** Asks a server whether it serves. Called from one thread per server; has a deadline of its own. */
+/** Checks a server's health, with its own timeout. Called from one thread per server. */
 @FunctionalInterface
 public interface HealthCheck {
     boolean isServing(ServerAddress server);

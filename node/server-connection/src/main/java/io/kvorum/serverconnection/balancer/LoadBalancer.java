@@ -21,13 +21,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A port on the loopback that leads to whichever server serves. One owner starts and closes it; {@link #servers} from any
- * thread.
+ * The agent's client-side load balancer: forwards a loopback port to a healthy server. One owner starts and closes it; {@link #servers}
+ * is thread-safe.
  */
 public final class LoadBalancer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LoadBalancer.class);
     private static final int BACKLOG = 128;
-    /** A server that failed one check is asked again so soon. */
+    /** The delay before checking a server again after one failed check. */
     private static final Duration DOUBT = Duration.ofMillis(50);
 
     private static final Comparator<Choice> PREFERENCE = Comparator.comparing(Choice::standing)
@@ -46,13 +46,13 @@ public final class LoadBalancer implements AutoCloseable {
     private final ServerSocket door;
     private volatile boolean closed;
 
-    /** A server of the list and what is known of it, for people. */
+    /** A server and its health state, for display. */
     public record Known(ServerAddress server, String standing) {}
 
-    /** A server with what was known of it at one moment, so that a list is sorted by one truth. */
+    /** A server with a snapshot of its health state, so that the state cannot change during a sort. */
     private record Choice(Upstream upstream, Upstream.Standing standing) {}
 
-    /** Binds the port at once, so that a port that is taken is found before anything else is begun. */
+    /** Binds the port immediately, so that a port in use is detected before anything else starts. */
     public LoadBalancer(BalancerConfig config, HealthCheck check) {
         this.config = config;
         this.check = check;
@@ -90,7 +90,7 @@ public final class LoadBalancer implements AutoCloseable {
         return new InetSocketAddress(InetAddress.getLoopbackAddress(), door.getLocalPort());
     }
 
-    /** The servers that the cluster now has. An empty list says nothing about the cluster and is not taken. */
+    /** Sets the cluster's current servers. An empty list is ignored. */
     public void servers(List<ServerAddress> servers) {
         if (servers.isEmpty() || closed) {
             return;
@@ -102,7 +102,7 @@ public final class LoadBalancer implements AutoCloseable {
         }
     }
 
-    /** What is known of all servers, the most preferred first. */
+    /** The state of all servers, the most preferred first. */
     public List<Known> known() {
         return choices().stream()
                 .map(each ->
@@ -111,8 +111,8 @@ public final class LoadBalancer implements AutoCloseable {
     }
 
     /**
-     * Whether anything changed. A server that is no longer listed but serves keeps its connections, and stays a last resort
-     * until it fails: while servers come and go, their lists may differ for a moment.
+     * Returns true if anything changed. A healthy server that is no longer listed keeps its connections and stays a last resort until it
+     * fails, because the servers' lists may differ briefly during membership changes.
      */
     private boolean follow(List<ServerAddress> servers) {
         List<Upstream> fresh = new ArrayList<>();

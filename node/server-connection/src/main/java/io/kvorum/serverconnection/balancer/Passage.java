@@ -18,12 +18,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One client's connection and its way to a server: it is the server's only once that server has said something, so that a
- * server that is dead, or hangs, costs the client time but no error. Run by one thread, closed by any.
+ * Proxies one client connection. It commits to a server only after that server has responded, so that a dead or hung server causes a
+ * delay but no error. One thread runs it; any thread may close it.
  */
 final class Passage implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Passage.class);
-    /** Whoever connects speaks first, by TLS's rules. */
+    /** In TLS, the client sends first. */
     private static final Duration FIRST_WORDS = Duration.ofSeconds(30);
 
     private static final int BUFFER_BYTES = 16 * 1024;
@@ -36,7 +36,7 @@ final class Passage implements AutoCloseable {
     private volatile @Nullable Socket server;
     private volatile boolean closed;
 
-    /** A server that has answered. */
+    /** A server that has responded, with the first bytes of its response. */
     private record Answered(Upstream upstream, Socket socket, ByteBuffer firstWords) {}
 
     Passage(Socket client, BalancerConfig.Patience patience) {
@@ -44,7 +44,7 @@ final class Passage implements AutoCloseable {
         this.patience = patience;
     }
 
-    /** Carries bytes until either side ends. */
+    /** Copies bytes until either side closes. */
     void run(Supplier<List<Upstream>> candidates) {
         try (this) {
             client.setTcpNoDelay(true);
@@ -122,7 +122,7 @@ final class Passage implements AutoCloseable {
         }
     }
 
-    /** A peer that lost power says nothing: the kernel shall ask now and then whether it is still there. */
+    /** Enables TCP keepalive, because a peer that lost power sends nothing. */
     private static void prepare(Socket socket) throws IOException {
         socket.setTcpNoDelay(true);
         socket.setOption(StandardSocketOptions.SO_KEEPALIVE, true);
@@ -139,7 +139,7 @@ final class Passage implements AutoCloseable {
         upwards.join();
     }
 
-    /** An end is passed on as an end, a break as a break. */
+    /** Propagates a clean close as a close, and an error as an abort. */
     private void pump(Socket from, Socket to) {
         byte[] buffer = new byte[BUFFER_BYTES];
         try {

@@ -12,14 +12,14 @@ import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
- * Asks {@code /ping} over TLS, over the same connection as long as it lives. Whether the server's name must fit is up to
- * the given trust: a server may be reached by an address that its certificate does not know yet.
+ * Requests {@code /ping} over a reused TLS connection. The given trust manager decides whether to verify the host name, because a server
+ * may be reached at an address that is not in its certificate yet.
  */
 public final class PingCheck implements HealthCheck, AutoCloseable {
     private final Duration deadline;
     private final HttpClient http;
 
-    /** @param trust in the cluster's server authority */
+    /** @param trust trusts the cluster's server CA */
     public PingCheck(X509ExtendedTrustManager trust, Duration deadline) {
         this.deadline = deadline;
         this.http = HttpClient.newBuilder()

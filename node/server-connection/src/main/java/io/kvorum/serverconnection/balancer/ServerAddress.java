@@ -3,7 +3,7 @@ package io.kvorum.serverconnection.balancer;
 import java.net.InetSocketAddress;
 import java.net.URI;
 
-/** Where a server listens: a name or an address, and a port. */
+/** A server's host name or IP address, and its port. */
 public record ServerAddress(String host, int port) implements Comparable<ServerAddress> {
     private static final int HTTPS = 443;
 
@@ -13,12 +13,12 @@ public record ServerAddress(String host, int port) implements Comparable<ServerA
         }
     }
 
-    /** From {@code host:port}, with brackets around an IPv6 address. */
+    /** Parses {@code host:port}, with brackets around an IPv6 address. */
     public static ServerAddress parse(String text) {
         return of(URI.create("https://" + text));
     }
 
-    /** From {@code https://host:port}. */
+    /** Parses {@code https://host:port}. */
     public static ServerAddress of(URI url) {
         String host = url.getHost();
         if (host == null) {
@@ -29,12 +29,12 @@ public record ServerAddress(String host, int port) implements Comparable<ServerA
                 isBracketed ? host.substring(1, host.length() - 1) : host, url.getPort() < 0 ? HTTPS : url.getPort());
     }
 
-    /** As in a URL. */
+    /** The host and port as in a URL. */
     public String authority() {
         return (host.contains(":") ? "[" + host + "]" : host) + ":" + port;
     }
 
-    /** Asks the resolver where the host is a name: what it says may change. */
+    /** Resolves a host name on every call, because its address may change. */
     public InetSocketAddress resolve() {
         return new InetSocketAddress(host, port);
     }

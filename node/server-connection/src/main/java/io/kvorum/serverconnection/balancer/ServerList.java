@@ -15,7 +15,7 @@ import tools.jackson.databind.ObjectMapper;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** The servers last known, in a file that looks as K3s's, so that a node finds its cluster without the one it joined by. */
+/** Stores the last known servers in K3s's file format, so that a node finds its cluster without the server that it joined through. */
 final class ServerList {
     private static final Logger LOG = LoggerFactory.getLogger(ServerList.class);
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -23,13 +23,13 @@ final class ServerList {
     private final Path file;
     private final String serverUrl;
 
-    /** @param serverUrl the address the node was told to join by: a list that came from another one is not this cluster's */
+    /** @param serverUrl the configured server address; a list saved for another address belongs to another cluster */
     ServerList(Path file, String serverUrl) {
         this.file = file;
         this.serverUrl = serverUrl;
     }
 
-    /** Empty where there is none, or none that can be used: the node then starts from the address it was told. */
+    /** Empty if there is no usable list; the node then uses the configured server address. */
     List<ServerAddress> read() {
         try {
             if (!Files.exists(file)) {
@@ -53,7 +53,7 @@ final class ServerList {
         }
     }
 
-    /** A list that cannot be kept is a warning: the servers are known until the process ends. */
+    /** A failure is only a warning, because the list stays in memory until the process exits. */
     void write(List<ServerAddress> addresses) {
         ObjectNode tree = JSON.createObjectNode().put("ServerURL", serverUrl);
         ArrayNode list = tree.putArray("ServerAddresses");

@@ -9,7 +9,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One server as seen from here, and the connections that go to it. Any thread.
+ * The health state of one server, and the open connections to it. Thread-safe.
  *
  * <pre>
  * UNKNOWN --serves--> SERVING <--serves steadily-- RETURNING
@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
  * </pre>
  */
 final class Upstream {
-    /** In order of preference. */
+    /** The health states, in order of preference. */
     enum Standing {
         SERVING,
         UNKNOWN,
@@ -28,7 +28,7 @@ final class Upstream {
     }
 
     private static final Logger LOG = LoggerFactory.getLogger(Upstream.class);
-    /** One lost answer is no death: cutting connections costs more than a second of waiting. */
+    /** One missed check is tolerated, because closing connections costs more than waiting a second. */
     private static final int FAILURES = 2;
 
     private final ServerAddress address;
@@ -58,7 +58,7 @@ final class Upstream {
         return address;
     }
 
-    /** Whether it is of no list: the address that the node was told to join by, or a server listed before. */
+    /** Returns true if it is not in the server list: the configured address, or a server that was listed earlier. */
     boolean isLastResort() {
         return lastResort;
     }
@@ -75,17 +75,17 @@ final class Upstream {
         return standing;
     }
 
-    /** Whether it has just failed and the next check decides. */
+    /** Returns true if it has just failed and the next check decides its state. */
     synchronized boolean isDoubted() {
         return failures > 0 && standing != Standing.FAILED;
     }
 
-    /** Blocks until the next look is due; false when this server is no longer of the list. */
+    /** Blocks until the next check is due. Returns false if this server is no longer listed. */
     boolean awaitNextCheck(Duration period) throws InterruptedException {
         return !removed.await(period.toMillis(), TimeUnit.MILLISECONDS);
     }
 
-    /** What a check or a connection found out. */
+    /** Records the result of a health check or a connection. */
     void report(boolean isServing) {
         Standing before;
         Standing after;
@@ -126,7 +126,7 @@ final class Upstream {
         };
     }
 
-    /** False when the server went away in between; the passage then looks for another one. */
+    /** Returns false if the server has failed meanwhile; the connection then tries another one. */
     boolean admit(Passage passage) {
         passages.add(passage);
         if (removed.getCount() == 0) {
@@ -140,7 +140,7 @@ final class Upstream {
         passages.remove(passage);
     }
 
-    /** Its clients learn now, and not after minutes of silence, that they must connect anew. */
+    /** Closes its connections, so that clients reconnect now instead of after minutes. */
     private void cut() {
         passages.forEach(Passage::close);
     }

@@ -1,4 +1,4 @@
-/** The node's own way to whichever server answers. */
+/** The agent's client-side load balancer over the cluster's servers. */
 @NullMarked
 package io.kvorum.serverconnection.balancer;
 

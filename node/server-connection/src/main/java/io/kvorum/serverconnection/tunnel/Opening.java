@@ -12,7 +12,7 @@ import java.util.Locale;
 import java.util.random.RandomGenerator;
 import javax.net.ssl.SSLContext;
 
-/** Opens a websocket at a server's {@code /v1-k3s/connect}; any thread. */
+/** The WebSocket handshake with a server's {@code /v1-k3s/connect}. Thread-safe. */
 final class Opening {
     private static final int KEY_BYTES = 16;
     private static final int MAX_HEAD_BYTES = 16 * 1024;
@@ -54,7 +54,7 @@ final class Opening {
                 """.formatted(authority, key);
     }
 
-    /** Not one byte more, since what follows is another protocol. */
+    /** Reads no byte past the head, because WebSocket frames follow. */
     private static String head(InputStream in) throws IOException {
         var head = new StringBuilder();
         while (head.length() < MAX_HEAD_BYTES) {

@@ -21,8 +21,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Holds a tunnel open to each server, so that logs and exec work though nobody can connect to this node: behind a firewall,
- * or a router that translates addresses. Servers are told by any thread; each has a thread of its own.
+ * Keeps a reverse tunnel open to each server, so that logs and exec work when this node is behind a firewall or NAT. Each tunnel has its
+ * own thread. Thread-safe.
  */
 public final class ServerTunnels implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ServerTunnels.class);
@@ -30,7 +30,7 @@ public final class ServerTunnels implements AutoCloseable {
     /** A server that starts or lost power is back in about this time. */
     private static final Duration PAUSE = Duration.ofSeconds(5);
 
-    /** What servers may ask for: the kubelet, as they know it on any node. */
+    /** The only targets that servers may request: the kubelet's standard addresses. */
     private static final Set<String> KUBELET = Set.of("127.0.0.1:10250", "localhost:10250", "[::1]:10250");
 
     private final SSLContext tls;
@@ -40,9 +40,9 @@ public final class ServerTunnels implements AutoCloseable {
     private boolean isClosed;
 
     /**
-     * @param tls shows this node's certificate, and believes the cluster's servers alone
-     * @param kubelet where it really listens
-     * @param random for any thread
+     * @param tls presents this node's certificate and trusts only the cluster's servers
+     * @param kubelet the address that the kubelet listens on
+     * @param random must be thread-safe
      */
     public ServerTunnels(SSLContext tls, InetSocketAddress kubelet, RandomGenerator random) {
         this.tls = tls;
@@ -50,7 +50,7 @@ public final class ServerTunnels implements AutoCloseable {
         this.random = random;
     }
 
-    /** From now on these are the servers. */
+    /** Replaces the list of servers. */
     public synchronized void servers(List<ServerAddress> servers) {
         if (isClosed || servers.isEmpty()) {
             return;
@@ -94,7 +94,7 @@ public final class ServerTunnels implements AutoCloseable {
         links.clear();
     }
 
-    /** The tunnel to one server, opened again whenever it ended. */
+    /** The tunnel to one server, which reconnects when it closes. */
     private final class Link {
         private final ServerAddress server;
         private final CountDownLatch closing = new CountDownLatch(1);

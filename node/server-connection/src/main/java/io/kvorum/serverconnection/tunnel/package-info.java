@@ -1,4 +1,4 @@
-/** The tunnels that a node holds open to its servers, by which they reach its kubelet. */
+/** The reverse tunnels through which servers reach a node's kubelet. */
 @NullMarked
 package io.kvorum.serverconnection.tunnel;
 

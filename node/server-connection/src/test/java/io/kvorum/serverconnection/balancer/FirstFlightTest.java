@@ -14,14 +14,14 @@ class FirstFlightTest {
     private static final int HANDSHAKE = 22;
 
     @Test
-    void aHelloThatArrivesByteByByteIsTakenWhole() throws IOException {
+    void aHelloThatArrivesByteByByteIsReadCompletely() throws IOException {
         byte[] hello = record(message(300));
 
         assertThat(FirstFlight.read(byteByByte(hello))).isEqualTo(hello);
     }
 
     @Test
-    void aHelloInSeveralRecordsIsTakenWhole() throws IOException {
+    void aHelloInSeveralRecordsIsReadCompletely() throws IOException {
         byte[] message = message(300);
         byte[] hello = joined(
                 record(java.util.Arrays.copyOfRange(message, 0, 100)),
@@ -48,7 +48,7 @@ class FirstFlightTest {
     }
 
     @Test
-    void aClientThatLeavesInTheMiddleHasSaidNothing() {
+    void aClientThatDisconnectsMidwayHasNoHello() {
         byte[] hello = record(message(50));
 
         assertThatThrownBy(() -> FirstFlight.read(new ByteArrayInputStream(hello, 0, 20)))

@@ -59,7 +59,7 @@ class LoadBalancerTest {
     }
 
     @Test
-    void aClientReachesTheServerThatTheNodeWasToldToJoin() throws IOException {
+    void aClientReachesTheConfiguredServer() throws IOException {
         LoadBalancer balancer = balancer(one.url());
 
         assertThat(ask(balancer)).isEqualTo("one");
@@ -77,7 +77,7 @@ class LoadBalancerTest {
     }
 
     @Test
-    void aServerThatAcceptsButSaysNothingIsPassedOver() throws IOException {
+    void aServerThatAcceptsButDoesNotRespondIsSkipped() throws IOException {
         LoadBalancer balancer = balancer(one.url(), server -> true);
         balancer.servers(List.of(one.address(), two.address()));
         one.hang();
@@ -90,13 +90,13 @@ class LoadBalancerTest {
         LoadBalancer balancer = balancer(one.url());
         Client client = connect(balancer);
         assertThat(client.ask()).isEqualTo("one");
-        one.hang(); // its machine takes packets, but nobody answers any more
+        one.hang(); // Its host accepts packets, but the server no longer responds.
 
         assertThat(client.endsWithin(Duration.ofSeconds(2))).isTrue();
     }
 
     @Test
-    void aServerThatCameBackTakesNewConnectionsOnceItIsSteady() throws IOException {
+    void aRecoveredServerGetsNewConnectionsOnceItIsStable() throws IOException {
         LoadBalancer balancer = balancer(one.url());
         balancer.servers(List.of(one.address(), two.address()));
         ToyServer preferred = ask(balancer).equals("one") ? one : two;
@@ -114,7 +114,7 @@ class LoadBalancerTest {
     }
 
     @Test
-    void theListSurvivesTheNodesRestartAndTheEndOfTheServerItJoinedBy() throws Exception {
+    void theListSurvivesARestartAndTheLossOfTheConfiguredServer() throws Exception {
         LoadBalancer before = balancer(one.url());
         before.servers(List.of(one.address(), two.address()));
         before.close();
@@ -128,7 +128,7 @@ class LoadBalancerTest {
     }
 
     @Test
-    void whereAllServersOfTheListAreGoneTheAddressItWasToldIsTheLastResort() throws Exception {
+    void theConfiguredAddressIsTheLastResortIfAllListedServersAreDown() throws Exception {
         LoadBalancer before = balancer(one.url());
         before.servers(List.of(two.address(), server("three").address()));
         before.close();
@@ -138,7 +138,7 @@ class LoadBalancerTest {
     }
 
     @Test
-    void theAddressItWasToldIsSparedWhileAServerOfTheListServes() throws IOException {
+    void theConfiguredAddressIsNotUsedWhileAListedServerIsHealthy() throws IOException {
         LoadBalancer balancer = balancer(one.url());
         balancer.servers(List.of(two.address()));
         until(() -> standing(balancer, one).equals("SERVING")
@@ -159,14 +159,14 @@ class LoadBalancerTest {
     }
 
     @Test
-    void aDamagedListIsAsNone() throws Exception {
+    void aCorruptListIsIgnored() throws Exception {
         Files.writeString(folder.resolve("k3s-agent-load-balancer.json"), "{\"ServerURL\":");
 
         assertThat(ask(balancer(one.url()))).isEqualTo("one");
     }
 
     @Test
-    void anEmptyListSaysNothing() throws IOException {
+    void anEmptyListIsIgnored() throws IOException {
         LoadBalancer balancer = balancer(one.url());
         balancer.servers(List.of(two.address()));
         balancer.servers(List.of());
@@ -203,7 +203,7 @@ class LoadBalancerTest {
     }
 
     @Test
-    void noMoreConnectionsAreTakenThanAllowed() throws IOException {
+    void connectionsAboveTheLimitAreRejected() throws IOException {
         BalancerConfig usual = config(one.url());
         LoadBalancer balancer = started(new LoadBalancer(
                 new BalancerConfig(usual.listen(), usual.file(), usual.serverUrl(), usual.spread(), 1, SHORT),
@@ -216,7 +216,7 @@ class LoadBalancerTest {
     }
 
     @Test
-    void aPortThatIsTakenIsFoundBeforeAnythingElseBegins() {
+    void aPortInUseIsDetectedBeforeAnythingElseStarts() {
         LoadBalancer balancer = balancer(one.url());
         BalancerConfig taken =
                 new BalancerConfig(balancer.address(), folder.resolve("other.json"), one.url(), "node", 10, SHORT);

@@ -11,7 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** A server that answers whatever it is told with its name, until it is killed, hangs or comes back on the same port. */
+/** A fake server that responds to everything with its name. It can be killed, hung, and restarted on the same port. */
 final class ToyServer implements HealthCheck, AutoCloseable {
     private final String name;
     private final int port;
@@ -71,7 +71,7 @@ final class ToyServer implements HealthCheck, AutoCloseable {
         return "https://" + address().authority();
     }
 
-    /** Nobody listens any more and connections break. */
+    /** Closes the listener and all connections. */
     void die() {
         try {
             door.close();
@@ -83,7 +83,7 @@ final class ToyServer implements HealthCheck, AutoCloseable {
         }
     }
 
-    /** As a process that is stopped: the kernel still takes connections. */
+    /** Behaves like a stopped process: the kernel still accepts connections. */
     void hang() {
         hung = true;
     }
