@@ -29,7 +29,33 @@ public final class GoDuration {
             3_600_000_000_000L);
     private static final BigDecimal MOST = BigDecimal.valueOf(Long.MAX_VALUE);
 
+    private static final Pattern NUMBER_AND_UNIT = Pattern.compile("\\G(?:[0-9]++\\.?[0-9]*+|\\.[0-9]++)([^0-9.]*+)");
+
+    /** Longer input is not parsed, because parsing a number takes quadratic time. */
+    private static final int MAX_VALIDATED_CHARS = 1000;
+
     private GoDuration() {}
+
+    /** Returns Go's error message for an invalid duration. */
+    static Optional<String> problem(String text) {
+        Matcher part = NUMBER_AND_UNIT.matcher(text.replaceFirst("^[-+]", ""));
+        if (text.length() <= MAX_VALIDATED_CHARS && read(text).isPresent()) {
+            return Optional.empty();
+        }
+        while (part.find()) {
+            String unit = part.group(1);
+            if (!NANOSECONDS.containsKey(unit)) {
+                String reason = unit.isEmpty() ? "missing unit" : "unknown unit " + quote(unit);
+                return Optional.of("time: %s in duration %s".formatted(reason, quote(text)));
+            }
+        }
+        return Optional.of("time: invalid duration " + quote(text));
+    }
+
+    /** Quotes printable ASCII as Go's error messages do. */
+    static String quote(String text) {
+        return '"' + text.replace("\\", "\\\\").replace("\"", "\\\"") + '"';
+    }
 
     /** Parses a duration with an optional sign; empty if it is invalid or exceeds Go's maximum of 292 years. */
     public static Optional<Duration> read(String text) {

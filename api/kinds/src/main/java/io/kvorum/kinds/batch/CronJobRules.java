@@ -5,6 +5,7 @@ import io.kvorum.apimachinery.validation.Field;
 import io.kvorum.apimachinery.validation.KindRules;
 import io.kvorum.apimachinery.validation.Place;
 import io.kvorum.apimachinery.validation.Problems;
+import io.kvorum.model.CronExpression;
 import java.time.ZoneId;
 import java.util.List;
 import java.util.Set;
@@ -49,7 +50,7 @@ final class CronJobRules implements KindRules {
         } else if (schedule.contains("TZ")) {
             problems.invalid(at, schedule, "cannot use TZ or CRON_TZ in schedule, use timeZone field instead");
         } else {
-            CronSyntax.problem(schedule).ifPresent(problem -> problems.invalid(at, schedule, problem));
+            CronExpression.problem(schedule).ifPresent(problem -> problems.invalid(at, schedule, problem));
         }
     }
 

@@ -1,5 +1,6 @@
 package io.kvorum.controllers.cronjob;
 
+import io.kvorum.model.CronExpression;
 import io.kvorum.model.GoDuration;
 import java.time.Duration;
 import java.time.Instant;
@@ -8,7 +9,8 @@ import java.util.Optional;
 /** A schedule such as {@code @every 1h30m}, counted from the last run or from the CronJob's creation. */
 record IntervalSchedule(Duration interval) implements Schedule {
     static IntervalSchedule parse(String text) {
-        Duration interval = GoDuration.parse(text.substring("@every ".length()).strip());
+        Duration interval =
+                GoDuration.parse(text.substring(CronExpression.EVERY.length()).strip());
         return new IntervalSchedule(Duration.ofSeconds(Math.max(1, interval.toSeconds())));
     }
 

@@ -1,5 +1,6 @@
 package io.kvorum.controllers.cronjob;
 
+import io.kvorum.model.CronExpression;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -21,7 +22,9 @@ sealed interface Schedule permits CronSchedule, IntervalSchedule {
     /** @throws IllegalArgumentException if the schedule is malformed */
     static Schedule parse(String text, ZoneId zone) {
         String trimmed = text.strip();
-        return trimmed.startsWith("@every ") ? IntervalSchedule.parse(trimmed) : CronSchedule.parse(trimmed, zone);
+        return trimmed.startsWith(CronExpression.EVERY)
+                ? IntervalSchedule.parse(trimmed)
+                : new CronSchedule(CronExpression.parse(trimmed), zone);
     }
 
     /** @throws DateTimeException when there is no such zone */

@@ -1,19 +1,13 @@
 package io.kvorum.snapshot.schedule;
 
-import com.cronutils.model.CronType;
-import com.cronutils.model.definition.CronDefinitionBuilder;
-import com.cronutils.model.time.ExecutionTime;
-import com.cronutils.parser.CronParser;
+import io.kvorum.model.CronExpression;
 import io.kvorum.model.GoDuration;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
-import java.time.ZonedDateTime;
 import java.time.temporal.ChronoUnit;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -35,12 +29,11 @@ public sealed interface CronTimes {
         if (zoned.matches()) {
             return parse(zoned.group(2), zone(zoned.group(1)));
         }
-        if (stripped.startsWith("@every ")) {
-            return new Every(interval(stripped.substring("@every ".length()).strip()));
+        if (stripped.startsWith(CronExpression.EVERY)) {
+            return new Every(
+                    interval(stripped.substring(CronExpression.EVERY.length()).strip()));
         }
-        String fields = Fields.NAMED.getOrDefault(stripped, stripped).replace('?', '*');
-        var parser = new CronParser(CronDefinitionBuilder.instanceDefinitionFor(CronType.UNIX));
-        return new Fields(ExecutionTime.forCron(parser.parse(fields)), zone);
+        return new Fields(CronExpression.parse(stripped), zone);
     }
 
     private static ZoneId zone(String name) {
@@ -62,30 +55,18 @@ public sealed interface CronTimes {
     }
 
     /** Times by the clock on the wall. */
-    record Fields(ExecutionTime times, ZoneId zone) implements CronTimes {
+    record Fields(CronExpression expression, ZoneId zone) implements CronTimes {
         /** As the library that K3s uses has it. */
         private static final Pattern ZONED = Pattern.compile("(?:CRON_)?TZ=(\\S+)\\s+(.*)");
 
-        private static final Map<String, String> NAMED = new TreeMap<>(Map.of(
-                "@yearly", "0 0 1 1 *",
-                "@annually", "0 0 1 1 *",
-                "@monthly", "0 0 1 * *",
-                "@weekly", "0 0 * * 0",
-                "@daily", "0 0 * * *",
-                "@midnight", "0 0 * * *",
-                "@hourly", "0 * * * *"));
-
         @Override
         public Optional<Instant> last(Instant now) {
-            ZonedDateTime minute = now.atZone(zone).truncatedTo(ChronoUnit.MINUTES);
-            return times.isMatch(minute)
-                    ? Optional.of(minute.toInstant())
-                    : times.lastExecution(now.atZone(zone)).map(ZonedDateTime::toInstant);
+            return expression.latest(now, zone);
         }
 
         @Override
         public Optional<Instant> next(Instant now) {
-            return times.nextExecution(now.atZone(zone)).map(ZonedDateTime::toInstant);
+            return expression.next(now, zone);
         }
     }
 
