@@ -23,10 +23,7 @@ final class ContainerdService {
     private final Channel channel;
     private final String name;
 
-    /**
-     * @param channel to containerd
-     * @param name with its package
-     */
+    /** @param name the fully qualified service name */
     ContainerdService(Channel channel, String name) {
         this.channel = ClientInterceptors.intercept(
                 channel, MetadataUtils.newAttachHeadersInterceptor(CriClient.namespaceHeader()));

@@ -344,7 +344,7 @@ public final class CriClient implements AutoCloseable {
         return response.hasImage() ? Optional.of(response) : Optional.empty();
     }
 
-    /** Pulls and gives the reference to use from then on. */
+    /** Pulls an image and returns the reference to use for it. */
     public String pullImage(String reference, Optional<AuthConfig> credentials, Duration timeout) {
         PullImageRequest.Builder request = PullImageRequest.newBuilder().setImage(spec(reference));
         credentials.ifPresent(request::setAuth);
@@ -375,7 +375,7 @@ public final class CriClient implements AutoCloseable {
                 () -> quick(images).imageFsInfo(ImageFsInfoRequest.newBuilder().build()));
     }
 
-    /** Hands over every task event until the stream breaks, which is always a {@link CriException}; blocks its thread. */
+    /** Blocks and delivers every task event until the stream fails with a {@link CriException}. */
     public void followTasks(Consumer<TaskNotice> listener) {
         SubscribeRequest request =
                 SubscribeRequest.newBuilder().addFilters("topic~=\"^/tasks/\"").build();

@@ -7,13 +7,13 @@ import io.grpc.StatusRuntimeException;
 public final class CriException extends RuntimeException {
     /** The kinds of failure that callers handle differently. */
     public enum Kind {
-        /** The named thing is not there. */
+        /** The object does not exist. */
         NOT_FOUND,
         /** The name is already in use. */
         ALREADY_EXISTS,
         /** The call timed out. */
         TIMEOUT,
-        /** The runtime does not listen, or went away during the call. */
+        /** The runtime is not listening, or exited during the call. */
         UNAVAILABLE,
         /** The runtime rejected the call or failed; the message includes its error. */
         FAILED
@@ -42,7 +42,7 @@ public final class CriException extends RuntimeException {
         return kind;
     }
 
-    /** The runtime's own words, without our prefix. */
+    /** The runtime's error message, without our prefix. */
     public String reason() {
         return reason;
     }

@@ -24,7 +24,6 @@ public final class ImageRecords {
     /** The manifest or image index that a name refers to. */
     public record Target(String mediaType, String digest) {}
 
-    /** @param channel to containerd */
     public ImageRecords(Channel channel) {
         this.images = new ContainerdService(channel, "containerd.services.images.v1.Images");
     }

@@ -12,7 +12,7 @@ import java.util.List;
  * {@link CriException}. Thread-safe.
  */
 public final class ImageViews {
-    /** Keeps containerd from removing what nothing else refers to. */
+    /** Protects the view from containerd's garbage collection. */
     private static final UnknownFieldSet KEPT = UnknownFieldSet.newBuilder()
             .addField(1, ContainerdService.field("containerd.io/gc.root"))
             .addField(2, ContainerdService.field("kvorum"))
@@ -34,7 +34,6 @@ public final class ImageViews {
     /** The mount(8) arguments of a view. */
     public record Mount(String type, String source, List<String> options) {}
 
-    /** @param channel to containerd */
     ImageViews(Channel channel) {
         this.snapshots = new ContainerdService(channel, "containerd.services.snapshots.v1.Snapshots");
     }

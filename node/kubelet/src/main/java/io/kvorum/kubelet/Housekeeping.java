@@ -57,7 +57,7 @@ final class Housekeeping implements AutoCloseable {
         this.clock = clock;
     }
 
-    /** @param pods all of this node that the API has; it must have listed them before */
+    /** @param pods this node's pods from the API server, which must already have been listed */
     void start(Supplier<List<Pod>> pods, PodEvictor evictor, EventRecorder recorder) {
         NodeAgentConfig.Limits limits = config.limits();
         ImageLists lists = new ImageLists(
@@ -73,7 +73,7 @@ final class Housekeeping implements AutoCloseable {
         repeat("volume-conditions", VOLUME_LOOK, () -> tellTroubles(pods.get(), recorder));
         repeat("image-archives", LOOK, () -> runtime.archives().importNew());
         repeat("log-rotation", LOOK, rotation::rotate);
-        // apart, for a registry may be slow
+        // On a separate thread, because a registry may be slow.
         repeat("image-lists", LOOK, lists::pullNew);
         repeat("node-relief", LOOK, () -> {
             relief.step(clock.instant());
@@ -111,7 +111,7 @@ final class Housekeeping implements AutoCloseable {
                         (reason, message) -> recorder.record(node, EventRecorder.WARNING, reason, message)));
     }
 
-    /** Images that no pod may name now, and that must be there when one does. */
+    /** The images that must stay available even if no pod currently uses them. */
     private Set<String> kept(ImageLists lists) {
         Set<String> kept = new HashSet<>(lists.images());
         kept.addAll(runtime.archives().images());

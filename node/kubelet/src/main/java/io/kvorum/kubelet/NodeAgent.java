@@ -331,7 +331,7 @@ public final class NodeAgent implements AutoCloseable {
         return new PodCgroups(manager, classes, settings, NodeCapacity.read());
     }
 
-    /** After a reboot without any server the range of before is good enough for static pods. */
+    /** After a reboot without a reachable server, static pods use the previous pod CIDR. */
     private void takeUpLastRange(BridgeNetwork network) {
         if (!hasOwnNetwork()) {
             networkUp.countDown();
@@ -351,7 +351,7 @@ public final class NodeAgent implements AutoCloseable {
         }
     }
 
-    /** Waits until the cluster has given this node its range of pod addresses. */
+    /** Waits until this node has a pod CIDR. */
     private boolean setUpNetwork(ObjectApi api, BridgeNetwork network) throws InterruptedException {
         if (!hasOwnNetwork()) {
             return true;
@@ -508,7 +508,7 @@ public final class NodeAgent implements AutoCloseable {
         health.start();
     }
 
-    /** False when closed before. */
+    /** Returns false if closed first. */
     private boolean awaitFirstLists(Informers informers) throws InterruptedException {
         while (!informers.start(INFORMER_DEADLINE)) {
             LOG.atWarn().log("failed to list services and pods, retrying");
@@ -524,7 +524,7 @@ public final class NodeAgent implements AutoCloseable {
         return knownNodes.get();
     }
 
-    /** Waits until pods are run; false when the time was too short. */
+    /** Waits until the kubelet runs pods. Returns false on timeout. */
     public boolean awaitRunningPods(Duration time) throws InterruptedException {
         return runningPods.await(time.toMillis(), TimeUnit.MILLISECONDS);
     }

@@ -284,7 +284,7 @@ public final class NodeRuntime implements AutoCloseable {
         return archives;
     }
 
-    /** Stops containerd; containers live on. */
+    /** Stops containerd; containers keep running. */
     @Override
     public void close() {
         closing.countDown();

@@ -45,7 +45,7 @@ public final class BridgeNetwork {
         }
     }
 
-    /** @param canLimit whether the plugin is there that heeds {@code kubernetes.io/ingress-bandwidth} of pods */
+    /** @param canLimit true if the plugin for {@code kubernetes.io/ingress-bandwidth} is installed */
     static String configuration(String podCidr, int mtuBytes, boolean canLimit) {
         String limits = canLimit ? """
                 ,

@@ -18,7 +18,7 @@ public final class KernelSettings {
     private static final Duration DEADLINE = Duration.ofSeconds(20);
     private static final Path SETTINGS = Path.of("/proc/sys");
 
-    /** The least number of connections that the kernel follows; a full table drops packets, also those of nodes and probes. */
+    /** The minimum size of the conntrack table. A full table drops packets, including those of nodes and probes. */
     private static final int CONNECTIONS = 131_072;
 
     private static final int CONNECTIONS_PER_CORE = 32_768;

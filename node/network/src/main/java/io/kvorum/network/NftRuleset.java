@@ -41,7 +41,7 @@ public record NftRuleset(String table, SortedMap<String, ElementSet> sets, Sorte
         chains = Collections.unmodifiableSortedMap(new TreeMap<>(chains));
     }
 
-    /** One that is not there at all. */
+    /** A table that does not exist. */
     public static NftRuleset none(String table) {
         return new NftRuleset(table, Collections.emptySortedMap(), Collections.emptySortedMap());
     }
@@ -50,7 +50,7 @@ public record NftRuleset(String table, SortedMap<String, ElementSet> sets, Sorte
         return chains.isEmpty();
     }
 
-    /** Replaces whatever table there is. */
+    /** A script that replaces any existing table. */
     public String whole() {
         String removal = "table ip %1$s\ndelete table ip %1$s\n".formatted(table);
         return isEmpty() ? removal : removal + "add table ip " + table + "\n" + steps(none(table));
@@ -136,7 +136,7 @@ public record NftRuleset(String table, SortedMap<String, ElementSet> sets, Sorte
         return missing;
     }
 
-    /** The entries of one that the other lacks or has otherwise. */
+    /** The entries of the first map that are missing or different in the second. */
     private static SortedMap<String, String> difference(
             SortedMap<String, String> one, SortedMap<String, String> other) {
         SortedMap<String, String> difference = new TreeMap<>();

@@ -84,7 +84,7 @@ public final class PodForwarding implements AutoCloseable {
         }
     }
 
-    /** Also of an earlier start. */
+    /** Also removes the rules of an earlier run. */
     private static String noRules() {
         return "table ip %1$s\ndelete table ip %1$s\n".formatted(TABLE);
     }

@@ -75,7 +75,7 @@ public final class NodeWithPod implements AutoCloseable {
         in(peer, "ip", "link", "set", "eth0", "up");
     }
 
-    /** The words before a command that is to run there. */
+    /** The command prefix that enters that namespace. */
     public List<String> place(String where) {
         return List.of("ip", "netns", "exec", prefix + where);
     }

@@ -33,10 +33,10 @@ public final class ContainerLog {
 
     /** Receives the lines that are read. */
     public interface LineSink {
-        /** @return whether more is wanted */
+        /** @return false to stop reading */
         boolean take(LogLine line) throws IOException;
 
-        /** Nothing more is there for now. */
+        /** Called when no more lines are available for now. */
         void pause() throws IOException;
     }
 
@@ -61,7 +61,7 @@ public final class ContainerLog {
         try (SeekableByteChannel channel =
                 Files.newByteChannel(file, StandardOpenOption.READ, LinkOption.NOFOLLOW_LINKS)) {
             if (!identity().equals(before)) {
-                return true; // rotated just now: which one was opened is not known
+                return true; // Just rotated, so it is unknown which file was opened.
             }
             channel.position(from);
             InputStream in = new BufferedInputStream(Channels.newInputStream(channel), CHUNK);
@@ -93,7 +93,7 @@ public final class ContainerLog {
         }
     }
 
-    /** Hands over each line that is complete; false when no more are wanted. */
+    /** Delivers each complete line. Returns false if the sink wants no more. */
     private boolean handOver(InputStream in, ByteArrayOutputStream line) throws IOException {
         for (int next = in.read(); next >= 0; next = in.read()) {
             if (line.size() < LONGEST_LINE) {

@@ -16,7 +16,7 @@ import java.util.Optional;
  * @param text ends with a line break unless the line is partial
  */
 public record LogLine(String time, LogSource source, boolean isPartial, Bytes text) {
-    /** Reads a line with its line break; empty for what is not of that form. */
+    /** Parses a line, including its line break; empty if it is malformed. */
     static Optional<LogLine> parse(byte[] line) {
         int afterTime = blank(line, 0);
         int afterStream = afterTime < 0 ? -1 : blank(line, afterTime + 1);

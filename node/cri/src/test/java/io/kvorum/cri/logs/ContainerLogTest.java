@@ -121,7 +121,7 @@ class ContainerLogTest {
 
                     @Override
                     public void pause() {
-                        // nothing is kept back
+                        // Nothing is buffered.
                     }
                 })
                 .read(lastLines, isWritten);

@@ -39,7 +39,7 @@ record CdiFiles(List<Path> folders) {
     /** Only bind mounts, because the runtime creates no file systems for a container. */
     private static final List<String> MOUNTABLE = List.of("", "none", "bind", "rbind");
 
-    /** @throws IOException when a device is not described, or needs more than a container can be given */
+    /** @throws IOException if a device has no CDI spec, or needs an unsupported container edit */
     ContainerConfig addTo(ContainerConfig config, List<String> names) throws IOException {
         if (names.isEmpty()) {
             return config;
@@ -88,7 +88,7 @@ record CdiFiles(List<Path> folders) {
         return all;
     }
 
-    /** JSON is YAML, too. Another driver's broken file is no reason not to start a container. */
+    /** The YAML parser also reads JSON. Another driver's invalid file must not prevent a container from starting. */
     private static JsonNode read(Path file) throws IOException {
         try {
             Object content = new Load(LoadSettings.builder().build()).loadFromString(Files.readString(file));

@@ -47,7 +47,7 @@ public final class ClaimedDevices {
     /** Terminated pods. Without this, two pods that terminate together would each leave their shared claim to the other. */
     private final Set<String> ended = ConcurrentHashMap.newKeySet();
 
-    /** @param cdiFolders where drivers describe devices, the most important last */
+    /** @param cdiFolders the CDI spec directories, in ascending order of priority */
     public ClaimedDevices(NodePaths paths, ClusterObjects objects, DeviceDrivers drivers, List<Path> cdiFolders) {
         this.paths = paths;
         this.objects = objects;

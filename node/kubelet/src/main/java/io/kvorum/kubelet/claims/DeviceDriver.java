@@ -15,14 +15,14 @@ import java.util.List;
 record DeviceDriver(PluginSocket socket, String service) {
     private static final Duration DEADLINE = Duration.ofSeconds(45);
 
-    /** @throws IOException when the driver could not do it */
+    /** @throws IOException if the driver fails */
     List<PreparedDevice> prepare(ClaimRecord claim) throws IOException {
         return call("NodePrepareResources", claim).messages(1).stream()
                 .map(PreparedDevice::of)
                 .toList();
     }
 
-    /** @throws IOException when the driver could not do it */
+    /** @throws IOException if the driver fails */
     void unprepare(ClaimRecord claim) throws IOException {
         call("NodeUnprepareResources", claim);
     }

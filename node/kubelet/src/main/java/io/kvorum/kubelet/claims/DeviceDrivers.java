@@ -39,7 +39,7 @@ public final class DeviceDrivers implements PluginHandler {
         drivers.remove(name);
     }
 
-    /** @throws IOException when it is not there */
+    /** @throws IOException if the driver is not registered */
     DeviceDriver find(String name) throws IOException {
         return Optional.ofNullable(drivers.get(name))
                 .orElseThrow(() -> new IOException(

@@ -14,7 +14,7 @@ record PreparedDevice(List<String> requests, List<String> names) {
         return new PreparedDevice(device.texts(1), device.texts(4));
     }
 
-    /** @param request as a container names it, without an alternative; empty for the whole claim */
+    /** @param request the request name in a container, without a subrequest; empty for the whole claim */
     boolean isFor(String request) {
         return request.isEmpty()
                 || requests.isEmpty()

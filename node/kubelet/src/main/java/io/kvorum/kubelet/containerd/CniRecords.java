@@ -18,7 +18,7 @@ import tools.jackson.databind.ObjectMapper;
 final class CniRecords {
     private static final Logger LOG = LoggerFactory.getLogger(CniRecords.class);
     private static final ObjectMapper JSON = new ObjectMapper();
-    /** One file per address; besides them there are a lock and the address given last. */
+    /** One file per address; the directory also has a lock file and the last allocated address. */
     private static final String ADDRESS = "[0-9.]+|[0-9a-f:]*:[0-9a-f:]*";
 
     private final Path folder;
@@ -27,7 +27,7 @@ final class CniRecords {
         this.folder = folder;
     }
 
-    /** Removes results that are no JSON: containerd cannot remove a sandbox that has one, and does well without. */
+    /** Removes cached results that are not valid JSON, which keep containerd from removing their sandbox. It does not need them. */
     void removeUnreadableResults() {
         remove("results", file -> !isJson(file));
     }

@@ -19,7 +19,7 @@ public record ContainerDefaults(String runtime, String snapshotter) {
     private static final List<String> BUILT_IN =
             List.of("overlayfs", "native", "btrfs", "zfs", "devmapper", "blockfile", "erofs", "aufs");
 
-    /** They work on the file system of their name alone. */
+    /** Snapshotters that require the file system of the same name. */
     private static final List<String> FILE_SYSTEMS = List.of("btrfs", "zfs");
 
     /**

@@ -145,7 +145,7 @@ public final class Containerd implements AutoCloseable {
         }
     }
 
-    /** It may hold credentials of registries. */
+    /** The file may contain registry credentials. */
     private static void writeSecret(Path file, String text) throws IOException {
         Set<PosixFilePermission> ownerOnly = PosixFilePermissions.fromString("rw-------");
         if (Files.exists(file)) {
@@ -267,7 +267,7 @@ public final class Containerd implements AutoCloseable {
         }
     }
 
-    /** containerd appends, so its log can be cut under it. */
+    /** containerd appends to its log, so the file can be truncated while it is open. */
     private void boundLog() {
         Path log = settings.paths().containerdLog();
         try {
@@ -294,7 +294,7 @@ public final class Containerd implements AutoCloseable {
         }
     }
 
-    /** Stops containerd; shims and containers live on. */
+    /** Stops containerd; shims and containers keep running. */
     @Override
     public void close() {
         closing = true;

@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
 public final class ImageArchives {
     private static final Logger LOG = LoggerFactory.getLogger(ImageArchives.class);
     private static final Duration DEADLINE = Duration.ofMinutes(10);
-    /** Before an archive's name: the note of what was in it. */
+    /** The key prefix, before an archive's name, for the images that it contained. */
     private static final String CONTENT = "images of ";
 
     /** The tag of an on-demand archive that matches every tag of its image. */
@@ -54,7 +54,7 @@ public final class ImageArchives {
         this.importCommand = List.copyOf(words);
     }
 
-    /** Imports what is new; a broken archive is logged and tried again when it changes. Returns how many were imported. */
+    /** Imports new archives and returns their number. A corrupt archive is logged and retried when it changes. */
     public int importNew() {
         Properties imported = readNotes();
         int count = 0;
@@ -159,7 +159,7 @@ public final class ImageArchives {
         }
     }
 
-    /** The images of the archives that are there now, as far as they were imported. */
+    /** The imported images of the archives that still exist. */
     public Set<String> images() {
         Properties imported = readNotes();
         return archives(folder).stream()

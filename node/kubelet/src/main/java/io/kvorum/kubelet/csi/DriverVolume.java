@@ -58,7 +58,7 @@ record DriverVolume(
                         Optional.ofNullable(source.getNodeExpandSecretRef())));
     }
 
-    /** Lives and dies with its pod. */
+    /** An inline ephemeral volume. */
     static DriverVolume inline(Pod pod, Volume volume) {
         CSIVolumeSource source = volume.getCsi();
         return new DriverVolume(

@@ -282,7 +282,7 @@ public final class DriverVolumes {
                         .filter(now -> now.getNumericalAmount().compareTo(known.getNumericalAmount()) > 0);
     }
 
-    /** A pod does not wait for it; it is tried again while the pod runs. */
+    /** The pod does not wait for the expansion, which is retried while it runs. */
     private void expand(Job job, ClaimedVolume claimed) throws IOException {
         Optional<Quantity> capacity = growth(claimed);
         if (capacity.isEmpty() || !job.abilities().contains(Ability.EXPAND)) {

@@ -69,7 +69,7 @@ public final class PluginRegistry implements AutoCloseable {
     private final CountDownLatch closing = new CountDownLatch(1);
     private String toldNode = "";
 
-    /** @param nodeUid of the Node as this agent registered it last; empty before */
+    /** @param nodeUid the UID of the most recently registered Node; empty before registration */
     public PluginRegistry(Path folder, List<PluginHandler> handlers, Supplier<String> nodeUid, InstantSource clock) {
         this.folder = folder;
         this.nodeUid = nodeUid;
@@ -124,7 +124,7 @@ public final class PluginRegistry implements AutoCloseable {
         return sockets;
     }
 
-    /** Empty for what is no socket. */
+    /** Empty if the path is not a socket. */
     private static Optional<String> fileOf(Path path) {
         try {
             Map<String, Object> facts = Files.readAttributes(path, "unix:isOther,ino,ctime", LinkOption.NOFOLLOW_LINKS);
@@ -157,7 +157,7 @@ public final class PluginRegistry implements AutoCloseable {
                     .log("rejected a plugin");
             tell(socket, Optional.of(String.valueOf(refused.getMessage())));
             return new Plugin(plugin.file(), driver, true, 0, Instant.EPOCH);
-        } catch (RuntimeException notYet) { // the top of the work on one plugin: the others do not suffer from it
+        } catch (RuntimeException notYet) { // One plugin's failure must not affect the others.
             LOG.atWarn()
                     .addKeyValue("plugin", path)
                     .addKeyValue("why", notYet.getMessage())

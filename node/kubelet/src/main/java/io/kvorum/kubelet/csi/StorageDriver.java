@@ -19,7 +19,7 @@ final class StorageDriver {
         STAGE(1),
         TELL_STATISTICS(2),
         EXPAND(3),
-        /** Later versions of the protocol lack it, and use its number for nothing else. */
+        /** Later CSI versions removed it and do not reuse its number. */
         TELL_CONDITION(4),
         MANY_WRITERS_ON_A_NODE(5),
         MOUNT_FOR_GROUP(6);
@@ -139,7 +139,7 @@ final class StorageDriver {
                 NODE, "NodeUnpublishVolume", WireMessage.EMPTY.with(1, handle).with(2, target.toString()), SLOW);
     }
 
-    /** Grows the file system to a volume that has grown. */
+    /** Expands the file system after its volume has grown. */
     void expand(Subject volume, Path target, Optional<Path> staged, long bytes, Map<String, String> secrets) {
         WireMessage request = WireMessage.EMPTY
                 .with(1, volume.handle())

@@ -14,7 +14,7 @@ public final class StorageDrivers {
         return Optional.ofNullable(drivers.get(name));
     }
 
-    /** After a reboot the pods of drivers start together with those that need them. */
+    /** Waits, because after a reboot a driver's pod starts together with the pods that need it. */
     synchronized Optional<StorageDriver> await(String name, Duration longest) throws InterruptedException {
         long until = System.nanoTime() + longest.toNanos();
         long leftMillis = longest.toMillis();

@@ -66,7 +66,7 @@ final class VolumeReturns {
         if (mounts.isMounted(target)) {
             throw damaged;
         }
-        // Never with content: that may be the volume's.
+        // Never recursively, because the content may be the volume's data.
         Files.deleteIfExists(target);
         VolumeRecord.delete(folders.of(volume));
     }
@@ -81,7 +81,7 @@ final class VolumeReturns {
             turns.take(record, () -> {
                 Path target = folders.target(volume);
                 driver.unpublish(record.handle(), target);
-                // Never with content: that may be the volume's.
+                // Never recursively, because the content may be the volume's data.
                 Files.deleteIfExists(target);
                 if (!record.isInline() && !isElsewhere(record, volume)) {
                     unstage(driver, record, volume);

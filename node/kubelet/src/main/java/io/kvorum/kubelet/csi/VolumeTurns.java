@@ -23,7 +23,7 @@ public final class VolumeTurns {
         this.longest = longest;
     }
 
-    /** @throws SetupFailed when the driver fails, or others took too long */
+    /** @throws SetupFailed if the driver fails, or the lock is not acquired in time */
     void take(VolumeRecord volume, Act act) throws IOException {
         if (!begin(volume.uniqueName())) {
             throw failed("driver %s is still busy with volume %s for another pod"
@@ -42,7 +42,7 @@ public final class VolumeTurns {
         return new SetupFailed("FailedMount", why);
     }
 
-    /** False when others took too long, or the thread was interrupted. */
+    /** Returns false on timeout or interrupt. */
     public synchronized boolean begin(String volume) {
         long until = System.nanoTime() + longest.toNanos();
         try {

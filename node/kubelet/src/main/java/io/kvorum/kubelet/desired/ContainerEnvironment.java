@@ -31,9 +31,9 @@ public final class ContainerEnvironment {
     }
 
     /**
-     * Name -> value in the order they are set: from whole objects, then one by one, then the Services not overridden.
+     * The variables in order: envFrom, then env, then the Service variables that are not overridden.
      *
-     * @param files what containers of the pod wrote for it; empty where that is missing and may be
+     * @param files reads a variable from a file that the pod wrote; empty if it is optional and missing
      */
     public Map<String, String> of(
             Container container, PodFields fields, Function<FileKeySelector, Optional<String>> files) {

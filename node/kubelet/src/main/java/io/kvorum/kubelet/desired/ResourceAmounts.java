@@ -17,7 +17,7 @@ public record ResourceAmounts(long cpuRequestMilli, long cpuLimitMilli, long mem
         return of(container.getResources());
     }
 
-    /** A request that is missing is the limit. */
+    /** A missing request defaults to the limit. */
     public static ResourceAmounts of(@Nullable ResourceRequirements resources) {
         if (resources == null) {
             return NONE;

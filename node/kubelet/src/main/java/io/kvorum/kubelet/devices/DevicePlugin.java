@@ -22,7 +22,7 @@ record DevicePlugin(PluginSocket socket, boolean mustPrepare, boolean hasPrefere
     static final String SERVICE = "v1beta1.DevicePlugin";
     private static final Duration DEADLINE = Duration.ofSeconds(30);
 
-    /** @param options as the plugin registered with them */
+    /** @param options from the plugin's registration */
     static DevicePlugin of(String resource, Path socket, WireMessage options) {
         return new DevicePlugin(
                 new PluginSocket(socket, "device plugin of " + resource), options.flag(1), options.flag(2));

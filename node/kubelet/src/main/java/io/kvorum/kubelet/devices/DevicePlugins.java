@@ -73,7 +73,7 @@ public final class DevicePlugins implements AutoCloseable {
     private final Path folder;
     private final Supplier<List<io.kvorum.cri.runtime.Container>> containers;
     private final Map<String, Offer> offers = new ConcurrentHashMap<>();
-    /** Also those of before, so that their pods wait for the plugin after a start instead of running without devices. */
+    /** Includes those from before a restart, so that their pods wait for the plugin instead of running without devices. */
     private final Set<String> resources = new ConcurrentSkipListSet<>();
 
     private final DeviceHoldings holdings = new DeviceHoldings();
@@ -81,13 +81,13 @@ public final class DevicePlugins implements AutoCloseable {
     private @Nullable OnDemandSocket door;
     private @Nullable PluginServer registration;
 
-    /** @param containers all that the runtime has */
+    /** @param containers all containers in the runtime */
     public DevicePlugins(Path folder, Supplier<List<io.kvorum.cri.runtime.Container>> containers) {
         this.folder = folder;
         this.containers = containers;
     }
 
-    /** Listens for plugins. Those that run already register again when they see that the sockets are new. */
+    /** Listens for plugins. Running plugins register again when they see that the socket was recreated. */
     public synchronized void start() {
         try {
             Files.createDirectories(folder);
@@ -139,7 +139,7 @@ public final class DevicePlugins implements AutoCloseable {
         return WireMessage.EMPTY;
     }
 
-    /** And no longer to the resource's plugin of before, which may be the same one. */
+    /** Replaces the watch on the resource's previous plugin, which may be the same process. */
     private synchronized void listenTo(String resource, DevicePlugin plugin) {
         Offer before = offers.get(resource);
         var offer = new Offer(plugin, before == null ? Collections.emptySortedMap() : before.unusable());

@@ -27,7 +27,7 @@ import tools.jackson.databind.node.ObjectNode;
  */
 public record GivenDevices(
         String podUid, String container, SortedMap<String, List<String>> ids, List<WireMessage> access) {
-    /** On the container in the runtime, where a later life of the agent reads it. */
+    /** The CRI annotation from which the kubelet restores allocations after a restart. */
     private static final String ANNOTATION = "kvorum.io/devices";
 
     private static final JsonMapper JSON = new JsonMapper();
@@ -39,7 +39,7 @@ public record GivenDevices(
         access = List.copyOf(access);
     }
 
-    /** The container with its devices; its own variables go before those of plugins. */
+    /** Adds the devices to the container. Its own variables override those of plugins. */
     public ContainerConfig addTo(ContainerConfig config) {
         if (ids.isEmpty()) {
             return config;

@@ -20,7 +20,7 @@ public final class DiskTurns {
         void run() throws IOException, InterruptedException;
     }
 
-    /** @throws SetupFailed when the disk cannot be used now, or others took too long */
+    /** @throws SetupFailed if the disk is unusable, or the lock is not acquired in time */
     public void take(String disk, Act act) throws IOException {
         if (!turns.begin(disk)) {
             throw new SetupFailed(REASON, "another pod is still waiting for its disk");

@@ -108,7 +108,7 @@ public class Disks {
         } else if (found.exitCode() != 0) {
             throw new DiskFailed("failed to detect the contents of disk %s: %s"
                     .formatted(device, found.errors().strip()));
-        } else if (!readOnly && !BlockDevices.isHeld(device)) { // another pod may have it
+        } else if (!readOnly && !BlockDevices.isHeld(device)) { // Another pod may be using it.
             Command.Outcome check =
                     Command.of(SLOW, "fsck", "-a", device.toString()).run();
             if ((check.exitCode() & DAMAGED) != 0) {
@@ -143,7 +143,7 @@ public class Disks {
         }
     }
 
-    /** Grows a mounted file system to its disk, if that is larger; a pod starts without it, too. */
+    /** Expands a mounted file system to the size of its disk. A failure does not prevent the pod from starting. */
     protected void grow(Path device, String type, Path place) {
         List<String> words = switch (type) {
             case "ext3", "ext4" -> List.of("resize2fs", device.toString());
@@ -182,9 +182,9 @@ public class Disks {
     }
 
     /**
-     * Waits until the disks have all that was written to file systems that are unmounted.
+     * Waits until unmounted file systems are flushed to the disks.
      *
-     * @return false when a process still has files of them open after that time
+     * @return false if a process still has files open on them after that time
      */
     public boolean awaitWritten(List<String> devices, Duration patience) throws IOException, InterruptedException {
         long until = System.nanoTime() + patience.toNanos();

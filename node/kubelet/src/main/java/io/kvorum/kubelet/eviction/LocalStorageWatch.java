@@ -33,8 +33,8 @@ public final class LocalStorageWatch implements AutoCloseable {
     private final CountDownLatch closing = new CountDownLatch(1);
 
     /**
-     * @param pods those of this node
-     * @param layerBytes by pod's uid and container's name, what each wrote to its own root
+     * @param pods this node's pods
+     * @param layerBytes the size of each container's writable layer, by pod UID and container name
      */
     public LocalStorageWatch(
             NodePaths paths,

@@ -64,7 +64,7 @@ public final class NodeRelief {
         this.parts = parts;
     }
 
-    /** One step; to be called again and again. */
+    /** Runs one eviction step. Call it periodically. */
     public void step(Instant now) {
         Optional<Shortage> worst = worst();
         if (worst.isEmpty()) {

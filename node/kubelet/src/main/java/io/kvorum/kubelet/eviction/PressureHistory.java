@@ -41,7 +41,7 @@ final class PressureHistory {
         lastTrue.values().removeIf(last -> last.plus(settings.transition()).isBefore(now));
         List<Shortage> due = crossed.stream()
                 .filter(shortage -> isDue(shortage.threshold(), now))
-                // of two for the same thing the one that allows no delay
+                // Of two thresholds for one signal, the hard one comes first.
                 .sorted(Comparator.comparing(Shortage::signal)
                         .thenComparing(shortage -> shortage.threshold().grace().isPresent()))
                 .toList();

@@ -70,9 +70,9 @@ final class DiskLinks {
     void scan() throws IOException {
         for (String host : Folders.names(hosts)) {
             try {
-                // of each channel, target and lun
+                // All channels, targets and LUNs.
                 Files.writeString(hosts.resolve(host).resolve("scan"), "- - -", StandardOpenOption.WRITE);
-            } catch (IOException failure) { // the disk may be another host's
+            } catch (IOException failure) { // The disk may be on another SCSI host.
                 LOG.atWarn()
                         .addKeyValue("host", host)
                         .addKeyValue("why", failure.getMessage())

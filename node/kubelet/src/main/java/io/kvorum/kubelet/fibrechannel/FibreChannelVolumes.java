@@ -46,7 +46,7 @@ public final class FibreChannelVolumes {
         this.inUse = new FibreChannelDisksInUse(paths);
     }
 
-    /** @param volume the persistent volume's name, or the pod's own for it */
+    /** @param volume the name of the PersistentVolume, or of the pod's volume if it is inline */
     public Path mount(String podUid, String volume, FibreChannelDisk disk) throws IOException {
         Path place = places(podUid).resolve(volume);
         Files.createDirectories(place);

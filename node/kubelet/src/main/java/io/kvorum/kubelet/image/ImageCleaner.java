@@ -67,7 +67,7 @@ public final class ImageCleaner {
     /** The removable images, least recently used first. */
     private List<StoredImage> unused(Instant now) {
         Set<String> used = images.used();
-        // what is there at the start is not new
+        // Images that exist at startup do not count as new.
         Instant firstSeen = isFirstLook ? Instant.MIN : now;
         isFirstLook = false;
         List<StoredImage> all = images.all();

@@ -173,7 +173,7 @@ public final class ImagePulls {
             turns.acquire();
             turn = true;
             Instant pullStart = clock.instant();
-            // also where the policy is Always: a registry has K3s's own image under such a name
+            // Even with the policy Always, because the registry has K3s's own image under this name.
             if (spare.bring(image)) {
                 return new Pull.Done("Image \"%s\" was imported from the images bundled with Kvorum".formatted(image));
             }
@@ -187,7 +187,7 @@ public final class ImagePulls {
                             cri.imageStatus(image).map(Image::getSize).orElse(0L)));
         } catch (CriException failure) {
             if (imported) {
-                // An archive put on this node for lack of a registry must not be useless for lack of a registry.
+                // An image imported for an air-gapped node must be usable without a registry.
                 return new Pull.Done(
                         "The registry of image \"%s\" is unavailable; using the image imported on this node"
                                 .formatted(image));

@@ -27,9 +27,9 @@ public final class ImageSync {
     private Optional<Set<String>> synced = Optional.empty();
 
     /**
-     * @param list where those are noted that are on the disk
-     * @param images the ids of those that the runtime has, however they came
-     * @param sync writes the files of all to the disk, and throws when it cannot
+     * @param list the file that records the synced images
+     * @param images the IDs of all images in the runtime
+     * @param sync syncs the files of all images to disk, or throws
      */
     public ImageSync(Path list, Supplier<Set<String>> images, Runnable sync) {
         this.list = list;
@@ -42,7 +42,7 @@ public final class ImageSync {
         write(Set.of());
     }
 
-    /** Writes what is new. */
+    /** Syncs new images. */
     public void step() {
         Set<String> now = Set.copyOf(images.get());
         Set<String> before = synced.or(this::listed).orElse(Set.of());

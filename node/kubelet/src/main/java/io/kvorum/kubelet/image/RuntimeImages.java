@@ -42,7 +42,7 @@ public final class RuntimeImages implements StoredImages {
                         image.getId(),
                         Stream.concat(image.getRepoTagsList().stream(), image.getRepoDigestsList().stream())
                                 .toList(),
-                        // what was imported has no digest from a registry
+                        // An imported image has no repository digest.
                         !image.getPinned() && image.getRepoDigestsCount() > 0))
                 .toList();
     }

@@ -43,7 +43,7 @@ public record IscsiDisk(
                 });
     }
 
-    /** @param namespace the pod's */
+    /** @param namespace the pod's namespace */
     public static IscsiDisk of(ISCSIVolumeSource source, String namespace) {
         return new IscsiDisk(
                 portals(source.getTargetPortal(), source.getPortals()),

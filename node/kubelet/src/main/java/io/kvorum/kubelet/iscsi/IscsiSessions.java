@@ -69,7 +69,7 @@ final class IscsiSessions {
         return outcome.exitCode() == 0;
     }
 
-    /** open-iscsi keeps an initiator's name with an interface. */
+    /** open-iscsi stores an initiator name in an interface. */
     private String interfaceOf(String initiator) {
         String name = "kvorum." + Sha256.hex(initiator).substring(0, 16);
         List<String> words = List.of("-m", "iface", "-I", name);

@@ -99,7 +99,7 @@ public final class IscsiVolumes {
                 failure = Optional.of(refused);
             }
         }
-        if (!isIn) { // the record stays: open-iscsi has noted the target, and the secret
+        if (!isIn) { // The record stays, because open-iscsi has stored the target and the secret.
             throw failure.orElseThrow();
         }
         if (!isOurs) {

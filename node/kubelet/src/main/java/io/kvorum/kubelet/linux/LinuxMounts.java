@@ -94,7 +94,7 @@ public final class LinuxMounts implements Mounts {
     @Override
     public void mountLayers(Path target, List<String> options) {
         String text = String.join(",", options);
-        if (text.length() >= MOST_OPTION_BYTES) { // the kernel would cut them off
+        if (text.length() >= MOST_OPTION_BYTES) { // The kernel would truncate the options.
             throw new MountFailed("the image has too many layers to mount; rebuild it with fewer layers");
         }
         int errno = mount(Optional.of("overlay"), target, Optional.of("overlay"), MS_RDONLY, Optional.of(text));

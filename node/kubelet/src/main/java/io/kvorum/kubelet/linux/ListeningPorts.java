@@ -21,11 +21,11 @@ public final class ListeningPorts {
 
     private static final int MOST = 200;
     private static final int IPV4_DIGITS = 8;
-    /** Address and port in hexadecimal digits, then the state: 0A listens, 07 is what a UDP socket without a peer has. */
+    /** The address and port in hexadecimal, then the state: 0A is listening, and 07 is an unconnected UDP socket. */
     private static final Pattern SOCKET =
             Pattern.compile("\\s*\\d+: ([0-9A-F]{8,32}):([0-9A-F]{4}) [0-9A-F]{8,32}:0000 (0A|07) .*");
 
-    /** Before an IPv4 address in a table of IPv6. */
+    /** The prefix of an IPv4-mapped address in an IPv6 table. */
     private static final String MAPPED = "^0{16}FFFF0000";
 
     private ListeningPorts() {}

@@ -172,7 +172,7 @@ public final class MachineFacts {
         }
     }
 
-    /** In one read: the kernel gives some of its files only to the first. */
+    /** Uses a single read, because some kernel files return data only to the first one. */
     private static Optional<String> read(String file) {
         try (InputStream in = Files.newInputStream(Path.of(file))) {
             byte[] buffer = new byte[4096];

@@ -8,7 +8,7 @@ import java.util.regex.Pattern;
 
 /** Reads the lines of {@code /proc/self/mountinfo}. Pure. */
 final class MountTable {
-    /** Space, tab, line feed and backslash are written so. */
+    /** The octal escapes of space, tab, line feed and backslash. */
     private static final Pattern ESCAPED = Pattern.compile("\\\\([0-7]{3})");
 
     private static final int MOUNT_POINT = 4;

@@ -5,7 +5,7 @@ import java.util.List;
 
 /** Mounts and unmounts file systems. Thread-safe. */
 public interface Mounts {
-    /** Mounts a fresh file system in memory. */
+    /** Mounts a new tmpfs. */
     void mountTmpfs(Path target, Tmpfs options);
 
     /**
@@ -35,7 +35,7 @@ public interface Mounts {
     /** The mount points at or under a directory, outer ones first. Stacked mounts appear once each. */
     List<Path> below(Path folder);
 
-    /** Detaches what was mounted there last, with all below it; nothing mounted is fine. */
+    /** Detaches the topmost mount and its submounts. Succeeds if nothing is mounted. */
     void unmount(Path target);
 
     /** Returns true if this exact path is a mount point. */

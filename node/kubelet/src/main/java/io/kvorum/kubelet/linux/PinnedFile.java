@@ -32,7 +32,7 @@ public final class PinnedFile implements AutoCloseable {
         return new PinnedFile(Descriptors.open(path().resolve(name), Descriptors.O_PATH | Descriptors.O_NOFOLLOW));
     }
 
-    /** Good for file operations, {@code mount} and names below it as long as this is open. */
+    /** Valid for file operations, {@code mount} and child names while this is open. */
     public Path path() {
         return Path.of("/proc/self/fd", Integer.toString(descriptor));
     }

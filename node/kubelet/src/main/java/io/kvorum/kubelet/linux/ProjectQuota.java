@@ -178,7 +178,7 @@ public final class ProjectQuota {
             return attributes;
         }
 
-        /** New files in it belong to the project too. */
+        /** New files in the directory inherit the project. */
         void join(int project) throws IOException {
             MemorySegment attributes = attributes();
             PROJECT.set(attributes, 0L, project);

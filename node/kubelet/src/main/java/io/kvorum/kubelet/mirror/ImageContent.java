@@ -16,7 +16,7 @@ final class ImageContent {
     private final Path blobs;
     private final Function<String, Optional<ImageRecords.Target>> records;
 
-    /** @param records what containerd has under an image's full name */
+    /** @param records looks up an image in containerd by its full name */
     ImageContent(Path containerdRoot, Function<String, Optional<ImageRecords.Target>> records) {
         this.blobs = containerdRoot.resolve("io.containerd.content.v1.content/blobs/sha256");
         this.records = records;

@@ -108,7 +108,7 @@ public final class ImageMirror implements AutoCloseable {
                 .toList();
     }
 
-    /** It reads these files at each pull. */
+    /** containerd reads these files at each pull. */
     private static void tellContainerd(NodeIdentity self, NodePaths paths, RegistryHosts registries) {
         Path authorities = paths.agent().resolve("etc/containerd/mirror-ca.crt");
         try {

@@ -22,7 +22,7 @@ import java.util.regex.Pattern;
  * never resolves to the local image that containerd is checking for updates.
  */
 final class MirrorEndpoint implements Endpoint {
-    /** Marks a question of another node, which is not passed on. */
+    /** Marks a request from another node, which is not forwarded. */
     static final String FROM_NODE = "Kvorum-Node";
 
     private static final String DIGEST = "Docker-Content-Digest";

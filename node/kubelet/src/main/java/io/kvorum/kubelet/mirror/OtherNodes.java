@@ -22,7 +22,7 @@ import javax.net.ssl.SSLContext;
 
 /** Client of the other nodes' registry mirrors. Thread-safe. */
 final class OtherNodes implements AutoCloseable {
-    /** A node that is off costs a pull no more than this. */
+    /** The maximum delay that an unreachable node adds to a pull. */
     private static final Duration LONGEST_SEARCH = Duration.ofSeconds(2);
 
     private static final Duration CONNECT_LIMIT = Duration.ofSeconds(1);

@@ -15,10 +15,10 @@ final class ReadTimeoutStream extends InputStream {
     private final InputStream body;
     private final Duration timeout;
     private final CountDownLatch closed = new CountDownLatch(1);
-    /** Odd while the reader waits: one that is busy elsewhere, with a slow disk, misses nothing. */
+    /** Odd while a read is blocked, so that a reader that is busy with a slow disk does not time out. */
     private final AtomicLong steps = new AtomicLong();
 
-    /** @param timeout of one read, at least; at most twice as long */
+    /** @param timeout a read fails after one to two times this duration */
     ReadTimeoutStream(InputStream body, Duration timeout) {
         this.body = body;
         this.timeout = timeout;

@@ -46,7 +46,7 @@ final class NodeEvents {
         return new NodeEvents(node, (type, reason, message) -> recorder.record(about, type, reason, message));
     }
 
-    /** @param before what the API knew of the node; empty for a new one */
+    /** @param before the node's stored status; empty for a new node */
     void started(NodeStatus before, String bootId) {
         sink.record(EventRecorder.NORMAL, "Starting", "Starting kubelet.");
         boolean isRebooted = Optional.ofNullable(before.getNodeInfo())

@@ -43,7 +43,7 @@ public final class NodePresence implements AutoCloseable {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final int LEASE_SECONDS = 40;
     private static final Duration LOOK = Duration.ofSeconds(2);
-    /** While pods cannot run, so that it shows at once when they can. */
+    /** The check interval while the node is not ready, so that recovery is reported quickly. */
     private static final Duration TROUBLED_LOOK = Duration.ofMillis(200);
 
     private static final Duration REPORT = Duration.ofMinutes(5);
@@ -251,7 +251,7 @@ public final class NodePresence implements AutoCloseable {
                 .format(time);
     }
 
-    /** Has the status checked and reported now instead of at the next interval. Any thread. */
+    /** Triggers a status check and update before the next interval. Thread-safe. */
     public void reportSoon() {
         statusWanted.release();
     }

@@ -45,7 +45,7 @@ public record WireMessage(UnknownFieldSet fields) {
         return with(number, flag ? 1L : 0L);
     }
 
-    /** Written even if it is empty, for that it is there means something. */
+    /** Written even if it is empty, because its presence is significant. */
     public WireMessage with(int number, WireMessage message) {
         return withBytes(number, message.fields.toByteString());
     }

@@ -123,7 +123,7 @@ final class PodActs {
         return config.build();
     }
 
-    /** Volumes as they should be now; also how config maps, secrets and tokens are kept fresh. */
+    /** Brings the volumes up to date, which also refreshes ConfigMaps, Secrets and tokens. */
     void refreshVolumes(Pod pod, List<String> addresses) {
         environment.volumes().refresh(fields(pod, addresses), failure -> warn(pod, failure));
     }
@@ -179,7 +179,7 @@ final class PodActs {
         return id;
     }
 
-    /** A pod that runs before would be open to all for a moment. */
+    /** A pod that started earlier would briefly be unprotected. */
     private void awaitPolicies(Pod pod, List<String> addresses) {
         try {
             environment.policies().ifPresent(policies -> addresses.forEach(each -> policies.awaitInForce(pod, each)));

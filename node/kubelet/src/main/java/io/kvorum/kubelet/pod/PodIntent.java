@@ -32,7 +32,7 @@ final class PodIntent {
         this.events = events;
     }
 
-    /** False when it is going anyway. */
+    /** Returns false if the pod is already terminating. */
     boolean evict(Pod desired, Duration grace, PodStatusView.Ending why) {
         if (vanished
                 || eviction.isPresent()

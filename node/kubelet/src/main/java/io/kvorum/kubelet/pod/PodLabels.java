@@ -28,7 +28,7 @@ public final class PodLabels {
         return labels;
     }
 
-    /** Empty for what is not a pod's. */
+    /** Empty if the labels do not identify a pod. */
     public static Optional<PodRef> podOf(Map<String, String> labels) {
         String name = labels.get(POD_NAME);
         String namespace = labels.get(POD_NAMESPACE);

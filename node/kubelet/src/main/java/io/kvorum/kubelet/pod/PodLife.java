@@ -109,7 +109,7 @@ final class PodLife {
         poke();
     }
 
-    /** False when it is going anyway. */
+    /** Returns false if the pod is already terminating. */
     boolean evict(Duration grace, String message) {
         boolean isNews = intent.evict(desired, grace, new PodStatusView.Ending(PodStatusView.Ending.EVICTED, message));
         if (isNews) {
@@ -537,7 +537,7 @@ final class PodLife {
                                 pod, subject(pod, sidecar, running.id(), situation.observed()), grace)));
     }
 
-    /** Only the life's own thread. */
+    /** Used only by the pod worker's thread. */
     private void note(String container, UnaryOperator<ContainerNote> change) {
         notes.put(container, change.apply(notes.getOrDefault(container, ContainerNote.EMPTY)));
     }

@@ -64,7 +64,7 @@ final class PodResize {
         return desired;
     }
 
-    /** The pod as it is while some of its containers still have what they had. */
+    /** The pod with the resources that its containers currently have. */
     Pod actuated(Pod pod, PodObservation observed) {
         ResizeState state = state();
         return AllocatedResources.of(
@@ -96,7 +96,7 @@ final class PodResize {
                         .noneMatch(each -> each.id().equals(id) && each.isRunning()));
     }
 
-    /** The pod needs nothing any more. */
+    /** Releases the pod's allocation. */
     void release() {
         node.release(uid);
     }

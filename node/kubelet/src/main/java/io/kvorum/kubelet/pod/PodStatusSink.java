@@ -7,6 +7,6 @@ import io.fabric8.kubernetes.api.model.PodStatus;
 public interface PodStatusSink {
     void publish(Pod pod, PodStatus status);
 
-    /** Removes the object at once, if it still is this very pod. */
+    /** Deletes the object immediately, if its UID still matches. */
     void delete(Pod pod);
 }

@@ -61,13 +61,13 @@ public final class PodWorkers implements AutoCloseable {
         this.leftovers = new Leftovers(environment.claimedDevices(), environment.volumes(), environment.cgroups());
     }
 
-    /** Starts to listen to the runtime. */
+    /** Starts following the runtime's events. */
     public void start() {
         threads.add(Thread.ofVirtual().name("runtime-events").start(this::followEvents));
         threads.add(Thread.ofVirtual().name("runtime-relist").start(this::relist));
     }
 
-    /** This is how the pod should be. */
+    /** Sets the pod's desired state. */
     public void desire(Pod pod) {
         workers.compute(pod.getMetadata().getUid(), (uid, worker) -> {
             if (worker != null) {
@@ -243,7 +243,7 @@ public final class PodWorkers implements AutoCloseable {
         }
     }
 
-    /** A pod that the runtime has and the API does not: deleted while the agent was away. */
+    /** Terminates a pod that was deleted from the API while the kubelet was down. */
     private void endOrphan(PodRef ref) {
         LOG.atInfo().addKeyValue("pod", ref.fullName()).log("terminating a pod that is no longer in the API");
         Pod gone = new PodBuilder()

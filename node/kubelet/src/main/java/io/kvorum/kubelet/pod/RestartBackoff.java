@@ -7,7 +7,7 @@ import java.time.Instant;
 final class RestartBackoff {
     static final Duration FIRST = Duration.ofSeconds(10);
     static final Duration LONGEST = Duration.ofMinutes(5);
-    /** A container that ran this long is forgiven. */
+    /** The back-off resets after a container has run this long. */
     private static final Duration HEALTHY = Duration.ofMinutes(10);
 
     private RestartBackoff() {}

@@ -176,7 +176,7 @@ final class RuntimeView {
         return bytes;
     }
 
-    /** The pods that the runtime has something of, with a mark each that changes when something of them changes. */
+    /** The pods in the runtime, each with a fingerprint that changes with its state. */
     SortedMap<PodRef, String> census() {
         SortedMap<PodRef, String> marks = new TreeMap<>(java.util.Comparator.comparing(PodRef::uid));
         for (PodSandbox sandbox : cri.listPodSandboxes(Map.of())) {

@@ -129,7 +129,7 @@ public final class Checks {
         }
     }
 
-    /** In the words of Go's net package, which users search for. */
+    /** Uses the wording of Go's net package, which users search for. */
     static String dialError(String host, int port, IOException failure) {
         String why = failure instanceof SocketTimeoutException
                 ? "i/o timeout"

@@ -50,7 +50,7 @@ public final class RegistryHosts {
         this.areMirrorsAlone = areMirrorsAlone;
     }
 
-    /** The same, with this mirror before all others wherever images are shared. */
+    /** A copy with this mirror first for every shared registry. */
     public RegistryHosts withOwnMirror(OwnMirror mirror) {
         return new RegistryHosts(registries, Optional.of(mirror), areMirrorsAlone);
     }
@@ -144,7 +144,7 @@ public final class RegistryHosts {
                 .append(quoted(mirror.key()))
                 .append("]]\n"));
         if (mirrors.isEmpty() && own.isEmpty()) {
-            // containerd 1.6 heeds nothing of a file without this table
+            // containerd 1.6 ignores a file without this table.
             toml.append("\n[host]\n");
         }
         for (URI mirror : mirrors) {
@@ -248,7 +248,7 @@ public final class RegistryHosts {
         return Optional.of(word).filter(text -> !text.isEmpty());
     }
 
-    /** A basic string of TOML, which holds no control characters as they are. */
+    /** A TOML basic string, with control characters escaped. */
     private static String quoted(Object value) {
         StringBuilder text = new StringBuilder("\"");
         value.toString().chars().forEach(each -> {

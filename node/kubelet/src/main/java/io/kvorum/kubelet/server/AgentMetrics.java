@@ -62,7 +62,7 @@ final class AgentMetrics {
         return text.toString();
     }
 
-    /** Upstream has no name for it. */
+    /** Upstream has no equivalent metric. */
     void otherNodes(MetricsText text) {
         answeringNodes
                 .get()

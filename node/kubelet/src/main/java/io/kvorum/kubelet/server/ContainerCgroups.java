@@ -26,7 +26,7 @@ final class ContainerCgroups {
                 .collect(Collectors.toMap(pod -> pod.getMetadata().getUid(), pod -> pod, (one, other) -> one));
     }
 
-    /** Static pods are known to the API by their mirrors alone, whose uid is another. */
+    /** The API has only the mirror pods of static pods, with different UIDs. */
     String of(PodRef pod, String containerId) {
         return Optional.ofNullable(pods.get(pod.uid()))
                 .map(QosClass::of)

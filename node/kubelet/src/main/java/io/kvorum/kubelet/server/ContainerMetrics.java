@@ -72,7 +72,7 @@ final class ContainerMetrics {
         return text.toString();
     }
 
-    /** Dashboards of whole clusters add up the cgroup that holds all others. */
+    /** Cluster dashboards sum the root cgroup. */
     private void machine(MetricsText text) {
         SortedMap<String, String> root = new TreeMap<>(Map.of("id", "/"));
         long usedBytes = machine.memoryBytes() - machine.memoryAvailableBytes();

@@ -38,7 +38,7 @@ final class ProcessorUse {
         return elapsed <= 0 ? 0 : (long) (1e9 * Math.max(0, usedNanos - begin.usedNanos) / elapsed);
     }
 
-    /** Forgets all others. */
+    /** Drops the samples of all other keys. */
     void keep(Set<String> present) {
         windows.keySet().retainAll(present);
     }

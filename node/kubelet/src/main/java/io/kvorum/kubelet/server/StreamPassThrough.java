@@ -150,7 +150,7 @@ final class StreamPassThrough {
             try {
                 streaming.shutdownOutput();
             } catch (IOException closed) {
-                // The other side was faster.
+                // The other side has already closed.
                 return;
             }
         });

@@ -21,7 +21,7 @@ import java.util.function.Supplier;
 
 /** The usage of claims' volumes, from their CSI drivers or from {@code stat}. Thread-safe. */
 final class VolumeMetrics {
-    /** A silent file server costs a scrape this long, and hides its own volumes alone. */
+    /** An unresponsive file server delays a scrape by this long and hides only its own volumes. */
     private static final Duration DEADLINE = Duration.ofSeconds(3);
 
     private final Supplier<SortedMap<ObjectKey, Path>> folders;
@@ -83,7 +83,7 @@ final class VolumeMetrics {
             return Command.of(DEADLINE, "stat", "-f", "-c", "%S %b %f %a %c %d", folder.toString())
                     .runOrThrow();
         } catch (CommandFailed unknown) {
-            unknown.awaitEnd(); // or each scrape would leave another one behind
+            unknown.awaitEnd(); // Otherwise each scrape would leave another hung process.
             return "";
         }
     }

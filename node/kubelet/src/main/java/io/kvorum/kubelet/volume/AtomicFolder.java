@@ -32,7 +32,7 @@ final class AtomicFolder {
     private final Path staging;
     private final Optional<Long> group;
 
-    /** New files are first written in {@code staging}, on the same file system and out of the containers' reach. */
+    /** New files are first written in {@code staging}, on the same file system and inaccessible to containers. */
     AtomicFolder(Path folder, Path staging, Optional<Long> group) {
         this.folder = folder;
         this.staging = staging;

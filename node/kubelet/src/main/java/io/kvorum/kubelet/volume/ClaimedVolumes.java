@@ -243,7 +243,7 @@ final class ClaimedVolumes {
         }
     }
 
-    /** A driver's volume, unless the driver sees to its owner. */
+    /** Applies the pod's fsGroup to the volume, unless its driver does. */
     static Path handOver(Pod pod, DriverVolumes.MountedVolume place) throws IOException {
         Optional<Long> group = groupOf(pod).filter(_ -> place.isForGroup());
         if (group.isPresent()) {

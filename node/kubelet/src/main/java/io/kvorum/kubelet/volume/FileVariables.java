@@ -30,9 +30,9 @@ public final class FileVariables {
     }
 
     /**
-     * Empty when it is missing and may be.
+     * Empty if the variable is optional and missing.
      *
-     * @throws SetupFailed when it is missing otherwise, or the file cannot be understood
+     * @throws SetupFailed if it is required and missing, or the file is invalid
      */
     public Optional<String> of(FileKeySelector selector) {
         String file = "file \"%s\" of volume \"%s\"".formatted(selector.getPath(), selector.getVolumeName());

@@ -35,7 +35,7 @@ public final class FileWork {
         this.longest = longest;
     }
 
-    /** @param name the same for the same work */
+    /** @param name identifies the operation */
     public boolean run(String name, Act act) throws IOException {
         try {
             return begun(name, act).get(longest.toMillis(), TimeUnit.MILLISECONDS);

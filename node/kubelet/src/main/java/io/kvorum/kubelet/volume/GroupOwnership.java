@@ -63,7 +63,7 @@ final class GroupOwnership {
         try (PinnedFile child = folder.child(name)) {
             give(child, depth);
         } catch (NoSuchFileException gone) {
-            // Its owner was faster.
+            // Its owner removed it meanwhile.
         }
     }
 }

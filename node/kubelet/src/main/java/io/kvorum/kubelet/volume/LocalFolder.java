@@ -14,7 +14,7 @@ public record LocalFolder(Path root, Path path) {
     /** K3s's naming. Without a root, no other name can be created or removed. */
     private static final Pattern NAME = Pattern.compile("pvc-[A-Za-z0-9][A-Za-z0-9._-]{0,250}");
 
-    /** One that is named after its volume. */
+    /** A directory named after its volume. */
     public static LocalFolder of(String parent, String name) {
         if (!NAME.matcher(name).matches()) {
             throw new IllegalArgumentException(

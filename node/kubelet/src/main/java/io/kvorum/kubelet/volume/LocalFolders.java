@@ -31,7 +31,7 @@ public final class LocalFolders {
         return bytes > 0 && ProjectQuota.limit(folder.path(), bytes);
     }
 
-    /** Closes a root to other users of the host, as K3s does. The volumes below it are writable for any user of a container. */
+    /** Makes a root inaccessible to other users of the host, as K3s does. The volumes under it are writable by any container user. */
     public static void restrictIfPresent(Path root) throws IOException {
         Set<PosixFilePermission> ownerOnly = PosixFilePermissions.fromString("rwx------");
         if (Files.isDirectory(root) && !Files.getPosixFilePermissions(root).equals(ownerOnly)) {

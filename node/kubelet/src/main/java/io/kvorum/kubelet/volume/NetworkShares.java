@@ -20,7 +20,7 @@ final class NetworkShares {
         this.mounts = mounts;
     }
 
-    /** @param volume the persistent volume's name, or the pod's own for it */
+    /** @param volume the name of the PersistentVolume, or of the pod's volume if it is inline */
     Path mount(Pod pod, String volume, NFSVolumeSource source, List<String> options) throws IOException {
         Path place = place(pod, volume);
         if (!mounts.isMounted(place)) {

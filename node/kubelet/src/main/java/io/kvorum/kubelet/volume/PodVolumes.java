@@ -357,10 +357,10 @@ public final class PodVolumes {
         known.remove(podUid);
     }
 
-    /** Gives the volumes of storage drivers back, and leaves the rest; safe to repeat. */
+    /** Releases only the pod's CSI volumes. Idempotent. */
     public void letGo(String podUid) throws IOException {
         claimFolders.forget(podUid);
-        // Parts of volumes first, for a driver may find its volume busy otherwise.
+        // subPaths first, or a driver may find its volume busy.
         unmountAll(paths.pod(podUid).resolve(PARTS));
         ofDrivers.release(podUid);
         if (Files.exists(disks.places(podUid))) {
@@ -370,7 +370,7 @@ public final class PodVolumes {
         if (Files.exists(ofFibreChannel.places(podUid))) {
             unmountAll(ofFibreChannel.places(podUid));
         }
-        ofFibreChannel.letGo(podUid); // also of block devices, which are mounted nowhere
+        ofFibreChannel.letGo(podUid); // Includes block devices, which are not mounted.
     }
 
     /** Frees the memory and disk space of a terminated pod's emptyDir and API volumes; safe to repeat. */
@@ -384,7 +384,7 @@ public final class PodVolumes {
         }
     }
 
-    /** Deleting through a mount would delete what the pod only borrowed, such as the data of a persistent volume. */
+    /** Deleting through a mount would delete data that the pod does not own, such as that of a persistent volume. */
     private void unmountAll(Path folder) throws IOException {
         List<Path> mounted = mounts.below(folder);
         if (mounted.isEmpty()) {

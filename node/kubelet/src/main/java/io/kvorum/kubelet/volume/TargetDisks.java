@@ -33,7 +33,7 @@ final class TargetDisks {
         this.inUse = new DisksInUse(paths);
     }
 
-    /** @param volume the persistent volume's name, or the pod's own for it */
+    /** @param volume the name of the PersistentVolume, or of the pod's volume if it is inline */
     Path mount(Pod pod, String volume, IscsiDisk disk) throws IOException {
         String uid = pod.getMetadata().getUid();
         Path place = places(uid).resolve(volume);

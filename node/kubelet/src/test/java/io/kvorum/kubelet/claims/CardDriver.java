@@ -70,7 +70,7 @@ public final class CardDriver implements AutoCloseable {
         server.close();
     }
 
-    /** On a node, until it is killed: {@code CardDriver KUBELET_FOLDER DESCRIPTIONS}. */
+    /** Runs on a node until it is killed: {@code CardDriver KUBELET_DIRECTORY CDI_DIRECTORY}. */
     public static void main(String[] arguments) throws Exception {
         Path kubelet = Path.of(arguments[0]);
         Path socket = kubelet.resolve("plugins").resolve(NAME).resolve("dra.sock");

@@ -174,7 +174,7 @@ class DriverVolumesTest {
         assertThat(driver.calls).endsWith("NodeUnpublishVolume vol-1", "NodeUnstageVolume vol-1");
     }
 
-    /** K3s's files may be empty, or full of zeros, after a power cut, which leaves nothing mounted. */
+    /** After a power failure nothing is mounted, and K3s's files may be empty or full of zeros. */
     @ParameterizedTest
     @ValueSource(strings = {"", "\0\0\0", "{}"})
     void aRecordCorruptedByAPowerFailureBlocksNothing(String text) throws IOException {

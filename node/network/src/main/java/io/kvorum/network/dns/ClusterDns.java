@@ -36,7 +36,7 @@ public final class ClusterDns implements AutoCloseable {
     private final CountDownLatch closing = new CountDownLatch(1);
     private @Nullable DnsServer server;
 
-    /** @param client may read the ConfigMap {@code coredns-custom}; names of the cluster do not wait for it */
+    /** @param client may read the ConfigMap {@code coredns-custom}; cluster names resolve without it */
     public ClusterDns(
             Informers informers,
             KubernetesClient client,
@@ -77,7 +77,7 @@ public final class ClusterDns implements AutoCloseable {
         }
     }
 
-    /** Listens; while something else holds the port, tries again in the background. */
+    /** Starts listening. If the port is in use, retries in the background. */
     public void start() throws InterruptedException {
         custom.start();
         if (!tryToListen()) {
@@ -116,7 +116,7 @@ public final class ClusterDns implements AutoCloseable {
         }
     }
 
-    /** The loopback device holds it: no other device is sure to be there before the first pod. */
+    /** Uses the loopback device, because no other one is guaranteed to exist before the first pod. */
     private void giveAddress() {
         InetAddress address = config.listen().getAddress();
         if (!address.isLoopbackAddress()) {

@@ -81,7 +81,7 @@ final class CustomDnsWatch implements Supplier<CustomDns>, AutoCloseable {
                         .log("ignoring an unsupported part of the cluster DNS configuration"));
     }
 
-    /** Returns at once. */
+    /** Does not block. */
     void start() throws InterruptedException {
         informers.start(Duration.ZERO);
     }

@@ -25,7 +25,7 @@ final class DnsServer implements AutoCloseable {
     /** Further UDP queries are dropped, as with a full socket buffer, and clients retry. */
     private static final int MOST_QUESTIONS = 2048;
 
-    /** Beyond these, connections are closed at once. */
+    /** Further connections are closed immediately. */
     private static final int MOST_CONNECTIONS = 256;
 
     private static final int IDLE_MILLIS = 10_000;
@@ -140,7 +140,7 @@ final class DnsServer implements AutoCloseable {
                 isOpen = length <= LARGEST_QUESTION && exchangeInTime(socket, in, length);
             }
         } catch (IOException ended) {
-            // The caller is done, or was silent for too long.
+            // The client closed the connection or was idle for too long.
             LOG.atTrace().log("DNS connection closed");
         }
     }

@@ -45,7 +45,7 @@ public final class DnsService implements AutoCloseable {
         }
     }
 
-    /** Creates the Service unless there is one; true when there is. */
+    /** Creates the Service if it does not exist. Returns true once it exists. */
     boolean ensure() {
         try {
             var services = client.services().inNamespace(NAMESPACE);

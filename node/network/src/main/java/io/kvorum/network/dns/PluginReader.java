@@ -130,7 +130,7 @@ final class PluginReader {
                 case "fallthrough" -> fallsThrough = true;
                 case "ttl" -> ttlSeconds = Long.parseLong(String.join(" ", entry.arguments()));
                 case "no_reverse", "reload" -> {
-                    // The ConfigMap is followed as it changes.
+                    // The ConfigMap is always reloaded when it changes.
                 }
                 default -> lines.add(entry);
             }

@@ -176,7 +176,7 @@ final class Responder {
         return withOptions(query, reply);
     }
 
-    /** Stub resolvers do not follow aliases themselves. */
+    /** Stub resolvers do not follow CNAMEs themselves. */
     private Message followed(Message query, Name first, Transport transport) {
         Record question = query.getQuestion();
         Message reply = ours(query, Rcode.NOERROR);

@@ -79,7 +79,7 @@ final class ZoneFile implements AddedNames {
                         forAll.stream().map(record -> renamed(record, name)).toList(), type);
             }
             if (records.containsKey(new Name(name, labels))) {
-                break; // a wildcard further up is not for names below this one
+                break; // A wildcard higher up does not match names under this one.
             }
         }
         return fallsThrough ? new NotOurs() : new NoName();

@@ -9,7 +9,7 @@ package io.kvorum.network.overlay;
 public record OverlayConfig(String nodeName, String nodeAddress, String clusterCidr, Backend backend) {
     /** The flannel backend that carries packets between nodes. */
     public enum Backend {
-        /** Inside UDP packets: works wherever nodes reach each other. */
+        /** UDP encapsulation, which works wherever nodes can reach each other. */
         VXLAN("vxlan", 50),
         /** Plain routes, for nodes on the same link. */
         HOST_GATEWAY("host-gw", 0);
@@ -34,9 +34,9 @@ public record OverlayConfig(String nodeName, String nodeAddress, String clusterC
     }
 
     /**
-     * The largest packet of a pod on this node.
+     * The MTU of this node's pods.
      *
-     * @throws UplinkUnknown when no device has the node's address
+     * @throws UplinkUnknown if no interface has the node's address
      */
     public int podMtuBytes() {
         return Uplink.of(nodeAddress).mtuBytes() - backend.headerBytes();

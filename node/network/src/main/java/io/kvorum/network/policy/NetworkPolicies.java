@@ -52,7 +52,7 @@ public final class NetworkPolicies implements AutoCloseable {
     private static final Duration NFT_DEADLINE = Duration.ofSeconds(30);
     private static final Duration LONGEST_WAIT = Duration.ofSeconds(10);
 
-    /** Cluster DNS runs on each node. Policies that K3s's users have name its pods. */
+    /** Cluster DNS runs in each node's process, but policies written for K3s select its pods. */
     private static final PolicyPod CLUSTER_DNS = new PolicyPod(
             "kube-system",
             Map.of("k8s-app", "kube-dns"),
@@ -202,13 +202,13 @@ public final class NetworkPolicies implements AutoCloseable {
             waiting.forEach(each -> each.inForce().countDown());
             return true;
         } catch (RuntimeException failure) {
-            loaded = null; // whatever is there now, the next attempt replaces it
+            loaded = null; // The next attempt replaces the whole table.
             tell(failure);
             return false;
         }
     }
 
-    /** Once, for a kernel that lacks a module does so for long. */
+    /** Logs a failure once, because a missing kernel module is a lasting problem. */
     private void tell(RuntimeException failure) {
         String why = String.valueOf(failure.getMessage());
         if (!why.equals(lastFailure)) {
@@ -222,7 +222,7 @@ public final class NetworkPolicies implements AutoCloseable {
         lastFailure = why;
     }
 
-    /** Empty while what policies speak of cannot be listed; the rules stay as they are then. */
+    /** Empty while pods and namespaces cannot be listed; the rules then stay unchanged. */
     private Optional<NftRuleset> wanted(List<Starting> waiting) throws InterruptedException {
         List<NetworkPolicy> all = policies.all();
         if (all.isEmpty()) {

@@ -37,7 +37,7 @@ record PolicyPod(
         ports = Collections.unmodifiableSortedMap(new TreeMap<>(ports));
     }
 
-    /** Empty while it has no address, once another may have it, and for pods that use their node's. */
+    /** Empty if the pod has no address yet, has released it, or uses the host network. */
     static Optional<PolicyPod> of(Pod pod) {
         return pod.getStatus() == null ? Optional.empty() : address(pod).flatMap(address -> of(pod, address));
     }

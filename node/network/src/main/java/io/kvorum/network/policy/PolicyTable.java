@@ -189,7 +189,7 @@ final class PolicyTable {
                 : "goto " + peerChain(direction, blocks, selectors, budget);
     }
 
-    /** Chooses by the other side's address. */
+    /** A chain that matches on the peer's address. */
     private String peerChain(Direction direction, AddressRanges blocks, List<Peer.Pods> selectors, RuleBudget budget) {
         String name = direction.peerChain + id(List.of(blocks, selectors));
         if (!chains.containsKey(name)) {

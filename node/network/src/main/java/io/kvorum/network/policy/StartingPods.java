@@ -27,7 +27,7 @@ final class StartingPods {
 
     private final Map<String, Starting> byUid = new ConcurrentHashMap<>();
 
-    /** The same one while nothing of this changes. Whichever pod had the address before has it no more. */
+    /** Returns the existing entry if nothing changed. Removes the address from the pod that had it before. */
     Starting add(String uid, PolicyPod pod, boolean isSelected) {
         byUid.values().removeIf(each -> each.has(pod.address()) && !each.uid().equals(uid));
         return byUid.compute(

@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
  */
 final class HealthCheckDoor implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(HealthCheckDoor.class);
-    /** More callers at once are hung up on. */
+    /** Further concurrent connections are closed. */
     private static final int MOST_CALLERS = 32;
 
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(2);

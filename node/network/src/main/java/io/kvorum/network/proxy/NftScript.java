@@ -36,7 +36,7 @@ final class NftScript {
 
     private NftScript() {}
 
-    /** Replaces whatever table there is. */
+    /** A script that replaces any existing table. */
     static String whole(NftTable table) {
         return ruleset(table).whole();
     }

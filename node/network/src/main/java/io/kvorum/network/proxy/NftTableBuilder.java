@@ -178,7 +178,7 @@ final class NftTableBuilder {
         return lines;
     }
 
-    /** The time is part of the name: the kernel does not change it in a set that is there. */
+    /** The timeout is part of the name, because the kernel cannot change it in an existing set. */
     private static String affinitySet(String endpoint, int seconds) {
         return "stay-" + endpoint + "-" + seconds;
     }

@@ -45,7 +45,7 @@ final class NodeChecks implements AutoCloseable {
     private volatile SortedMap<String, InetSocketAddress> wanted = Collections.emptySortedMap();
     private volatile SortedSet<String> silent = Collections.emptySortedSet();
     private volatile boolean isClosed;
-    /** The thread's own. */
+    /** Used only by the prober's thread. */
     private SortedMap<String, Asked> asked = new TreeMap<>();
 
     /** @param changed called when {@link #silent} has changed; must not block */
@@ -134,7 +134,7 @@ final class NodeChecks implements AutoCloseable {
         try {
             SocketChannel channel = SocketChannel.open();
             channel.configureBlocking(false);
-            channel.setOption(StandardSocketOptions.SO_LINGER, 0); // leaves nothing behind in the kernel
+            channel.setOption(StandardSocketOptions.SO_LINGER, 0); // Leaves no state in the kernel.
             SelectionKey key = channel.register(selector, SelectionKey.OP_CONNECT, new Question(node, now));
             hear(key, () -> channel.connect(node.address()));
         } catch (IOException noRoom) {

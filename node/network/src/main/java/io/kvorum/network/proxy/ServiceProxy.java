@@ -181,7 +181,7 @@ public final class ServiceProxy implements AutoCloseable {
             return true;
         } catch (RuntimeException failure) {
             // One malformed object must not stop the thread that serves all others.
-            loaded = null; // whatever is there now, the next attempt replaces it
+            loaded = null; // The next attempt replaces the whole table.
             LOG.atError().setCause(failure).log("failed to load the Service rules, retrying");
             return false;
         }
@@ -194,7 +194,7 @@ public final class ServiceProxy implements AutoCloseable {
         }
         loaded = wanted;
         if (config.leadsServices()) {
-            loopback.ensure(); // only behind the rules that guard it
+            loopback.ensure(); // Only after the rules that protect it are loaded.
         }
     }
 

@@ -47,7 +47,7 @@ final class KernelSocket implements AutoCloseable {
     }
 
     /**
-     * @param attempt for the error's text
+     * @param attempt describes the operation in error messages
      * @param to a {@code sockaddr}; empty for the kernel itself
      */
     void send(byte[] message, byte[] to, String attempt) {

@@ -24,7 +24,7 @@ final class NeighbourFrames {
 
     /** @param hardware address of the interface that has the address now */
     static List<byte[]> of(InetAddress address, byte[] hardware) {
-        // some neighbours heed only requests (RFC 5227), some only replies
+        // Some neighbours accept only requests (RFC 5227), and some only replies.
         return address.getAddress().length == 4
                 ? List.of(arp(ARP_REQUEST, address, hardware), arp(ARP_REPLY, address, hardware))
                 : List.of(advertisement(address, hardware));

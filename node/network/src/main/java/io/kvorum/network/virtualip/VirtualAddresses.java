@@ -25,7 +25,7 @@ public final class VirtualAddresses implements AutoCloseable {
     private static final Duration RENEWAL = Duration.ofMillis(500);
     /** Somewhat longer than a killed previous holder may still respond for the address. */
     private static final int RENEWALS_ANNOUNCED_AT_FIRST = 10;
-    /** Later a neighbour can only have missed it. */
+    /** Later announcements are only for neighbours that missed the first ones. */
     private static final int RENEWALS_BETWEEN_ANNOUNCEMENTS = 20;
 
     private final InetAddress nodeAddress;
@@ -55,7 +55,7 @@ public final class VirtualAddresses implements AutoCloseable {
         this.keeper = Thread.ofPlatform().name("virtual-addresses").daemon().start(this::keep);
     }
 
-    /** To be called when this node is to have other addresses. */
+    /** Signals that this node's assigned addresses may have changed. */
     public void look() {
         looks.offer(true);
     }
@@ -137,7 +137,7 @@ public final class VirtualAddresses implements AutoCloseable {
         return true;
     }
 
-    /** Gives them up. */
+    /** Releases the addresses. */
     @Override
     public void close() {
         isClosed = true;

@@ -84,7 +84,7 @@ class CustomDnsTest {
                 .toList();
     }
 
-    /** K3s keeps its nodes' names there, and people add theirs. */
+    /** K3s stores its node names there, and users add their own. */
     @Test
     void nodeHostsResolveUnlessTheClusterHasTheName() throws IOException {
         configure("NodeHosts", """

@@ -54,7 +54,7 @@ class PolicyFigures {
                     try (Socket caller = door.accept()) {
                         caller.getInputStream().read();
                     } catch (IOException hungUp) {
-                        // as it is meant to
+                        // Expected.
                     }
                 }
             }

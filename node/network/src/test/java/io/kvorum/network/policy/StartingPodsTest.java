@@ -82,7 +82,7 @@ class StartingPodsTest {
         assertThat(add(pod, "10.42.0.5").inForce().getCount()).isEqualTo(1);
     }
 
-    /** Rules for one pod would else be in force for the other. */
+    /** Otherwise one pod's rules would apply to the other. */
     @Test
     void anAddressIsThatOfThePodWhichGotItLast() {
         Pod before = pod("a", "Running", "10.42.0.5");

@@ -26,7 +26,7 @@ public record BalancerConfig(
      */
     public record Patience(
             Duration connect, Duration firstAnswer, Duration lastAnswer, Duration checkEvery, Duration steady) {
-        /** A server that lost power is left within three seconds, together with the deadline of a check. */
+        /** Together with the check's timeout, these fail over within three seconds after a server loses power. */
         public static Patience usual() {
             return new Patience(
                     Duration.ofMillis(1200),

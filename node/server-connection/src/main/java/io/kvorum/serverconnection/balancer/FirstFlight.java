@@ -17,7 +17,7 @@ final class FirstFlight {
 
     private FirstFlight() {}
 
-    /** Blocks until the hello is whole; what is no TLS is passed on as it came. */
+    /** Blocks until the ClientHello is complete. Data that is not TLS is returned as it is. */
     static byte[] read(InputStream in) throws IOException {
         byte[] bytes = new byte[MAX_BYTES];
         int count = in.read(bytes, 0, RECORD_HEAD);

@@ -19,7 +19,7 @@ final class Opening {
 
     private Opening() {}
 
-    /** @return a connection on which the next byte is a frame's */
+    /** @return a connection positioned at the first WebSocket frame */
     static Socket open(
             SSLContext tls, InetSocketAddress server, String authority, Duration patience, RandomGenerator random)
             throws IOException {

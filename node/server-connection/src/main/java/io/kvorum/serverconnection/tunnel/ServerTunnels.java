@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
 public final class ServerTunnels implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ServerTunnels.class);
     private static final Duration CONNECT = Duration.ofSeconds(4);
-    /** A server that starts or lost power is back in about this time. */
+    /** About the time that a server needs to restart. */
     private static final Duration PAUSE = Duration.ofSeconds(5);
 
     /** The only targets that servers may request: the kubelet's standard addresses. */
