@@ -78,12 +78,6 @@ public final class CriClient implements AutoCloseable {
                 () -> quick(runtime).version(VersionRequest.newBuilder().build()));
     }
 
-    public RuntimeStatus status() {
-        return call(
-                "Status",
-                () -> quick(runtime).status(StatusRequest.newBuilder().build()).getStatus());
-    }
-
     /** With {@code verbose}, includes the runtime's debug information. */
     public StatusResponse statusOf(boolean verbose) {
         return call(
@@ -300,16 +294,6 @@ public final class CriClient implements AutoCloseable {
                                 .setFilter(filter)
                                 .build())
                         .getStatsList());
-    }
-
-    public Optional<PodSandboxStats> podSandboxStats(String id) {
-        return unlessMissing(() -> call(
-                "PodSandboxStats",
-                () -> quick(runtime)
-                        .podSandboxStats(PodSandboxStatsRequest.newBuilder()
-                                .setPodSandboxId(id)
-                                .build())
-                        .getStats()));
     }
 
     public List<Image> listImages() {
