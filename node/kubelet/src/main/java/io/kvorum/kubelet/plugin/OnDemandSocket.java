@@ -59,7 +59,7 @@ public final class OnDemandSocket implements AutoCloseable {
         } catch (IOException failure) {
             throw new UncheckedIOException("failed to listen on " + socket, failure);
         }
-        Thread.ofVirtual().name("plugin-door").start(this::accept);
+        Thread.ofVirtual().name("plugin-listener").start(this::accept);
     }
 
     /** Continues after a failed accept, for example when the process is out of file descriptors. */

@@ -13,8 +13,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * A protobuf message by its published field numbers: a dozen small messages need no generated classes. Immutable; as in
- * proto3, what is empty is not written, and what was not written reads as empty.
+ * Accesses protobuf-java's {@link UnknownFieldSet} by field number, so that a dozen small messages need no generated classes.
+ * As in proto3, empty fields are not written and missing fields read as empty. Immutable.
  */
 public record WireMessage(UnknownFieldSet fields) {
     public static final WireMessage EMPTY = new WireMessage(UnknownFieldSet.getDefaultInstance());

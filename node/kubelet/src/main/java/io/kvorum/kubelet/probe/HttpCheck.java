@@ -2,6 +2,7 @@ package io.kvorum.kubelet.probe;
 
 import io.fabric8.kubernetes.api.model.HTTPGetAction;
 import io.fabric8.kubernetes.api.model.HTTPHeader;
+import io.kvorum.http.RequestHead;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -151,8 +152,7 @@ final class HttpCheck {
             try (Socket socket = target.tls()
                     ? AnyCertificate.sockets().createSocket(plain, target.host(), target.port(), true)
                     : plain) {
-                socket.getOutputStream().write(request(target).getBytes(StandardCharsets.ISO_8859_1));
-                socket.getOutputStream().flush();
+                request(target).writeTo(socket.getOutputStream());
                 InputStream in = new BufferedInputStream(socket.getInputStream(), 1024);
                 Answer answer = parse(head(socket, in));
                 boolean hasWarningBody = answer.status() / 100 == 3 && answer.status() != 304;
@@ -217,7 +217,7 @@ final class HttpCheck {
     }
 
     /** The probe's headers replace the defaults; an empty value omits User-Agent and Accept. */
-    private String request(Target target) {
+    private RequestHead request(Target target) {
         List<HTTPHeader> own = Optional.ofNullable(get.getHttpHeaders()).orElse(List.of());
         Map<String, String> usual = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
         usual.put("Accept", "*/*");
@@ -229,21 +229,15 @@ final class HttpCheck {
             usual.put("User-Agent", "kube-lifecycle/1.36");
         }
         own.forEach(header -> usual.remove(header.getName()));
-        StringBuilder text = new StringBuilder("GET " + target.path() + " HTTP/1.1\r\n");
+        RequestHead head = new RequestHead("GET", target.path());
         if (own.stream().noneMatch(header -> header.getName().equalsIgnoreCase("Host"))) {
-            text.append("Host: ")
-                    .append(Checks.authority(target.host(), target.port()))
-                    .append("\r\n");
+            head.header("Host", Checks.authority(target.host(), target.port()));
         }
-        usual.forEach(
-                (name, value) -> text.append(name).append(": ").append(value).append("\r\n"));
+        usual.forEach(head::header);
         own.stream()
                 .filter(header -> !isLeftOut(header))
-                .forEach(header -> text.append(oneLine(header.getName()))
-                        .append(": ")
-                        .append(oneLine(header.getValue()))
-                        .append("\r\n"));
-        return text.append("\r\n").toString();
+                .forEach(header -> head.header(oneLine(header.getName()), oneLine(header.getValue())));
+        return head;
     }
 
     private boolean isLeftOut(HTTPHeader header) {

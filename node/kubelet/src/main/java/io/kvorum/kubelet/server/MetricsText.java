@@ -7,7 +7,11 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** Collects samples and writes them in Prometheus' text format, each family in one piece. One thread. */
+/**
+ * Collects samples and writes them in the Prometheus text format, grouped by family. Not thread-safe.
+ *
+ * <p>The Prometheus Java client's writer prints integers as {@code 1.0} and {@code 3.0E9}, which breaks scripts that match lines.
+ */
 final class MetricsText {
     private record Family(String type, List<String> samples) {}
 

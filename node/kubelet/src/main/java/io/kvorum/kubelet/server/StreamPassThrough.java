@@ -2,6 +2,7 @@ package io.kvorum.kubelet.server;
 
 import io.kvorum.http.Exchange;
 import io.kvorum.http.Headers;
+import io.kvorum.http.RequestHead;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -56,8 +57,7 @@ final class StreamPassThrough {
         try (Socket streaming = new Socket()) {
             streaming.connect(new InetSocketAddress(url.getHost(), url.getPort()), (int) CONNECT.toMillis());
             streaming.setTcpNoDelay(true);
-            streaming.getOutputStream().write(head(exchange, url, query, protocols));
-            streaming.getOutputStream().flush();
+            head(exchange, url, query, protocols).writeTo(streaming.getOutputStream());
             Answer answer = readAnswer(streaming.getInputStream());
             if (answer.status() != 101) {
                 String why = new String(streaming.getInputStream().readNBytes(answer.length()), StandardCharsets.UTF_8);
@@ -86,30 +86,20 @@ final class StreamPassThrough {
                 .toList();
     }
 
-    private static byte[] head(Exchange exchange, URI url, String query, List<String> protocols) {
-        StringBuilder head = new StringBuilder(exchange.method())
-                .append(' ')
-                .append(url.getRawPath())
-                .append(query.isEmpty() ? "" : "?" + query)
-                .append(" HTTP/1.1\r\nHost: ")
-                .append(url.getHost())
-                .append(':')
-                .append(url.getPort())
-                .append("\r\nConnection: Upgrade\r\n");
+    private static RequestHead head(Exchange exchange, URI url, String query, List<String> protocols) {
+        RequestHead head = new RequestHead(exchange.method(), url.getRawPath() + (query.isEmpty() ? "" : "?" + query))
+                .header("Host", url.getHost() + ":" + url.getPort())
+                .header("Connection", "Upgrade");
         for (String name : FORWARDED) {
-            for (String value : exchange.requestHeaders().all(name)) {
-                head.append(name).append(": ").append(value).append("\r\n");
-            }
+            exchange.requestHeaders().all(name).forEach(value -> head.header(name, value));
         }
         if (!protocols.isEmpty()) {
-            head.append("Sec-WebSocket-Protocol: ")
-                    .append(String.join(", ", protocols))
-                    .append("\r\n");
+            head.header("Sec-WebSocket-Protocol", String.join(", ", protocols));
         }
         if (exchange.method().equals("POST")) {
-            head.append("Content-Length: 0\r\n");
+            head.header("Content-Length", "0");
         }
-        return head.append("\r\n").toString().getBytes(StandardCharsets.ISO_8859_1);
+        return head;
     }
 
     private record Answer(int status, Headers headers) {

@@ -1,11 +1,11 @@
 package io.kvorum.serverconnection.tunnel;
 
+import io.kvorum.http.RequestHead;
 import io.kvorum.http.websocket.WebSocketKey;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetSocketAddress;
 import java.net.Socket;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.Locale;
@@ -32,7 +32,7 @@ final class Opening {
             byte[] bytes = new byte[KEY_BYTES];
             random.nextBytes(bytes);
             String key = Base64.getEncoder().encodeToString(bytes);
-            wire.getOutputStream().write(request(authority, key).getBytes(StandardCharsets.US_ASCII));
+            request(authority, key).writeTo(wire.getOutputStream());
             requireAcceptance(head(wire.getInputStream()), key);
             wire.setSoTimeout(0);
             return wire;
@@ -42,16 +42,13 @@ final class Opening {
         }
     }
 
-    private static String request(String authority, String key) {
-        return """
-                GET /v1-k3s/connect HTTP/1.1\r
-                Host: %s\r
-                Connection: Upgrade\r
-                Upgrade: websocket\r
-                Sec-WebSocket-Version: 13\r
-                Sec-WebSocket-Key: %s\r
-                \r
-                """.formatted(authority, key);
+    private static RequestHead request(String authority, String key) {
+        return new RequestHead("GET", "/v1-k3s/connect")
+                .header("Host", authority)
+                .header("Connection", "Upgrade")
+                .header("Upgrade", "websocket")
+                .header("Sec-WebSocket-Version", "13")
+                .header("Sec-WebSocket-Key", key);
     }
 
     /** Reads no byte past the head, because WebSocket frames follow. */
@@ -77,7 +74,8 @@ final class Opening {
                         .anyMatch(line ->
                                 line.substring(line.indexOf(':') + 1).strip().equals(WebSocketKey.accept(key)));
         if (!isAccepted) {
-            throw new IOException("answered " + head.lines().findFirst().orElse("nothing"));
+            throw new IOException(
+                    "unexpected response: " + head.lines().findFirst().orElse("empty"));
         }
     }
 }
