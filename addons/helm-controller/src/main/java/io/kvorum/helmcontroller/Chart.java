@@ -9,10 +9,10 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /**
- * What a HelmChart and the HelmChartConfig of its name ask for.
+ * The desired state of a release: a HelmChart combined with the HelmChartConfig of the same name.
  *
- * @param object the HelmChart as it is sent
- * @param config the configuration's {@code spec}; missing without one
+ * @param object the HelmChart as JSON
+ * @param config the HelmChartConfig's {@code spec}; a missing node if there is none
  */
 record Chart(ObjectKey key, JsonNode object, JsonNode config) {
     private static final String FINALIZER = "wrangler.cattle.io/on-helm-chart-remove";
@@ -20,7 +20,7 @@ record Chart(ObjectKey key, JsonNode object, JsonNode config) {
     private static final String MANAGER = "helm-controller";
     private static final String UNMANAGED = "helmcharts.helm.cattle.io/unmanaged";
 
-    /** Those whose values a chart gets. */
+    /** A Secret that supplies chart values. */
     record ValuesSecret(String name, List<String> keys, boolean isOptional) {}
 
     static Chart of(HelmChart chart, Optional<HelmChartConfig> config) {
@@ -69,7 +69,7 @@ record Chart(ObjectKey key, JsonNode object, JsonNode config) {
         return configured("failurePolicy").orElse("reinstall");
     }
 
-    /** Whether Helm leaves it to the server to merge fields; empty where that stays as it was at the installation. */
+    /** The setting for Helm's server-side apply; empty to keep the one used at installation. */
     Optional<String> serverSide() {
         return configured("serverSide").filter(text -> !text.equals("auto"));
     }
@@ -78,7 +78,7 @@ record Chart(ObjectKey key, JsonNode object, JsonNode config) {
         return configured("forceConflicts").map(Boolean::parseBoolean).orElse(false);
     }
 
-    /** Of a field that both have, and where the configuration goes before the HelmChart. */
+    /** Returns a field that both objects have; the HelmChartConfig takes precedence. */
     private Optional<String> configured(String field) {
         return Stream.of(config, spec())
                 .map(each -> each.path(field).asString(""))
@@ -86,12 +86,12 @@ record Chart(ObjectKey key, JsonNode object, JsonNode config) {
                 .findFirst();
     }
 
-    /** Whether a release that failed stays as it is. */
+    /** Returns true if a failed release is left as it is. */
     boolean isLeftToPeople() {
         return failurePolicy().equals("abort");
     }
 
-    /** Of one of the two specs. */
+    /** @param spec the spec of the HelmChart or of the HelmChartConfig */
     static List<ValuesSecret> valuesSecrets(JsonNode spec) {
         return spec.path("valuesSecrets")
                 .valueStream()
@@ -106,7 +106,7 @@ record Chart(ObjectKey key, JsonNode object, JsonNode config) {
                 .toList();
     }
 
-    /** Whether another controller, or a person, looks after the release. */
+    /** Returns true if another controller or a user manages the release. */
     boolean isUnmanaged() {
         JsonNode annotations = metadata().path("annotations");
         return annotations.has(UNMANAGED)
@@ -129,13 +129,13 @@ record Chart(ObjectKey key, JsonNode object, JsonNode config) {
                 .toList();
     }
 
-    /** A merge patch by which the object stays until its release is gone. */
+    /** A merge patch that adds the finalizer, which keeps the object until its release is uninstalled. */
     String hold() {
         return finalizersPatch(
                 Stream.concat(finalizers().stream(), Stream.of(FINALIZER)).toList(), MANAGER);
     }
 
-    /** A merge patch that lets the object go. */
+    /** A merge patch that removes the finalizer. */
     String release() {
         return finalizersPatch(
                 finalizers().stream().filter(each -> !each.equals(FINALIZER)).toList(), null);

@@ -8,10 +8,13 @@ import io.fabric8.kubernetes.api.model.rbac.ClusterRoleBindingBuilder;
 import io.kvorum.client.ObjectApi;
 import io.kvorum.client.ObjectKey;
 
-/** What a chart's Job needs beside itself: files to read, and an account that may do everything, as a chart may hold anything. */
+/**
+ * Manages the objects that a chart's Job needs: its input files, and a cluster-admin ServiceAccount, because a chart may contain any
+ * object.
+ */
 record ChartAccess(ObjectApi api) {
     void grant(Chart chart) {
-        // that of a deleted chart of this name would soon be collected as garbage
+        // the ServiceAccount of a deleted chart with this name would soon be garbage-collected
         replace(new ServiceAccountBuilder()
                 .withNewMetadata()
                 .withNamespace(chart.key().namespace())
@@ -37,13 +40,13 @@ record ChartAccess(ObjectApi api) {
         return "helm-%s-%s".formatted(chart.key().namespace(), chart.name());
     }
 
-    /** The rest goes with the HelmChart, which owns it. */
+    /** The other objects are garbage-collected with the HelmChart, which owns them. */
     void revoke(Chart chart) {
         api.find(ClusterRoleBinding.class, ObjectKey.ofCluster(binding(chart)))
                 .ifPresent(found -> api.delete(found, ObjectApi.Dependents.BACKGROUND));
     }
 
-    /** What is gone from a file must be gone from the object too, which an update of the whole object sees to. */
+    /** Updates the whole object, so that removed keys are removed from it too. */
     void replace(HasMetadata object) {
         if (!api.createIfAbsent(object)) {
             api.update(object);

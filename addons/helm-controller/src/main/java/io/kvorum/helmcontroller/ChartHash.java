@@ -15,16 +15,16 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.SerializationFeature;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Changes whenever Helm has to run again: with a chart's fields, its configuration and the Secrets it names. Stateless. */
+/** Hashes a chart's fields, its HelmChartConfig and the Secrets it references. Helm runs again when the hash changes. Stateless. */
 final class ChartHash {
-    /** Whoever writes the object may have its fields in another order. */
+    /** Sorts the fields, because clients may write them in any order. */
     private static final JsonMapper SORTED = JsonMapper.builder()
             .enable(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS)
             .build();
 
     private ChartHash() {}
 
-    /** Secrets whose changes count. */
+    /** The Secrets whose changes trigger an upgrade. */
     static List<Chart.ValuesSecret> secrets(Chart chart) {
         return Stream.of(chart.spec(), chart.config())
                 .flatMap(spec -> Chart.valuesSecrets(spec).stream())

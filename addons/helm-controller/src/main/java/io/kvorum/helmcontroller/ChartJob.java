@@ -20,20 +20,20 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Makes the Jobs that run Helm, as K3s's image takes them. Any thread. */
+/** Builds the Jobs that run Helm, with the arguments that K3s's image expects. Thread-safe. */
 final class ChartJob {
     static final String CHART = "helmcharts.helm.cattle.io/chart";
-    /** Which version of its chart a Job installs; Jobs that K3s made have none. */
+    /** The hash of the chart that a Job installs. Jobs that K3s created do not have it. */
     static final String HASH = "kvorum.io/chart-hash";
 
     private static final String K3S_HASH = "helmcharts.helm.cattle.io/configHash";
     private static final int RETRIES = 1000;
-    /** Where each try leaves a pod behind. */
+    /** The limit when each attempt leaves a pod behind. */
     private static final int FEW_RETRIES = 5;
 
-    /** With this exit code Helm's failure is left to people. */
+    /** The exit code for a Helm failure that a user must resolve. */
     private static final int ABORTED = 65;
-    /** Texts that Helm is to take for more than a text; digits in quotes, such as a password, stay one. */
+    /** Strings that Helm should parse as other types. Quoted digits, such as a password, remain a string. */
     private static final Pattern TYPED = Pattern.compile("true|false|null", Pattern.CASE_INSENSITIVE);
 
     private final HelmSettings settings;
@@ -128,7 +128,7 @@ final class ChartJob {
 
     private static void merging(Chart chart, List<String> arguments) {
         Optional<String> serverSide = chart.serverSide();
-        // there are owners of fields only where the server merges, and releases of Helm 3 would stay without
+        // only server-side apply has field owners, and Helm 3 releases would not switch to it
         if (chart.forcesConflicts() && !serverSide.equals(Optional.of("false"))) {
             arguments.addAll(List.of("--server-side", "true", "--force-conflicts"));
         } else {
@@ -145,7 +145,7 @@ final class ChartJob {
     private static void set(String name, JsonNode value, List<String> arguments) {
         String text = value.asString("");
         arguments.add(value.isNumber() || TYPED.matcher(text).matches() ? "--set" : "--set-string");
-        // a comma would begin the next value, and a dollar a variable of the container
+        // a comma would start the next value, and a dollar sign a container variable
         arguments.add((name + "=" + text.replaceAll("\\\\*,", "\\\\,")).replace("$", "$$"));
     }
 

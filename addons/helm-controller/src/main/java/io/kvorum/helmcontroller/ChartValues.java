@@ -13,7 +13,7 @@ import java.util.Map;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
 
-/** What a chart's Job reads: the values in a Secret and the chart's archive in a ConfigMap, under K3s's names. Pure functions. */
+/** Builds the inputs of a chart's Job, with K3s's names: a Secret with the values and a ConfigMap with the chart archive. Stateless. */
 final class ChartValues {
     private static final String REPO_CA = "RepoCA";
 
@@ -58,7 +58,7 @@ final class ChartValues {
                 .build();
     }
 
-    /** The sources of a volume of files whose names sort from the weakest values to the strongest. */
+    /** The volume sources of the values files, whose names sort from lowest to highest precedence. */
     static ArrayNode valueSources(Chart chart, Secret values) {
         ArrayNode sources = Json.array();
         int rank = 0;
@@ -88,7 +88,7 @@ final class ChartValues {
         return sources;
     }
 
-    /** The sources of a volume with the authorities that vouch for the repository. */
+    /** The volume sources with the repository's CA certificates. */
     static ArrayNode authoritySources(Chart chart, Secret values) {
         ArrayNode sources = Json.array();
         if (values.getStringData().containsKey(REPO_CA)) {

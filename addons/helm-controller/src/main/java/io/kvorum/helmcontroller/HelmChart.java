@@ -8,7 +8,7 @@ import io.fabric8.kubernetes.model.annotation.Plural;
 import io.fabric8.kubernetes.model.annotation.Singular;
 import io.fabric8.kubernetes.model.annotation.Version;
 
-/** A chart that somebody wants installed; {@link Chart} reads it. Public for the library that makes it. */
+/** The HelmChart resource; {@link Chart} interprets it. Public because the client library instantiates it. */
 @Group("helm.cattle.io")
 @Version("v1")
 @Kind("HelmChart")

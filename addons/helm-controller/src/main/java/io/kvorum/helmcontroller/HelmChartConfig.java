@@ -8,7 +8,7 @@ import io.fabric8.kubernetes.model.annotation.Plural;
 import io.fabric8.kubernetes.model.annotation.Singular;
 import io.fabric8.kubernetes.model.annotation.Version;
 
-/** Further values for the HelmChart of the same name. Public for the library that makes it. */
+/** Additional values for the HelmChart of the same name. Public because the client library instantiates it. */
 @Group("helm.cattle.io")
 @Version("v1")
 @Kind("HelmChartConfig")

@@ -27,15 +27,15 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * The Helm controller: a Job of its own installs, upgrades or removes the release of each HelmChart. One per leadership. Reads
- * HelmCharts, their configurations, Secrets and Jobs; writes the Jobs with what they need, and the status of HelmCharts.
+ * The Helm controller: runs a Job to install, upgrade or uninstall the release of each HelmChart. One instance per leader term. Reads
+ * HelmCharts, HelmChartConfigs, Secrets and Jobs; writes the Jobs, their inputs, and the status of HelmCharts.
  */
 public final class HelmCharts implements AutoCloseable {
-    /** As the start and the end of it are logged. */
+    /** The controller's name in the log. */
     public static final String NAME = "helm-controller";
 
     private static final Duration SOON = Duration.ofMillis(500);
-    /** How long a change of a Secret with values may go unseen: to watch all Secrets would take much memory. */
+    /** The polling interval for Secrets with values. Watching all Secrets would use too much memory. */
     private static final Duration SECRETS = Duration.ofSeconds(15);
 
     private static final Duration CHART_FOLLOWS = Duration.ofSeconds(20);
@@ -47,14 +47,14 @@ public final class HelmCharts implements AutoCloseable {
     private final ChartJob jobs;
     private final ChartAccess access;
     private final EventRecorder events;
-    /** Of kinds that the cluster may not have yet, which nothing else is to wait for. */
+    /** Separate informers for kinds that may not exist yet, so that no other controller waits for them. */
     private final Informers own;
 
     private final Informer<HelmChart> charts;
     private final Informer<HelmChartConfig> configs;
     private final ControlLoop loop;
 
-    /** @param host the server that leads, for events */
+    /** @param host the leading server, for events */
     public HelmCharts(
             KubernetesClient client, Informers informers, HelmSettings settings, String host, InstantSource clock) {
         this.api = new ObjectApi(client);
@@ -129,7 +129,7 @@ public final class HelmCharts implements AutoCloseable {
         return install(chart, found.get());
     }
 
-    /** Not at once: both may be in the same file. */
+    /** Reports after a delay, because both objects may be in the same file. */
     private Result tellOfMissingChart(HelmChartConfig config) {
         Instant created = Instant.parse(config.getMetadata().getCreationTimestamp());
         Duration age = Duration.between(created, clock.instant());
@@ -154,13 +154,13 @@ public final class HelmCharts implements AutoCloseable {
                     .map(annotations -> annotations.get(ChartJob.HASH))
                     .orElse("");
             if (installed.isEmpty() && isTrue(job.get(), "Complete")) {
-                // K3s has installed it, in the cluster that this one was
+                // K3s installed it before the cluster was migrated
                 api.mergePatch(
                         Job.class,
                         ObjectKey.of(job.get()),
                         "{\"metadata\":{\"annotations\":{\"%s\":\"%s\"}}}".formatted(ChartJob.HASH, hash));
             } else if (!installed.equals(hash) || (isFailed && isTriedAgain(chart, job.get()))) {
-                // two of Helm would be in each other's way
+                // two Helm processes would conflict
                 api.delete(job.get(), ObjectApi.Dependents.FOREGROUND);
                 return Result.again(SOON);
             }
@@ -173,7 +173,7 @@ public final class HelmCharts implements AutoCloseable {
         return watchingSecrets(chart);
     }
 
-    /** A Job gives up in the end, such as on a site that is without its network for days. */
+    /** A Job eventually fails for good, for example at a site that is offline for days. */
     private static boolean isTriedAgain(Chart chart, Job failed) {
         boolean hasHelmFailed = failed.getStatus().getConditions().stream()
                 .anyMatch(condition -> "PodFailurePolicy".equals(condition.getReason()));
@@ -217,7 +217,7 @@ public final class HelmCharts implements AutoCloseable {
             if (!access.isEnding(chart.key().namespace())) {
                 throw e;
             }
-            // nothing can run there any more, and the namespace would wait for this object
+            // no Job can run in a terminating namespace, whose deletion would wait for this object
             letGo(chart);
         }
         return Result.done();

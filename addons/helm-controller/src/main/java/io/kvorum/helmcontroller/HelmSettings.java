@@ -4,16 +4,16 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the server's configuration says of the Jobs that run Helm.
+ * The server's settings for the Jobs that run Helm.
  *
- * @param image for charts that name none
- * @param apiPort of each server, for charts that run before there is a pod network
- * @param resources of the container, in JSON; null for none
- * @param environment such as {@code HTTPS_PROXY}
+ * @param image the default Job image
+ * @param apiPort the servers' API port, for bootstrap charts that run before the pod network exists
+ * @param resources the container's resources as JSON; null for none
+ * @param environment variables such as {@code HTTPS_PROXY}
  */
 public record HelmSettings(
         String image, int apiPort, @Nullable String resources, Map<String, String> environment) {
-    /** Comes with the distribution, under the name of K3s's image, which does the same. */
+    /** The bundled image. It has the name and behavior of K3s's image. */
     public static final String IMAGE = "rancher/klipper-helm:v0.10.0-build20260513";
 
     public HelmSettings {

@@ -1,4 +1,4 @@
-/** HelmChart and HelmChartConfig, as K3s has them: a Job runs Helm for each. */
+/** K3s-compatible HelmChart and HelmChartConfig resources. A Job runs Helm for each chart. */
 @NullMarked
 package io.kvorum.helmcontroller;
 

@@ -84,7 +84,7 @@ class HelmChartsTest {
         server.shutDown();
     }
 
-    /** As the garbage collector does when a Job's pods are gone. */
+    /** Acts as the garbage collector does after a Job's pods are deleted. */
     private void collect(ObjectKey job) {
         api.mergePatch(Job.class, job, "{\"metadata\":{\"finalizers\":null}}");
     }
@@ -152,7 +152,7 @@ class HelmChartsTest {
     }
 
     @Test
-    void aJobInstallsTheChartAsItsFieldsSay() {
+    void aJobInstallsTheChartAccordingToItsSpec() {
         chart("""
                 chart: shop, repo: 'https://charts.example', version: '1.2', targetNamespace: web, createNamespace: true,
                 timeout: 60s, set: {replicas: 2, tag: '1.20', till: '42', hosts: 'a,b', pin: 'a$$b$(NAME)', debug: 'true'},
@@ -228,7 +228,7 @@ class HelmChartsTest {
     }
 
     @Test
-    void aChartWithoutAChartSaysSoAndRunsNothing() {
+    void aSpecWithoutAChartIsReportedAndRunsNothing() {
         chart("repo: 'https://charts.example', valuesContent: 'a: 1'");
 
         eventually(() -> assertThat(events()).extracting(Event::getReason).contains("NoChart"));
@@ -275,7 +275,7 @@ class HelmChartsTest {
     }
 
     @Test
-    void aChartThatComesAgainKeepsTheAccountOfTheOneBefore() {
+    void aRecreatedChartKeepsThePreviousServiceAccount() {
         api.create(new ServiceAccountBuilder()
                 .withNewMetadata()
                 .withNamespace("kube-system")
@@ -302,7 +302,7 @@ class HelmChartsTest {
     }
 
     @Test
-    void aChartDoesNotHoldUpTheEndOfItsNamespace() {
+    void aChartDoesNotBlockTheDeletionOfItsNamespace() {
         chart("chart: shop");
         installation();
 
@@ -315,7 +315,7 @@ class HelmChartsTest {
     }
 
     @Test
-    void aChartWhoseFailureIsLeftToPeopleSaysThatItFailed() {
+    void aChartWithFailurePolicyAbortReportsItsFailure() {
         chart("chart: shop, failurePolicy: abort");
         assertThat(installation().getSpec().getPodFailurePolicy().getRules()).hasSize(1);
         end(INSTALL, "Failed", "PodFailurePolicy");
@@ -337,7 +337,7 @@ class HelmChartsTest {
     }
 
     @Test
-    void aJobThatGaveUpIsFollowedByAnotherUnlessTheChartSaysHowOften() {
+    void aFailedJobIsRecreatedUnlessTheChartSetsABackOffLimit() {
         chart("chart: shop");
         String first = installation().getMetadata().getUid();
         end(INSTALL, "Failed");
@@ -352,7 +352,7 @@ class HelmChartsTest {
     }
 
     @Test
-    void valuesForAChartThatIsNotThereSayThatTheyDoNothing() {
+    void aConfigWithoutAChartReportsThatItHasNoEffect() {
         now = now.minusSeconds(60);
         api.create(Serialization.unmarshal(
                 "---\n{apiVersion: helm.cattle.io/v1, kind: HelmChartConfig, metadata: {name: missing, namespace: kube-system}}",

@@ -9,7 +9,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import tools.jackson.databind.JsonNode;
 
-/** Traefik's command line, whose option names ignore case. Used by one thread. */
+/** Traefik's command line, whose option names ignore case. Not thread-safe. */
 final class Arguments {
     private record Argument(String name, String value) {
         boolean isAtOrBelow(String prefix) {

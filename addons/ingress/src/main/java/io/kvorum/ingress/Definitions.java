@@ -8,7 +8,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Installs the CustomResourceDefinitions of one API group. Used by one thread. */
+/** Installs the CustomResourceDefinitions of one API group. Not thread-safe. */
 final class Definitions {
     private static final String PATH = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions/";
     /** An empty list would make the next apply conflict with a manager named before-first-apply. */

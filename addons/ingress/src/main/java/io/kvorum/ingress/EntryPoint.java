@@ -11,7 +11,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * One entry of {@code ports}: a listener of Traefik, a port of its container, and possibly a port of its Service. Used by one thread.
+ * One entry of {@code ports}: a listener of Traefik, a port of its container, and possibly a port of its Service. Not thread-safe.
  */
 final class EntryPoint {
     /** Serves the probes and the dashboard. */
@@ -93,7 +93,7 @@ final class EntryPoint {
                 option("address"),
                 "%s:%d/%s".formatted(listenAddress(isOnHostNetwork), port, protocol.toLowerCase(Locale.ROOT)));
         OPTIONS.forEach(key -> arguments.addTree(option(key), values.at(key)));
-        // the chart has had these both below http and beside it
+        // chart versions differ in whether these are inside the http section
         for (Values section : List.of(values, values.at("http"))) {
             for (String key : List.of(
                     "middlewares",

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Turns the values into Traefik's command line. Used once, by one thread. */
+/** Turns the values into Traefik's command line. Single-use. */
 final class InstallConfiguration {
     static final String RETRY_MIDDLEWARE = "kvorum-retry";
     /** Defines that middleware for the file provider. */

@@ -21,7 +21,7 @@ import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Traefik's objects in the cluster. A Secret records the accepted values and the paths of the objects, so that any leader can remove
- * those that are no longer wanted. Used by one thread.
+ * those that are no longer wanted. Not thread-safe.
  */
 final class Installation {
     private static final String RECORD_NAME = "traefik-release";
@@ -41,7 +41,7 @@ final class Installation {
     private static final Set<Integer> REJECTED = Set.of(400, 422);
 
     private final ObjectApi api;
-    /** By path, what this leader has applied. */
+    /** The objects that this leader has applied, by path. */
     private final Map<String, ObjectNode> applied = new HashMap<>();
 
     /** Thrown while a definition is not served yet. */

@@ -23,13 +23,13 @@ import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Replaces the nginx ingress of earlier releases without closing a port. Its pods serve their last routes on each node until Traefik
- * is ready there, which may be only after that node's upgrade has brought the image. Used by one thread.
+ * is ready there, which may be only after that node's upgrade has brought the image. Not thread-safe.
  */
 final class NginxUpgrade {
     private static final ObjectKey ROUTES = new ObjectKey(Names.NAMESPACE, "ingress-routes");
     private static final Map<String, String> LABELS =
             Map.of(Names.NAME_LABEL, Names.TRAEFIK, Names.MANAGER_LABEL, Names.KVORUM);
-    /** Of the first releases. The new Service cannot select these pods. */
+    /** The pod labels of the first releases. The new Service cannot select these pods. */
     private static final Map<String, String> OLDEST_LABELS = Map.of(Names.NAME_LABEL, "ingress");
 
     static final Duration STALL_REPORT_INTERVAL = Duration.ofMinutes(5);

@@ -11,7 +11,7 @@ import java.util.Set;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Decides how many Traefik pods run, and where. Used by one thread. */
+/** Decides how many Traefik pods run, and where. Not thread-safe. */
 final class Placement {
     private static final List<String> TOLERATED =
             List.of("node-role.kubernetes.io/control-plane", "node-role.kubernetes.io/master", "CriticalAddonsOnly");
@@ -62,7 +62,7 @@ final class Placement {
                     .addObject()
                     .put("topologyKey", "kubernetes.io/hostname");
             term.putObject("labelSelector").set("matchLabels", Names.podLabels());
-            // an update starts a node's new pod beside its old one
+            // during an update, a node's new pod runs alongside its old one
             term.putArray("matchLabelKeys").add("pod-template-hash");
         }
     }
@@ -90,7 +90,7 @@ final class Placement {
         try {
             return Json.read(
                     podSpec.deepCopy().retain("nodeSelector", "tolerations").toString(), PodSpec.class);
-        } catch (RuntimeException e) { // of the client library's JSON reader
+        } catch (RuntimeException e) { // thrown by the client library's JSON reader
             throw values.at("tolerations").invalid("a list of tolerations");
         }
     }

@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * The objects that a set of values stands for, in the order in which they are applied.
+ * The objects rendered from a set of values, in the order in which they are applied.
  *
  * @param unsupported the names of the values that have no effect
  */

@@ -8,7 +8,7 @@ import java.util.Set;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Builds the routing objects that come with Traefik: classes, its own routes, TLS settings and the Gateway. Used once. */
+/** Builds the routing objects that come with Traefik: classes, its own routes, TLS settings and the Gateway. Single-use. */
 final class Routing {
     private static final String TRAEFIK_API = "traefik.io/v1alpha1";
     private static final String GATEWAY_API = "gateway.networking.k8s.io/v1";

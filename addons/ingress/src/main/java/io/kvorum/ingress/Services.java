@@ -8,7 +8,7 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** Builds the Services in front of Traefik. Stateless. */
 final class Services {
-    /** Values that older charts had beside {@code service.spec}. */
+    /** Values that older charts had outside {@code service.spec}. */
     private static final List<String> SPEC_FIELDS = List.of(
             "type", "externalIPs", "loadBalancerSourceRanges", "loadBalancerClass", "ipFamilyPolicy", "ipFamilies");
 

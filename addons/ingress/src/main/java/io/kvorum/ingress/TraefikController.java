@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
  * Reads nodes, pods and that configuration; writes Traefik's objects and events.
  */
 public final class TraefikController implements AutoCloseable {
-    /** As {@code --disable} names it. */
+    /** The name for {@code --disable}. */
     public static final String NAME = Names.TRAEFIK;
 
     private static final Logger LOG = LoggerFactory.getLogger(TraefikController.class);

@@ -8,7 +8,7 @@ import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** A position in the chart values that records which values were read, so that the others can be reported. Used by one thread. */
+/** A position in the chart values that records which values were read, so that the others can be reported. Not thread-safe. */
 final class Values {
     private final JsonNode node;
     private final List<String> path;
@@ -42,7 +42,7 @@ final class Values {
         return node;
     }
 
-    /** The value, which counts as read with everything below it. */
+    /** Returns the value, and marks it and its children as read. */
     JsonNode take() {
         read.add(path);
         return node;

@@ -11,7 +11,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Decides which values Traefik runs with, and reports the others as events. Used by one thread. */
+/** Decides which values Traefik runs with, and reports the others as events. Not thread-safe. */
 final class ValuesReview {
     private static final Logger LOG = LoggerFactory.getLogger(ValuesReview.class);
 

@@ -10,14 +10,14 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Builds the Deployment or DaemonSet that runs Traefik. Used once, by one thread. */
+/** Builds the Deployment or DaemonSet that runs Traefik. Single-use. */
 final class Workload {
     /** dist/images/build gives the bundled image this name. */
     static final String IMAGE = "docker.io/library/traefik:3.7.1";
 
     static final String FILE_PROVIDER_DIRECTORY = "/etc/traefik/dynamic";
     static final String FILE_PROVIDER = "traefik-file-provider";
-    /** Served by an IngressRoute, so it answers only when Traefik has read its custom resources. */
+    /** Served by an IngressRoute, so it responds only after Traefik has read its custom resources. */
     static final String STARTUP_PATH = "/started";
 
     private static final ObjectNode DEFAULTS = Trees.ofYaml("""
@@ -240,7 +240,7 @@ final class Workload {
         return metadata;
     }
 
-    /** A node's new pod starts beside the old one, unless both need the same port of the host. */
+    /** A node's new pod starts alongside the old one, unless both need the same host port. */
     private ObjectNode strategy() {
         ObjectNode strategy = values.at("updateStrategy").map();
         if (!strategy.path("type").asString("RollingUpdate").equals("RollingUpdate")) {

@@ -170,7 +170,7 @@ class ReleaseTest {
     }
 
     @Test
-    void aHostPortIsLeftOutWhereServiceLbHasThePort() {
+    void aHostPortIsOmittedWhenServiceLbUsesThePort() {
         assertThat(container(release("ports: {web: {hostPort: 80}}")).findValue("hostPort"))
                 .isNull();
 

@@ -11,12 +11,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** What has to be there before claims can be served, and what must not: K3s's own provisioner. One thread. */
+/** Creates the StorageClass and the ConfigMap if they are missing, and removes K3s's own provisioner. Not thread-safe. */
 final class FirstObjects {
     static final ObjectKey DEPLOYMENT = new ObjectKey("kube-system", "local-path-provisioner");
     private static final String ADDON = "/apis/k3s.cattle.io/v1/namespaces/kube-system/addons/local-storage";
     private static final String OWNER = "objectset.rio.cattle.io/owner-name";
-    /** Who applies the files of {@code server/manifests}. */
+    /** The field manager that applies the files in {@code server/manifests}. */
     private static final String MANIFESTS = "k3s-manifests";
 
     private final ObjectApi api;
@@ -35,7 +35,7 @@ final class FirstObjects {
         api.find(Deployment.class, DEPLOYMENT).filter(FirstObjects::isOfK3s).ifPresent(this::replace);
     }
 
-    /** An earlier version applied K3s's file at each start, and did not note which file it was. */
+    /** An earlier version applied K3s's file at each start, without recording the file. */
     private static boolean isOfK3s(Deployment found) {
         return VolumeAnnotations.of(found, OWNER)
                 .map(LocalStorage.NAME::equals)
@@ -43,7 +43,7 @@ final class FirstObjects {
                         .anyMatch(fields -> MANIFESTS.equals(fields.getManager())));
     }
 
-    /** K3s's class says nothing of growth; who does not want it says so. */
+    /** K3s's class does not set allowVolumeExpansion. An explicit false is kept. */
     private static StorageClass growing(StorageClass found) {
         return found.getAllowVolumeExpansion() == null && LocalPathClass.PROVISIONER.equals(found.getProvisioner())
                 ? new StorageClassBuilder(found).withAllowVolumeExpansion(true).build()
@@ -51,8 +51,8 @@ final class FirstObjects {
     }
 
     /**
-     * It came with a snapshot, and would make and remove each volume a second time. Without the Addon K3s makes both anew, should
-     * the cluster go back to it.
+     * Removes K3s's provisioner, which came from a snapshot and would create and delete each volume a second time. Its Addon is deleted
+     * too, so that K3s recreates both if the cluster is migrated back.
      */
     private void replace(Deployment ofK3s) {
         api.deleteAt(ADDON, new HashMap<>(Map.of("kind", "DeleteOptions", "apiVersion", "v1")));

@@ -35,7 +35,7 @@ final class HelperPods {
 
         private final String key;
         private final String action;
-        /** What the node does without a pod. */
+        /** The commands that the node runs without a helper pod. */
         private final Set<String> builtInCommands;
 
         Script(String key, String action, Set<String> builtInCommands) {

@@ -3,11 +3,11 @@ package io.kvorum.localpath;
 import io.fabric8.kubernetes.api.model.storage.StorageClass;
 import io.fabric8.kubernetes.api.model.storage.StorageClassBuilder;
 
-/** The StorageClass {@code local-path}, as K3s has it, but that claims can grow. */
+/** The StorageClass {@code local-path}. It matches K3s's, except that it allows volume expansion. */
 final class LocalPathClass {
     static final String NAME = "local-path";
     static final String PROVISIONER = "rancher.io/local-path";
-    /** On a class: whether volumes are {@code local} or {@code hostPath} ones where a claim does not say. */
+    /** The StorageClass annotation that selects {@code local} or {@code hostPath} volumes, unless a claim does. */
     static final String VOLUME_TYPE = "defaultVolumeType";
 
     private LocalPathClass() {}

@@ -16,11 +16,11 @@ import io.kvorum.client.VolumeMatch;
 import java.time.InstantSource;
 
 /**
- * The class {@code local-path} and its volumes. One per leadership, begun before the informers start. Reads claims, classes,
- * volumes, nodes and its ConfigMap; writes volumes, the folders they are, and the class and ConfigMap where they are missing.
+ * The local-path provisioner. One instance per leader term, created before the informers start. Reads claims, StorageClasses, volumes,
+ * nodes and its ConfigMap; writes volumes and their directories, and creates the StorageClass and the ConfigMap if they are missing.
  */
 public final class LocalStorage implements AutoCloseable {
-    /** As {@code --disable} names it. */
+    /** The name for {@code --disable}. */
     public static final String NAME = "local-storage";
 
     private static final int WORKERS = 4;
@@ -32,9 +32,9 @@ public final class LocalStorage implements AutoCloseable {
     private final ControlLoop growers;
 
     /**
-     * @param client may ask nodes' agents
-     * @param folder where nodes keep volumes of which the ConfigMap says nothing
-     * @param host the server that leads, for events
+     * @param client authorized to call kubelets
+     * @param folder the storage path of nodes that the ConfigMap does not list
+     * @param host the leading server, for events
      */
     public LocalStorage(KubernetesClient client, Informers informers, String folder, String host, InstantSource clock) {
         var api = new ObjectApi(client);
@@ -64,7 +64,7 @@ public final class LocalStorage implements AutoCloseable {
         });
     }
 
-    /** Whether the cluster has the class and its settings already, and nobody else's provisioner beside them. */
+    /** Returns true if the cluster already has the StorageClass and the ConfigMap, and no third-party provisioner. */
     public static boolean isThere(KubernetesClient client) {
         var api = new ObjectApi(client);
         return api.find(StorageClass.class, ObjectKey.ofCluster(LocalPathClass.NAME))

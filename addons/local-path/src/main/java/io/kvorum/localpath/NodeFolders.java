@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Makes and removes folders on nodes, through the API server's way to their agents. Any thread; what fails is thrown. */
+/** Creates and deletes volume directories on nodes, through the API server's node proxy. Thread-safe; a failure is thrown. */
 final class NodeFolders {
     private static final JsonMapper JSON = JsonMapper.builder().build();
 
@@ -30,7 +30,7 @@ final class NodeFolders {
         this.helperPods = new HelperPods(new ObjectApi(client));
     }
 
-    /** @return whether the node can hold the folder to its size */
+    /** @return true if the node can enforce the directory's size */
     boolean make(HelperPods.Target target) {
         String request = path(target.node(), target.place()) + "&bytes=" + target.bytes();
         if (helperPods.isCustom(HelperPods.Script.SETUP)) {
@@ -40,7 +40,7 @@ final class NodeFolders {
         return isLimited(client.raw(request, "PUT", Map.of()));
     }
 
-    /** The folder around it has to be there: it is missing where the share is not mounted. */
+    /** The parent directory must exist; it is missing if the share is not mounted. */
     void makeOnShare(HelperPods.Target target) {
         if (helperPods.isCustom(HelperPods.Script.SETUP)) {
             helperPods.setUp(target);
@@ -49,7 +49,7 @@ final class NodeFolders {
         }
     }
 
-    /** Fine if it is gone. */
+    /** Succeeds if the directory does not exist. */
     void remove(PersistentVolume volume, String node, String path) {
         Place place = paths.placeOf(path);
         if (helperPods.isCustom(HelperPods.Script.TEARDOWN)) {
@@ -65,9 +65,9 @@ final class NodeFolders {
     }
 
     /**
-     * Gives a folder that is there another size.
+     * Changes the size limit of an existing directory.
      *
-     * @return whether the node can hold the folder to it
+     * @return true if the node can enforce it
      */
     boolean resize(String node, String path, long bytes) {
         return resize(path(node, paths.placeOf(path)) + "&bytes=" + bytes);
@@ -77,7 +77,7 @@ final class NodeFolders {
         try {
             return isLimited(client.raw(request, "POST", Map.of()));
         } catch (KubernetesClientException e) {
-            if (e.getCode() == HttpURLConnection.HTTP_BAD_METHOD) { // an agent of before limits
+            if (e.getCode() == HttpURLConnection.HTTP_BAD_METHOD) { // an older kubelet without size limits
                 return false;
             }
             throw e;
@@ -88,7 +88,7 @@ final class NodeFolders {
         return JSON.readTree(answer).path("limited").asBoolean(false);
     }
 
-    /** The one that has the volume's folder, if it is in the cluster yet. */
+    /** The node that has the volume's directory, if it is still in the cluster. */
     Optional<Node> nodeOf(PersistentVolume volume) {
         return VolumeAnnotations.of(volume, VolumeMaker.ON_NODE)
                 .flatMap(name ->
@@ -98,14 +98,14 @@ final class NodeFolders {
                         .findFirst());
     }
 
-    /** One that can be asked, for what all nodes share. */
+    /** Any available node, for directories that all nodes share. */
     Optional<Node> anyNode() {
         return client.nodes().list().getItems().stream()
                 .filter(NodeState::isReady)
                 .findFirst();
     }
 
-    /** An agent that knows only folders with their volume's name refuses others, for it misses {@code in}. */
+    /** An older kubelet, which supports only directories named after their volume, rejects others because {@code in} is missing. */
     private static String path(String node, Place place) {
         String agent = "/api/v1/nodes/%s/proxy/localVolumes/".formatted(node);
         return place.isNamedAfterVolume()

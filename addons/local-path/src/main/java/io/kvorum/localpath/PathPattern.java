@@ -14,10 +14,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * The parameter {@code pathPattern} of a class, which names a volume's folder after its claim, such as
- * {@code {{ .PVC.Namespace }}/{{ .PVC.Name }}}: of Go's templates what names one value each. Any thread.
+ * The StorageClass parameter {@code pathPattern}, which derives a volume's directory from its claim, such as {@code {{ .PVC.Namespace
+ * }}/{{ .PVC.Name }}}. Supports only Go template actions that select a single value. Thread-safe.
  *
- * @param mayBeginOtherwise whether the administrator answers for it that two claims never get the same folder
+ * @param mayBeginOtherwise true if the administrator guarantees that two claims never get the same directory
  */
 record PathPattern(String text, boolean mayBeginOtherwise) {
     private static final String UNSAFE = "allowUnsafePathPattern";
@@ -38,9 +38,9 @@ record PathPattern(String text, boolean mayBeginOtherwise) {
     }
 
     /**
-     * The folder for a claim, relative to the one for all volumes.
+     * The claim's directory, relative to the storage path.
      *
-     * @throws IllegalStateException when it would be elsewhere, or could be another claim's
+     * @throws IllegalStateException if it would be outside that path, or could belong to another claim
      */
     String folder(String volume, PersistentVolumeClaim claim) {
         ObjectMeta metadata = claim.getMetadata();
@@ -77,7 +77,7 @@ record PathPattern(String text, boolean mayBeginOtherwise) {
         };
     }
 
-    /** One that is missing is empty, as in Go. */
+    /** A missing entry is empty, as in Go. */
     private String entry(String action, ObjectMeta claim) {
         Matcher entry = ENTRY.matcher(action);
         if (!entry.matches()) {

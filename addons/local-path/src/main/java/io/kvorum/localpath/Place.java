@@ -1,10 +1,10 @@
 package io.kvorum.localpath;
 
 /**
- * A volume's folder on its node.
+ * A volume's directory on its node.
  *
- * @param root the folder for volumes
- * @param name below it; with slashes in it where a class names folders after their claims
+ * @param root the storage path
+ * @param name the path relative to the root; may contain slashes if the StorageClass has a {@code pathPattern}
  */
 record Place(String root, String name) {
     private static final String OF_VOLUME = "pvc-";
@@ -13,7 +13,7 @@ record Place(String root, String name) {
         return root + "/" + name;
     }
 
-    /** Whether the folder has the volume's own name, which tells that it is one. */
+    /** Returns true if the directory is named after the volume, which identifies it as a volume directory. */
     boolean isNamedAfterVolume() {
         return name.startsWith(OF_VOLUME) && name.indexOf('/') < 0;
     }

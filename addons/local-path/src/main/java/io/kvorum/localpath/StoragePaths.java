@@ -17,7 +17,7 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.MissingNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Where each node keeps its volumes, as the ConfigMap says that people edit. Any thread. */
+/** The storage paths of each node, read from the user-editable ConfigMap. Thread-safe. */
 final class StoragePaths {
     static final ObjectKey CONFIG = new ObjectKey("kube-system", "local-path-config");
     private static final String FILE = "config.json";
@@ -27,16 +27,16 @@ final class StoragePaths {
     private final ObjectApi api;
     private final String preset;
 
-    /** @param preset where the ConfigMap says nothing */
+    /** @param preset the storage path if the ConfigMap sets none */
     StoragePaths(ObjectApi api, String preset) {
         this.api = api;
         this.preset = preset;
     }
 
     /**
-     * The folder that all nodes share, such as one of an NFS server, if the class is to use one.
+     * The directory that all nodes share, such as an NFS mount, if the class uses one.
      *
-     * @throws IllegalStateException when nobody can read what the ConfigMap says
+     * @throws IllegalStateException if the ConfigMap is invalid
      */
     Optional<String> shared(StorageClass storageClass) {
         JsonNode config = config(storageClass);
@@ -50,9 +50,9 @@ final class StoragePaths {
     }
 
     /**
-     * The folder that the class names, else one of the node's, always the same for the same volume.
+     * The storage path that the class names, or else one of the node's, always the same for the same volume.
      *
-     * @throws IllegalStateException when the node is to have no volumes, or nobody can read what the ConfigMap says
+     * @throws IllegalStateException if the node has no storage paths, or the ConfigMap is invalid
      */
     String of(String node, String volume, StorageClass storageClass) {
         JsonNode map = field(config(storageClass), "nodePathMap");
@@ -75,9 +75,9 @@ final class StoragePaths {
     }
 
     /**
-     * Where a volume of before is.
+     * Locates an existing volume.
      *
-     * @throws IllegalStateException when its folder has not the volume's name, and is in none of the folders for volumes
+     * @throws IllegalStateException if its directory is not named after the volume and is outside all storage paths
      */
     Place placeOf(String path) {
         int slash = path.lastIndexOf('/');
@@ -93,7 +93,7 @@ final class StoragePaths {
                                         .formatted(path, CONFIG)));
     }
 
-    /** Whatever node or class they are for. */
+    /** The storage paths of all nodes and classes. */
     private static Stream<String> folders(JsonNode config) {
         return config.isContainer()
                 ? config.values().stream().flatMap(StoragePaths::folders)
@@ -110,7 +110,7 @@ final class StoragePaths {
                 .orElseGet(JSON::createObjectNode);
     }
 
-    /** What is said for the class, else for all. */
+    /** The configuration for this class, or else the default one. */
     private JsonNode config(StorageClass storageClass) {
         JsonNode config = config();
         JsonNode ofClass = field(config, "storageClassConfigs")
@@ -118,7 +118,7 @@ final class StoragePaths {
         return ofClass.isObject() ? ofClass : config;
     }
 
-    /** Whatever its case, as K3s's provisioner reads it; its own pages write some in two ways. */
+    /** Ignores case, as K3s's provisioner does; its documentation spells some fields in two ways. */
     private static JsonNode field(JsonNode object, String name) {
         return object.properties().stream()
                 .filter(each -> each.getKey().equalsIgnoreCase(name))
@@ -155,7 +155,7 @@ final class StoragePaths {
         return Optional.empty();
     }
 
-    /** What K3s has there at first. */
+    /** K3s's initial ConfigMap. */
     ConfigMap first() {
         ObjectNode config = JSON.createObjectNode();
         config.putArray("nodePathMap")

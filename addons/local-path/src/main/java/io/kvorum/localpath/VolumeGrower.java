@@ -16,8 +16,8 @@ import io.kvorum.client.VolumeMatch;
 import java.util.Optional;
 
 /**
- * Gives a claim the size that it has come to ask for. Where the node's file system knows no limits for folders, this is a matter of
- * what volume and claim say. One thread per claim.
+ * Expands a volume to the size that its claim requests. If the node's file system has no directory quotas, only the volume and the claim
+ * are updated. One thread per claim.
  */
 final class VolumeGrower {
     private static final String STORAGE = "storage";
@@ -39,7 +39,7 @@ final class VolumeGrower {
         return Result.done();
     }
 
-    /** Where the node has gone for good, so has the folder. */
+    /** If the node was deleted, so was the directory. */
     private boolean limit(PersistentVolume volume, long bytes) {
         Optional<String> path = VolumeRemover.pathOf(volume);
         Optional<Node> node = VolumeMatch.requiredNodes(volume).isEmpty() ? Optional.empty() : folders.nodeOf(volume);

@@ -22,9 +22,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** Makes the volume that a claim waits for: a folder on the node of its pod. One thread per claim. */
+/** Provisions the volume for a pending claim: a directory on the node selected for its pod. One thread per claim. */
 final class VolumeMaker {
-    /** On a volume: the node that has its folder. */
+    /** The volume annotation that names the node with its directory. */
     static final String ON_NODE = "local.path.provisioner/selected-node";
 
     private static final String HOST_NAME = "kubernetes.io/hostname";
@@ -63,7 +63,7 @@ final class VolumeMaker {
                 giveUp(claim.get(), String.valueOf(e.getMessage()));
                 boolean comesAgain = VolumeAnnotations.of(claim.get(), VolumeAnnotations.SELECTED_NODE)
                         .isPresent();
-                if (!comesAgain) { // the scheduler has no part in it
+                if (!comesAgain) { // rescheduling would not help
                     throw e;
                 }
             }
@@ -119,10 +119,7 @@ final class VolumeMaker {
                 "Successfully provisioned volume %s on node %s; %s".formatted(name, on, aboutSize(isLimited)));
     }
 
-    /**
-     * A claim that is made anew may get the folder of the one before, by its name. What is written there would go with what that
-     * one has left.
-     */
+    /** A recreated claim may get the directory of the previous claim with its name. New data would then be deleted with the old. */
     private void refuseWhatIsToBeRemoved(PersistentVolumeClaim claim, Node node, Place place) {
         api.client().persistentVolumes().list().getItems().stream()
                 .filter(volume ->
@@ -145,7 +142,7 @@ final class VolumeMaker {
                 .longValue();
     }
 
-    /** For people who take the size for a limit, which it is on some file systems only. */
+    /** Explains to users that only some file systems enforce the size. */
     static String aboutSize(boolean isLimited) {
         return isLimited ? "its capacity is enforced" : "its capacity is not enforced: it shares the disk of its node";
     }
@@ -168,13 +165,13 @@ final class VolumeMaker {
         }
     }
 
-    /** As K3s names them, so that people find a claim's data by its name. */
+    /** Uses K3s's naming, so that users can find a claim's data by its name. */
     private static String folderName(String volume, ObjectKey claim) {
         String full = volume + "_" + claim.namespace() + "_" + claim.name();
         return full.length() > LONGEST_NAME ? volume : full;
     }
 
-    /** All but where the data lies. */
+    /** The volume, except for the location of its data. */
     private static PersistentVolumeBuilder volume(
             String name, PersistentVolumeClaim claim, StorageClass storageClass, String on) {
         String policy = Optional.ofNullable(storageClass.getReclaimPolicy()).orElse("Delete");
@@ -225,7 +222,7 @@ final class VolumeMaker {
                 .endSpec();
     }
 
-    /** Without its node the claim tells the scheduler to choose again. */
+    /** Removes the selected node from the claim, so that the scheduler selects one again. */
     private void giveUp(PersistentVolumeClaim claim, String why) {
         events.warning(
                 claim,

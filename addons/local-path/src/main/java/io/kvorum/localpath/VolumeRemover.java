@@ -20,11 +20,11 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Removes a volume of ours, or of K3s before, once its claim is gone and its policy is Delete: first the folder with its data,
- * then the object, which a finalizer holds until then. One thread per volume.
+ * Deletes a released volume with the reclaim policy Delete, including volumes that K3s provisioned. Deletes the directory first; a
+ * finalizer keeps the object until then. One thread per volume.
  */
 final class VolumeRemover {
-    /** As provisioners name it that remove what they made; K3s's takes it off again. */
+    /** The standard finalizer of external provisioners. K3s's provisioner removes it. */
     static final String FINALIZER = "external-provisioner.volume.kubernetes.io/finalizer";
 
     private static final String IN_USE = "kubernetes.io/pv-protection";
@@ -56,8 +56,8 @@ final class VolumeRemover {
     }
 
     /**
-     * Whether there is something to do for the volume. A finalizer that is missing is added at first sight alone: another
-     * provisioner of this name would take it off again for ever.
+     * Returns true if the volume needs work. A missing finalizer is added only when the volume is first seen, because another
+     * provisioner with this name would keep removing it.
      */
     static boolean concerns(PersistentVolume volume, boolean isNew) {
         boolean isHeldWrongly = isHeld(volume) != isToBeHeld(volume);
@@ -78,7 +78,7 @@ final class VolumeRemover {
                 && (!isBeingDeleted(volume) || isHeld(volume));
     }
 
-    /** Whether it is to go, since its claim is gone, and this one has that claim's name. */
+    /** Returns true if the volume is to be deleted and its deleted claim had this claim's name. */
     static boolean isOfEarlierClaim(PersistentVolume volume, PersistentVolumeClaim claim) {
         ObjectReference holder = volume.getSpec().getClaimRef();
         return isOurs(volume)
@@ -107,8 +107,8 @@ final class VolumeRemover {
     }
 
     /**
-     * A volume that is deleted before any claim had it, such as one from a backup, goes alone: its folder stays. No finalizer can be
-     * added to one that is being deleted.
+     * A volume that is deleted before it was ever bound, such as one from a backup, keeps its directory. No finalizer can be added to a
+     * terminating volume.
      */
     private static boolean isToBeHeld(PersistentVolume volume) {
         if (!goesWithItsClaim(volume)) {
@@ -119,7 +119,7 @@ final class VolumeRemover {
         return !isBeingDeleted(volume) || (isHeld(volume) && !neverHadClaim);
     }
 
-    /** Who takes a volume back clears whose it was. */
+    /** A user who reclaims a volume clears its claim reference. */
     private static boolean hadClaim(@Nullable ObjectReference holder) {
         return holder != null && holder.getUid() != null && !holder.getUid().isEmpty();
     }
@@ -136,8 +136,8 @@ final class VolumeRemover {
     }
 
     /**
-     * Data is gone for good. What is written here holds only while this server leads and most servers agree, and shows the volume
-     * as it is, should somebody have taken it back.
+     * Deleting data is irreversible. This write succeeds only while this server is the leader and has quorum, and returns the current
+     * volume in case a user has reclaimed it.
      */
     private Optional<PersistentVolume> announce(PersistentVolume seen) {
         String message = "deletion of its directory started at " + clock.instant();
@@ -192,19 +192,19 @@ final class VolumeRemover {
         if (path.isPresent() && node.isPresent() && !isNamedByAnother(volume, path.get())) {
             try {
                 folders.remove(volume, node.get().getMetadata().getName(), path.get());
-            } catch (RuntimeException e) { // said to whoever looks at the volume, and tried again
+            } catch (RuntimeException e) { // reported as an Event on the volume, and retried
                 events.warning(volume, "VolumeFailedDelete", String.valueOf(e.getMessage()));
                 throw e;
             }
         }
-        // without its node the folder is out of reach for good, and only the object is left
+        // the node was deleted, so the directory is unreachable and only the object remains
         api.delete(volume, ObjectApi.Dependents.BACKGROUND);
         if (isHeld(volume)) {
             hold(volume, false);
         }
     }
 
-    /** People copy a volume's object to give its data to another claim, and then delete the old one. */
+    /** Users copy a PersistentVolume to give its data to another claim, and then delete the old one. */
     private boolean isNamedByAnother(PersistentVolume volume, String path) {
         return volumes.byIndex(BY_DIRECTORY, path).stream()
                 .anyMatch(other -> !ObjectKey.of(other).equals(ObjectKey.of(volume)));

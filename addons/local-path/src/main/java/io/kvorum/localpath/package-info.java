@@ -1,4 +1,4 @@
-/** K3s's packaged component {@code local-storage}: the default class {@code local-path}, and who makes and removes its volumes. */
+/** K3s's packaged component {@code local-storage}: the default StorageClass {@code local-path} and its provisioner. */
 @NullMarked
 package io.kvorum.localpath;
 

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Whose the class local-path is where K3s, or somebody else, has had a provisioner. */
+/** Ownership of the StorageClass local-path when K3s or a user has installed another provisioner. */
 @Timeout(60)
 class K3sProvisionerTest {
     @AutoClose
@@ -52,9 +52,9 @@ class K3sProvisionerTest {
         assertThat(deployments()).isEmpty();
     }
 
-    /** A file {@code local-storage.yaml.skip} keeps it from coming, not from going on. */
+    /** A file {@code local-storage.yaml.skip} prevents the installation, but does not remove an existing one. */
     @Test
-    void theClassBesideSomebodyElsesProvisionerIsNotOurs() {
+    void theClassOfAThirdPartyProvisionerIsNotManaged() {
         eventually(() -> assertThat(LocalStorage.isThere(cluster.client)).isTrue());
 
         api.create(deployment("local-path-provisioner", "somebody"));
@@ -62,7 +62,7 @@ class K3sProvisionerTest {
         assertThat(LocalStorage.isThere(cluster.client)).isFalse();
     }
 
-    /** As its project installs it, in a namespace of its own. */
+    /** Installed as its project documents, in a separate namespace. */
     @Test
     void theClassOfAProvisionerInAnotherNamespaceIsNotOurs() {
         eventually(() -> assertThat(LocalStorage.isThere(cluster.client)).isTrue());
@@ -72,12 +72,12 @@ class K3sProvisionerTest {
         assertThat(LocalStorage.isThere(cluster.client)).isFalse();
     }
 
-    /** As when the leader starts. */
+    /** Runs the leader's startup step. */
     private void settle() {
         new FirstObjects(api, new StoragePaths(api, "/data/volumes")).settle();
     }
 
-    /** The names of what runs beside Kubernetes. */
+    /** The names of all Deployments. */
     private List<String> deployments() {
         return cluster.client.apps().deployments().inNamespace("kube-system").list().getItems().stream()
                 .map(found -> found.getMetadata().getName())

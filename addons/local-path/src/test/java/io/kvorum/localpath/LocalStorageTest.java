@@ -24,7 +24,7 @@ class LocalStorageTest {
     private final ObjectApi api = cluster.api;
 
     @Test
-    void aClaimGetsAFolderOnTheNodeOfItsPodAndTheFolderGoesWithTheClaim() {
+    void aClaimGetsADirectoryOnItsPodsNodeThatIsDeletedWithTheClaim() {
         PersistentVolumeClaim claim = api.create(claim("data", "ReadWriteOnce"));
         String uid = claim.getMetadata().getUid();
         ObjectKey name = ObjectKey.ofCluster("pvc-" + uid);
@@ -55,7 +55,7 @@ class LocalStorageTest {
     }
 
     @Test
-    void aVolumeDeletedBeforeItsClaimTakesItsFolderAlongWhenTheClaimGoes() {
+    void aVolumeDeletedBeforeItsClaimLosesItsDirectoryWhenTheClaimIsDeleted() {
         PersistentVolumeClaim claim = api.create(claim("data", "ReadWriteOnce"));
         ObjectKey name = cluster.volumeOf(claim);
         cluster.say(name, "Bound");
@@ -71,7 +71,7 @@ class LocalStorageTest {
     }
 
     @Test
-    void aVolumeThatK3sMadeIsHeldUntilItsFolderIsRemovedAndLetGoWhereItIsRetained() {
+    void aK3sVolumeHasAFinalizerUntilItsDirectoryIsDeletedUnlessRetained() {
         ObjectKey name = ObjectKey.ofCluster("pvc-of-k3s");
         api.create(new PersistentVolumeBuilder()
                 .withNewMetadata()
@@ -102,7 +102,7 @@ class LocalStorageTest {
     }
 
     @Test
-    void aVolumeFromABackupThatNoClaimHadLeavesItsFolderWhenItIsDeleted() {
+    void deletingANeverBoundVolumeFromABackupKeepsItsDirectory() {
         PersistentVolume back = api.create(new PersistentVolumeBuilder()
                 .withNewMetadata()
                 .withName("pvc-back")
@@ -135,7 +135,7 @@ class LocalStorageTest {
     }
 
     @Test
-    void aClaimThatAsksForMoreGetsItAndItsVolumeSaysSo() {
+    void expandingAClaimUpdatesTheClaimAndItsVolume() {
         PersistentVolumeClaim claim = api.create(claim("data", "ReadWriteOnce"));
         ObjectKey name = cluster.volumeOf(claim);
         ObjectKey key = new ObjectKey("default", "data");
@@ -179,7 +179,7 @@ class LocalStorageTest {
     }
 
     @Test
-    void aFolderThatAnotherVolumeNamesTooStays() {
+    void aDirectoryThatAnotherVolumeUsesIsKept() {
         ObjectKey old = cluster.volumeOf(api.create(claim("data", "ReadWriteOnce")));
         ObjectKey copy = ObjectKey.ofCluster("orders");
         api.create(new PersistentVolumeBuilder(
@@ -202,7 +202,7 @@ class LocalStorageTest {
     }
 
     @Test
-    void aClaimThatAFolderCannotServeIsToldSoAndItsPodIsScheduledAnew() {
+    void anUnsupportedClaimGetsAnEventAndItsPodIsRescheduled() {
         api.create(claim("shared", "ReadWriteMany"));
 
         cluster.awaitEvent("ProvisioningFailed", "not [ReadWriteMany]");

@@ -31,7 +31,7 @@ class PathPatternTest {
         "{{ .PVC.Namespace }}_{{ .PVC.Name }}, could collide with the directory of another claim",
         "{{ .PVC.Namespace }}/{{ .PVC.Name }}2, could collide with the directory of another claim",
     })
-    void aFolderIsNamedAsGosTemplateSays(String pattern, String answer) {
+    void theDirectoryNameFollowsTheGoTemplate(String pattern, String answer) {
         String said;
         try {
             said = new PathPattern(pattern, false).folder("pvc-1", CLAIM);
@@ -43,7 +43,7 @@ class PathPatternTest {
     }
 
     @Test
-    void anAdministratorMayAnswerForOtherNames() {
+    void anAdministratorCanAllowUnsafePatterns() {
         assertThat(new PathPattern("{{ .PVC.Namespace }}_{{ .PVC.Name }}", true).folder("pvc-1", CLAIM))
                 .isEqualTo("shop_db");
     }
@@ -57,7 +57,7 @@ class PathPatternTest {
                 "../{{ .PVName }}",
                 "{{ .PVC.Namespace }}/{{ .PVC.Name }}/{{ index .PVC.Annotations \"example.com/folder\" }}/../x"
             })
-    void noPatternLeavesTheFolderForVolumes(String pattern) {
+    void noPatternEscapesTheStoragePath(String pattern) {
         assertThatThrownBy(() -> new PathPattern(pattern, true).folder("pvc-1", CLAIM))
                 .isInstanceOf(IllegalStateException.class)
                 .hasMessageContaining("is not a subdirectory of the storage path");

@@ -31,15 +31,15 @@ import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** An in-memory API with local storage running, and a node whose agent writes down what it is asked for. */
+/** An in-memory API with the provisioner running, and a node that records the requests it receives. */
 final class StorageCluster implements AutoCloseable {
     private static final String AGENT = "/proxy/localVolumes/";
 
     private final MemoryApi server = new MemoryApi(InstantSource.system());
-    /** What nodes' agents were asked for. */
+    /** The requests that kubelets received. */
     final List<String> asked = new CopyOnWriteArrayList<>();
 
-    /** How many of the next ones fail. */
+    /** The number of upcoming requests that fail. */
     final AtomicInteger failures = new AtomicInteger();
 
     final KubernetesClient client = Clients.inProcess(this::answer, List.of());
@@ -146,7 +146,7 @@ final class StorageCluster implements AutoCloseable {
                         .build());
     }
 
-    /** As the controller of volumes does when it has found one for a claim. */
+    /** Binds a volume to a claim, as the PersistentVolume controller does. */
     void bind(ObjectKey claim, ObjectKey volume) {
         api.change(
                 PersistentVolumeClaim.class,
@@ -158,7 +158,7 @@ final class StorageCluster implements AutoCloseable {
                         .build());
     }
 
-    /** Waits for an event in the claims' namespace with this reason, whose message holds these words. */
+    /** Waits for an Event in the claims' namespace with this reason and a message that contains these words. */
     void awaitEvent(String reason, String words) {
         eventually(() -> assertThat(
                         client.v1().events().inNamespace("default").list().getItems())
@@ -167,7 +167,7 @@ final class StorageCluster implements AutoCloseable {
                 .anyMatch(message -> message.contains(words)));
     }
 
-    /** Waits until the claim has no node any more, so that the scheduler looks for another one. */
+    /** Waits until the claim's selected node is cleared, so that the scheduler selects another. */
     void awaitNoNode(ObjectKey claim) {
         eventually(() -> assertThat(api.find(PersistentVolumeClaim.class, claim))
                 .hasValueSatisfying(found -> assertThat(VolumeAnnotations.of(found, VolumeAnnotations.SELECTED_NODE))

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Where the folders of volumes are, by the settings and the class. */
+/** The location of volume directories, depending on the ConfigMap and the StorageClass. */
 @Timeout(60)
 class VolumeFoldersTest {
     @AutoClose
@@ -27,7 +27,7 @@ class VolumeFoldersTest {
     private final ObjectApi api = cluster.api;
 
     @Test
-    void theConfigMapSaysWhereANodeKeepsItsVolumes() {
+    void theConfigMapSetsTheStoragePathOfANode() {
         cluster.configure("{'nodePathMap':[{'node':'a','paths':['/ssd/']}]}");
 
         api.create(claim("data", "ReadWriteOnce"));
@@ -83,7 +83,7 @@ class VolumeFoldersTest {
 
     @ParameterizedTest
     @CsvSource({"/ssd, /ssd", "/hdd/, /hdd", "/other, requires the path /other"})
-    void aClassMayNameOneOfTheFoldersOfANode(String wanted, String answer) {
+    void aClassCanSelectOneOfANodesStoragePaths(String wanted, String answer) {
         cluster.configure(
                 "{'nodePathMap':[],'storageClassConfigs':{'disks':{'nodePathMap':[{'node':'a','paths':['/ssd','/hdd/']}]}}}");
         StorageClass disks = new StorageClassBuilder(LocalPathClass.make())
@@ -104,7 +104,7 @@ class VolumeFoldersTest {
     }
 
     @Test
-    void aClassNamesFoldersAfterTheirClaimsAndTheyGoWithThem() {
+    void patternDirectoriesAreNamedAfterAndDeletedWithTheirClaims() {
         cluster.configure("{'nodePathMap':[{'node':'a','paths':['/ssd']}]}");
         patterned("{{ .PVC.Namespace }}/{{ .PVC.Name }}");
 
@@ -122,7 +122,7 @@ class VolumeFoldersTest {
     }
 
     @Test
-    void aClaimMadeAnewGetsItsFolderOnceThatOfTheOneBeforeIsRemoved() {
+    void aRecreatedClaimWaitsUntilThePreviousDirectoryIsDeleted() {
         patterned("{{ .PVC.Namespace }}/{{ .PVC.Name }}");
         PersistentVolumeClaim before = api.create(claimOf("named"));
         ObjectKey volumeBefore = cluster.volumeOf(before);
@@ -136,7 +136,7 @@ class VolumeFoldersTest {
         cluster.release(volumeBefore);
         eventually(
                 () -> assertThat(api.find(PersistentVolume.class, volumeBefore)).isEmpty());
-        // as the scheduler does when it tries again
+        // as the scheduler does when it retries
         api.mergePatch(
                 PersistentVolumeClaim.class,
                 ObjectKey.of(anew),
@@ -150,7 +150,7 @@ class VolumeFoldersTest {
     }
 
     @Test
-    void aPatternThatLeavesTheFolderForVolumesIsRefusedWithAnEvent() {
+    void aPatternThatEscapesTheStoragePathIsRejectedWithAnEvent() {
         patterned("{{ .PVC.Namespace }}/{{ .PVC.Name }}/../../../etc");
 
         api.create(claimOf("named"));

@@ -30,12 +30,9 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/**
- * Answers {@code /apis/metrics.k8s.io/v1beta1}. Costs nothing while nobody asks: nodes are read then, and not more often than every
- * ten seconds. Any thread.
- */
+/** Serves {@code /apis/metrics.k8s.io/v1beta1}. Scrapes nodes only on request, and at most every ten seconds. Thread-safe. */
 public final class MetricsApi implements Endpoint {
-    /** As {@code --disable} names it. */
+    /** The name for {@code --disable}. */
     public static final String NAME = "metrics-server";
 
     public static final String GROUP = "metrics.k8s.io";
@@ -51,7 +48,7 @@ public final class MetricsApi implements Endpoint {
     private final InstantSource clock;
     private final Map<String, NodeReadings> readings = new ConcurrentHashMap<>();
 
-    /** @param client may ask nodes' agents */
+    /** @param client authorized to call kubelets */
     public MetricsApi(KubernetesClient client, InstantSource clock) {
         this.client = client;
         this.clock = clock;
@@ -154,7 +151,7 @@ public final class MetricsApi implements Endpoint {
                 : all.withLabelSelector(selector).list().getItems();
     }
 
-    /** All at once; a node that does not answer in time is left out. */
+    /** Scrapes the nodes concurrently, and omits those that time out. */
     private Map<String, Measured> measure(List<String> nodes) {
         Map<String, Measured> measured = new HashMap<>();
         try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {

@@ -9,16 +9,16 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** The last two readings of one node, taken when somebody asks. Any thread. */
+/** The last two samples of one node, scraped on demand. Thread-safe. */
 final class NodeReadings {
-    /** Answers are as old as this at most, and as often are nodes asked at most. */
+    /** The maximum age of a response, and the minimum interval between scrapes of a node. */
     private static final Duration FRESH = Duration.ofSeconds(10);
-    /** An earlier reading says little about now. */
+    /** An older sample is not used. */
     private static final Duration STALE = Duration.ofMinutes(2);
 
     private static final Duration FIRST_WINDOW = Duration.ofSeconds(1);
 
-    /** @param window that ended at the time given */
+    /** @param window the measured interval, which ends at {@code at} */
     record Measured(Instant at, Duration window, Map<String, Usage> usage) {}
 
     private final Function<Instant, Reading> source;
@@ -27,7 +27,7 @@ final class NodeReadings {
     private @Nullable Reading earlier;
     private @Nullable Reading latest;
 
-    /** @param source reads the node; what fails is thrown */
+    /** @param source scrapes the node; a failure is thrown */
     NodeReadings(Function<Instant, Reading> source, InstantSource clock) {
         this.source = source;
         this.clock = clock;
@@ -40,7 +40,7 @@ final class NodeReadings {
             Reading before = latest;
             if (before == null || isOlder(before, now, STALE)) {
                 before = source.apply(now);
-                Thread.sleep(FIRST_WINDOW); // use is a difference in time
+                Thread.sleep(FIRST_WINDOW); // CPU usage needs two samples
                 earlier = before;
                 latest = source.apply(clock.instant());
             } else if (isOlder(before, now, FRESH)) {
@@ -56,7 +56,7 @@ final class NodeReadings {
         }
     }
 
-    /** Also after the clock was put back. */
+    /** Also true after the clock was set back. */
     private static boolean isOlder(Reading reading, Instant now, Duration age) {
         return reading.at().plus(age).isBefore(now) || reading.at().isAfter(now);
     }

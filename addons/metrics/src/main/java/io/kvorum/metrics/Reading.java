@@ -8,10 +8,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/**
- * What a node said on its page {@code /metrics/resource} at one moment. By subject: {@link #NODE}, or namespace, pod and container
- * with slashes between.
- */
+/** One scrape of a node's {@code /metrics/resource}. The keys are {@link #NODE} or {@code namespace/pod/container}. */
 record Reading(Instant at, Map<String, Double> processorSeconds, Map<String, Double> memoryBytes) {
     static final String NODE = "";
 
@@ -29,7 +26,7 @@ record Reading(Instant at, Map<String, Double> processorSeconds, Map<String, Dou
                 case "container_cpu_usage_seconds_total" -> processorSeconds.put(container(line), value);
                 case "container_memory_working_set_bytes" -> memoryBytes.put(container(line), value);
                 default -> {
-                    // of no use here
+                    // not needed
                 }
             }
         });
@@ -46,7 +43,7 @@ record Reading(Instant at, Map<String, Double> processorSeconds, Map<String, Dou
                 + labels.getOrDefault("container", "");
     }
 
-    /** What was in use since an earlier reading, of subjects that both have; one that began anew counts from its beginning. */
+    /** The usage since an earlier sample, for the keys in both. A counter that was reset is counted from its start. */
     Map<String, Usage> since(Reading earlier) {
         double seconds = Math.max(0.001, Duration.between(earlier.at, at).toNanos() / 1e9);
         Map<String, Usage> usage = new HashMap<>();

@@ -1,4 +1,4 @@
 package io.kvorum.metrics;
 
-/** Processor time and memory in use. */
+/** CPU and memory usage. */
 record Usage(double cores, double bytes) {}

@@ -1,4 +1,4 @@
-/** The API {@code metrics.k8s.io}: what nodes and pods use now, asked of the nodes when somebody wants to know. */
+/** The {@code metrics.k8s.io} API: the current resource usage of nodes and pods, scraped on demand. */
 @NullMarked
 package io.kvorum.metrics;
 

@@ -31,7 +31,7 @@ class MetricsApiTest {
     private static final Instant BEGIN = Instant.parse("2026-01-01T00:00:00Z");
 
     private final MemoryApi server = new MemoryApi(InstantSource.system());
-    /** Moves by 10 s whenever it is looked at. */
+    /** Advances by 10 s on each read. */
     private final AtomicLong seconds = new AtomicLong();
 
     private volatile String padding = "";
@@ -39,7 +39,7 @@ class MetricsApiTest {
     private final KubernetesClient client = Clients.inProcess(this::answer, List.of());
     private final MetricsApi metrics = new MetricsApi(client, () -> BEGIN.plusSeconds(seconds.addAndGet(10)));
 
-    /** The node's agent: a quarter of a core is busy all the time, and a tenth of one in the pod. */
+    /** A fake kubelet: the node constantly uses a quarter of a core, and the pod a tenth. */
     private void answer(Exchange exchange) throws IOException {
         if (exchange.path().endsWith("/proxy/metrics/resource")) {
             long now = seconds.get();

@@ -6,15 +6,15 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Free IPv4 addresses of the site's network, which Services may have as virtual ones; immutable. */
+/** The IPv4 addresses that can be assigned to Services as virtual IPs. Immutable. */
 public record AddressPool(List<Range> ranges) {
     public static final AddressPool NONE = new AddressPool(List.of());
-    /** Of a larger network the first and the last address are no machine's. */
+    /** In a larger network, the first and last addresses are not host addresses. */
     private static final int LONGEST_PREFIX_WITH_ENDS = 30;
 
     private static final int IPV4_BITS = 32;
 
-    /** Both ends belong to it. */
+    /** An inclusive range. */
     public record Range(BigInteger first, BigInteger last) {
         private Stream<BigInteger> numbers() {
             return Stream.iterate(first, number -> number.compareTo(last) <= 0, number -> number.add(BigInteger.ONE));

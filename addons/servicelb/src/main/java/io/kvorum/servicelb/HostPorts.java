@@ -17,7 +17,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Ports of nodes that are in use already: by pods, by programs of the machine, and by Services in other ways. */
+/** Finds node ports that are already in use by pods, host processes, or the node ports and external IPs of Services. */
 final class HostPorts {
     private static final String SERVED_BY_K3S = "svccontroller.k3s.cattle.io/svcname";
 
@@ -25,7 +25,7 @@ final class HostPorts {
 
     private HostPorts() {}
 
-    /** @param holder for people */
+    /** @param holder the port's user, for messages */
     record Taken(String node, NodePort port, String holder) {}
 
     static boolean areIn(Pod pod) {
@@ -37,7 +37,7 @@ final class HostPorts {
         return false;
     }
 
-    /** Whether the Service has node ports or external addresses. */
+    /** Returns true if the Service has node ports or external IPs. */
     static boolean areUsedBy(Service service) {
         return !Optional.ofNullable(service.getSpec().getExternalIPs())
                         .orElse(List.of())
@@ -46,20 +46,20 @@ final class HostPorts {
                         .anyMatch(port -> port.getNodePort() != null && port.getNodePort() > 0);
     }
 
-    /** Whether these are K3s's own pods for a Service. */
+    /** Returns true for K3s's ServiceLB pods. */
     static boolean isOfK3s(@Nullable ObjectMeta metadata) {
         return metadata != null
                 && Optional.ofNullable(metadata.getLabels()).orElse(Map.of()).containsKey(SERVED_BY_K3S);
     }
 
-    /** Whether a node says what its programs listen on; one of an earlier version does not, until it is updated. */
+    /** Returns true if the node reports its listening ports. Nodes of earlier versions do not. */
     static boolean areToldBy(Node node) {
         return Optional.ofNullable(node.getMetadata().getAnnotations())
                 .orElse(Map.of())
                 .containsKey(LISTENING);
     }
 
-    /** What programs of the nodes themselves listen on, as each node says. */
+    /** The ports on which host processes listen, as reported by each node. */
     static List<Taken> ofNodes(List<Node> nodes) {
         List<Taken> taken = new ArrayList<>();
         for (Node node : nodes) {
@@ -79,7 +79,7 @@ final class HostPorts {
         return taken;
     }
 
-    /** What Services have as node ports, or by external addresses that are nodes' own. */
+    /** The node ports of Services, and their ports on external IPs that belong to nodes. */
     static List<Taken> ofServices(List<Service> services, List<Node> nodes) {
         List<Taken> taken = new ArrayList<>();
         for (Service service : services) {

@@ -15,8 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps virtual addresses away from the nodes that have them as their own: to take one would cut its node off. Made before the
- * informers start; any thread.
+ * Filters out virtual IPs that are a node's own address, because claiming one would disconnect that node. Created before the informers
+ * start. Thread-safe.
  */
 public final class NodeAddresses {
     private static final Logger LOG = LoggerFactory.getLogger(NodeAddresses.class);
@@ -24,10 +24,10 @@ public final class NodeAddresses {
     private static final String BY_ADDRESS = "virtual-ip-address";
 
     private final Informer<Node> nodes;
-    /** Said once for each node and address. */
+    /** Each pair of node and address is reported once. */
     private final Set<String> told = ConcurrentHashMap.newKeySet();
 
-    /** @param changed told when the nodes are known, and when one has another address; must not block */
+    /** @param changed called when the nodes are synced, and when a node's address changes; must not block */
     public NodeAddresses(Informers informers, Runnable changed) {
         this.nodes = informers.of(Node.class).onChange((before, after) -> {
             if (!of(before).equals(of(after))) {
@@ -50,7 +50,7 @@ public final class NodeAddresses {
                 : node.getStatus().getAddresses();
     }
 
-    /** Those that no node has; none while the nodes are not known. */
+    /** The addresses that no node has; empty until the nodes are synced. */
     public List<InetAddress> without(List<InetAddress> wanted) {
         return nodes.isListed() ? wanted.stream().filter(this::isFree).toList() : List.of();
     }

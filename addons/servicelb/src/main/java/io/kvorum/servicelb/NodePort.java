@@ -3,7 +3,7 @@ package io.kvorum.servicelb;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** A port of a node, of one protocol. */
+/** A port and protocol on a node. */
 record NodePort(String protocol, int number) {
     static NodePort of(@Nullable String protocol, int number) {
         return new NodePort(Optional.ofNullable(protocol).orElse("TCP"), number);

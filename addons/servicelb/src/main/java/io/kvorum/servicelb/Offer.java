@@ -4,11 +4,11 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * What a site has for its Services.
+ * The addresses and ports available to LoadBalancer Services.
  *
- * @param portsOfNodes what the nodes themselves are reached by, which no Service may take
- * @param pool of virtual addresses, which the servers bring to the network
- * @param virtualAddress that is always one of a living server, besides the nodes' own
+ * @param portsOfNodes ports reserved for access to the nodes, which no Service may use
+ * @param pool the virtual IPs that the servers announce
+ * @param virtualAddress the control plane's virtual IP, held by a running server
  */
 public record Offer(Set<Integer> portsOfNodes, AddressPool pool, Optional<String> virtualAddress) {
     public Offer {

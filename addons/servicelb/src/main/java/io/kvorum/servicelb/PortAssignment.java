@@ -24,21 +24,21 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which nodes serve each Service: those that are ready, whose labels and taints let them, and that say its ports are free. A
- * Service keeps the ports it has; else the older one gets them. One use, by one thread.
+ * Selects the nodes that serve each Service: ready nodes with suitable labels and taints on which its ports are free. A Service keeps
+ * the ports it has; otherwise the older Service wins. Single-use and not thread-safe.
  */
 final class PortAssignment {
     private static final String ENABLED = "svccontroller.k3s.cattle.io/enablelb";
     private static final String POOL = "svccontroller.k3s.cattle.io/lbpool";
     private static final String SERVICE_NAME = "kubernetes.io/service-name";
-    /** Taints with which K3s serves all the same, beside those that the node's state brings. */
+    /** The taints that K3s's ServiceLB tolerates, in addition to those for node conditions. */
     private static final Set<String> TOLERATED =
             Set.of("node-role.kubernetes.io/control-plane", "node-role.kubernetes.io/master", "CriticalAddonsOnly");
 
     private static final String SERVER = "node-role.kubernetes.io/control-plane";
     private static final String OF_STATE = "node.kubernetes.io/";
 
-    /** @param obstacle why it has none, or not all */
+    /** @param obstacle the reason why some or all addresses are missing */
     record Outcome(List<String> addresses, Optional<String> obstacle) {
         static final Outcome NONE = new Outcome(List.of(), Optional.empty());
     }
@@ -48,12 +48,12 @@ final class PortAssignment {
     private final Map<ObjectKey, Set<String>> nodesOfEndpoints;
     private final Offer offer;
     private final VirtualAssignment virtual;
-    /** Who holds a port, by node. */
+    /** The user of each port, by node. */
     private final Map<String, Map<NodePort, String>> taken = new HashMap<>();
-    /** The ports that Services were given, by node. */
+    /** The ports assigned to Services, by node. */
     private final Map<String, List<NodePort>> served = new HashMap<>();
 
-    /** @param services all that may be served */
+    /** @param services all candidate Services */
     PortAssignment(List<Node> all, List<EndpointSlice> slices, List<Service> services, Offer offer) {
         this.offer = offer;
         this.virtual = new VirtualAssignment(offer.pool(), all, services);
@@ -66,14 +66,14 @@ final class PortAssignment {
         this.nodesOfEndpoints = nodesOfEndpoints(slices);
     }
 
-    /** Whether the Service asks for a load balancer, and for no other's. */
+    /** Returns true for a LoadBalancer Service that is not meant for another controller. */
     static boolean isBalanced(Service service) {
         return "LoadBalancer".equals(service.getSpec().getType())
                 && isOurs(service)
                 && service.getMetadata().getDeletionTimestamp() == null;
     }
 
-    /** Another controller's Services name its class. */
+    /** Services of another controller name its load balancer class. */
     static boolean isOurs(Service service) {
         return service.getSpec().getLoadBalancerClass() == null || VirtualAssignment.isOfClass(service);
     }
@@ -87,7 +87,7 @@ final class PortAssignment {
                 .map(name -> new ObjectKey(slice.getMetadata().getNamespace(), name));
     }
 
-    /** Whether two states of a node lead to the same assignment and reservations. */
+    /** Returns true if two states of a node yield the same assignment and reservations. */
     static boolean areAlike(Node one, Node other) {
         return NodeState.isReady(one) == NodeState.isReady(other)
                 && isFit(one) == isFit(other)
@@ -167,8 +167,8 @@ final class PortAssignment {
     }
 
     /**
-     * Any server may have the virtual address next, so a Local Service must have pods at all of them; from then on one that
-     * restarts takes nothing away.
+     * Any server may take over the virtual IP, so a Service with the Local policy needs pods on all servers. Once it has the address, a
+     * restarting server does not withdraw it.
      */
     private boolean isOpenAtServers(String virtualAddress, Service service) {
         Stream<Node> servers =
@@ -197,7 +197,7 @@ final class PortAssignment {
         return true;
     }
 
-    /** A Local Service is reached where its pods are; it keeps its ports elsewhere too, since pods come back. */
+    /** A Service with the Local policy is reachable where its pods are. It keeps its ports on other nodes too, because pods may return. */
     private boolean isOpen(Node node, Service service) {
         return !isLocal(service)
                 || nodesOfEndpoints
@@ -235,7 +235,7 @@ final class PortAssignment {
         return nodes;
     }
 
-    /** Where the Service is reached, as its status says; null for one that has a name instead. */
+    /** The addresses in the Service's status; null for an entry with a host name. */
     static List<@Nullable String> addresses(Service service) {
         return Optional.ofNullable(service.getStatus())
                 .flatMap(status -> Optional.ofNullable(status.getLoadBalancer()))
@@ -246,7 +246,7 @@ final class PortAssignment {
                 .toList();
     }
 
-    /** Where others than nodes reach it, if it has such an address. */
+    /** The node's address for external clients, if it has one. */
     private static Optional<String> address(Node node) {
         List<NodeAddress> all =
                 Optional.ofNullable(node.getStatus().getAddresses()).orElse(List.of());

@@ -37,7 +37,7 @@ public final class PortReservations {
         return loop;
     }
 
-    /** Leaves out the ports of pods that were bound to a node where a Service already held them. */
+    /** Omits the ports of pods that were bound to a node where a Service already held them. */
     static List<HostPorts.Taken> withoutReserved(List<HostPorts.Taken> ofPods, List<Node> nodes) {
         Map<String, Set<String>> reserved = new HashMap<>();
         nodes.forEach(node -> reserved.put(node.getMetadata().getName(), LoadBalancerPorts.of(node)));

@@ -29,14 +29,14 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes into each Service of type LoadBalancer at which nodes it is reached. One per leadership, begun before the informers
- * start. Reads Services, nodes, EndpointSlices and pods; writes the status of Services and {@link PortReservations}.
+ * The ServiceLB controller: writes node addresses into the status of LoadBalancer Services. One instance per leader term, created before
+ * the informers start. Reads Services, nodes, EndpointSlices and pods; writes the status of Services and {@link PortReservations}.
  */
 public final class ServiceLoadBalancer implements AutoCloseable {
-    /** As {@code --disable} names it. */
+    /** The name for {@code --disable}. */
     public static final String NAME = "servicelb";
 
-    /** One Service's ports decide about another's, so there is one thing to do whatever changed. */
+    /** The only work queue key, because one Service's ports affect all others. */
     private static final ObjectKey ALL = ObjectKey.ofCluster("services");
 
     /** An assignment visits every node, so a larger cluster handles more changes in each. */
@@ -57,17 +57,17 @@ public final class ServiceLoadBalancer implements AutoCloseable {
     private final Informer<Pod> pods;
     private final EventRecorder events;
     private final ControlLoop loop;
-    /** What was said last about a Service that has no address; the loop's thread alone uses it. */
+    /** The last warning for each Service without an address. Used only by the control loop's thread. */
     private final Map<ObjectKey, String> told = new HashMap<>();
-    /** What each Service was given last, by the same thread. */
+    /** The last assignment of each Service. Used only by the control loop's thread. */
     private final Map<ObjectKey, Given> given = new HashMap<>();
 
     private long pauseEndNanos = System.nanoTime();
 
-    /** @param revision of the Service that says so */
+    /** @param revision the revision of the Service that has these addresses */
     private record Given(List<String> addresses, long revision) {}
 
-    /** @param host the server that leads, for events */
+    /** @param host the leading server, for events */
     public ServiceLoadBalancer(
             KubernetesClient client, Informers informers, Offer offer, String host, InstantSource clock) {
         this.api = new ObjectApi(client);
@@ -131,7 +131,7 @@ public final class ServiceLoadBalancer implements AutoCloseable {
             return Result.done();
         }
         if (!Stream.of(services, nodes, slices, pods).allMatch(Informer::isListed)) {
-            // without the nodes, say, each Service would lose its addresses whenever another server leads
+            // with an unsynced cache, every Service would lose its addresses at each leader change
             return Result.again(UNTIL_LISTED);
         }
         Duration pause = Duration.ofNanos(pauseEndNanos - System.nanoTime());
@@ -209,7 +209,10 @@ public final class ServiceLoadBalancer implements AutoCloseable {
         tell(service, outcome);
     }
 
-    /** Whether somebody else, such as MetalLB, wrote over the same addresses: two who correct each other would never end. */
+    /**
+     * Returns true if another controller, such as MetalLB, overwrote the same addresses. Two controllers would correct each other
+     * forever.
+     */
     private boolean isOverruled(Service service, List<String> before, PortAssignment.Outcome outcome) {
         Given last = given.get(ObjectKey.of(service));
         return !before.isEmpty()
@@ -227,7 +230,7 @@ public final class ServiceLoadBalancer implements AutoCloseable {
         return Long.parseLong(service.getMetadata().getResourceVersion());
     }
 
-    /** Once, not at each change around it. */
+    /** Reports a problem once, not at every reconciliation. */
     private void tell(Service service, PortAssignment.Outcome outcome) {
         String why = outcome.obstacle().orElse("");
         if (!why.equals(told.put(ObjectKey.of(service), why)) && !why.isEmpty()) {
@@ -235,7 +238,7 @@ public final class ServiceLoadBalancer implements AutoCloseable {
         }
     }
 
-    /** K3s serves by pods that hold the ports of the nodes; a cluster taken over from it brings them along. */
+    /** Removes K3s's ServiceLB pods, which hold node ports and remain after a migration from K3s. */
     private void removePodsOfK3s() {
         api.client().apps().daemonSets().inAnyNamespace().list().getItems().stream()
                 .filter(set -> HostPorts.isOfK3s(set.getSpec().getTemplate().getMetadata()))

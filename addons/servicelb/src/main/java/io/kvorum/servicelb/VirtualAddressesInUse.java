@@ -9,7 +9,7 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The virtual addresses that Services have, as their status says. Made before the informers start; any thread. */
+/** Tracks the virtual IPs in the status of Services. Created before the informers start. Thread-safe. */
 public final class VirtualAddressesInUse {
     private static final String IN_USE = "virtual-ip-in-use";
 
@@ -17,7 +17,7 @@ public final class VirtualAddressesInUse {
     private final Informer<Service> services;
     private volatile List<InetAddress> now = List.of();
 
-    /** @param changed told after each change; must not block */
+    /** @param changed called after each change; must not block */
     public VirtualAddressesInUse(Informers informers, AddressPool pool, Runnable changed) {
         this.pool = pool;
         this.services = informers.of(Service.class).onChange((before, after) -> {
@@ -41,7 +41,7 @@ public final class VirtualAddressesInUse {
                 .toList();
     }
 
-    /** Other Services have those of nodes, which may be in the pool by mistake. */
+    /** Other Services have node addresses, which may be in the pool by mistake. */
     private Stream<String> addresses(Service service) {
         return PortAssignment.isBalanced(service) && VirtualAssignment.isMeant(pool, service)
                 ? PortAssignment.addresses(service).stream()
@@ -50,7 +50,7 @@ public final class VirtualAddressesInUse {
                 : Stream.empty();
     }
 
-    /** Each once. */
+    /** Without duplicates. */
     public List<InetAddress> now() {
         return now;
     }

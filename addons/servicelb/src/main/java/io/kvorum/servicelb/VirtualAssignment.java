@@ -14,23 +14,23 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Which Service has which address of the pool: the one it names, else, if it is of our class, the one it has, else a free
- * one. Several Services may name one address, with ports of their own. One use, by one thread.
+ * Assigns virtual IPs from the pool. A Service gets the address it requests; otherwise, if it has our load balancer class, its current
+ * address or a free one. Services with different ports may share an address. Single-use and not thread-safe.
  */
 final class VirtualAssignment {
-    /** {@code spec.loadBalancerClass} of a Service that wants any address of the pool. */
+    /** The {@code spec.loadBalancerClass} of a Service that requests any address from the pool. */
     static final String CLASS = "kvorum.io/virtual-ip";
-    /** In which kube-vip and MetalLB have the addresses that a Service wants. */
+    /** The annotations with which kube-vip and MetalLB users request addresses. */
     private static final List<String> ANNOTATIONS =
             List.of("kube-vip.io/loadbalancerIPs", "metallb.io/loadBalancerIPs", "metallb.universe.tf/loadBalancerIPs");
 
     private final AddressPool pool;
-    /** Nodes' own addresses that are in the pool by mistake: whoever took one would cut its node off. */
+    /** Node addresses that are in the pool by mistake. Claiming one would disconnect its node. */
     private final Set<String> ofNodes;
-    /** Who has a port, by address. */
+    /** The user of each port, by address. */
     private final Map<String, Map<NodePort, String>> taken = new HashMap<>();
 
-    /** @param services all of them, whose wishes no other Service's choice may take away */
+    /** @param services all Services, so that a requested address is never assigned to another */
     VirtualAssignment(AddressPool pool, List<Node> nodes, List<Service> services) {
         this.pool = pool;
         this.ofNodes = nodes.stream()
@@ -46,12 +46,12 @@ final class VirtualAssignment {
         return CLASS.equals(service.getSpec().getLoadBalancerClass());
     }
 
-    /** Whether the Service is to have a virtual address instead of those of nodes. */
+    /** Returns true if the Service gets a virtual IP instead of node addresses. */
     static boolean isMeant(AddressPool pool, Service service) {
         return isOfClass(service) || named(pool, service).isPresent();
     }
 
-    /** What the Service names, if the pool has it; K3s takes no notice of these wishes, and of others neither do we. */
+    /** The requested address, if it is in the pool. Other requests are ignored, as in K3s. */
     private static Optional<String> named(AddressPool pool, Service service) {
         Map<String, String> annotations =
                 Optional.ofNullable(service.getMetadata().getAnnotations()).orElse(Map.of());

@@ -1,4 +1,4 @@
-/** Gives Services of type LoadBalancer the addresses of nodes, whose service proxies then open their ports. */
+/** ServiceLB: assigns node addresses to LoadBalancer Services. The service proxy on each node then opens their ports. */
 @NullMarked
 package io.kvorum.servicelb;
 

@@ -20,7 +20,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** A server begins to lead a cluster whose Services have their addresses. */
+/** A server becomes the leader of a cluster whose Services already have addresses. */
 @Timeout(60)
 class NewLeaderTest {
     private final MemoryApi server = new MemoryApi(InstantSource.system());

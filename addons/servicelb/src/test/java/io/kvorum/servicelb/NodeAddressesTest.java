@@ -24,7 +24,7 @@ class NodeAddressesTest {
     private static final InetAddress OF_AGENT_TOO = InetAddress.ofLiteral("fd00::5");
 
     @Test
-    void noServerTakesTheAddressOfANode() throws InterruptedException {
+    void noServerClaimsTheAddressOfANode() throws InterruptedException {
         var server = new MemoryApi(InstantSource.system());
         try (KubernetesClient client = Clients.inProcess(server, List.of());
                 var informers = new Informers(client)) {

@@ -60,7 +60,7 @@ class PortAssignmentTest {
     }
 
     @Test
-    void theAddressThatMovesWithTheLeadServesToo() {
+    void theControlPlanesVirtualIpAlsoServes() {
         assertThat(served(withVirtualAddress(), Site.service("web", 80)))
                 .containsEntry("web", "10.0.0.9 10.0.0.10 10.0.0.100");
     }
@@ -134,7 +134,7 @@ class PortAssignmentTest {
     }
 
     @Test
-    void aWebServerOfTheMachineItselfKeepsItsPort() {
+    void aWebServerOnTheHostKeepsItsPort() {
         Node busy = new NodeBuilder(TILL)
                 .editMetadata()
                 .addToAnnotations("kvorum.io/listening-ports", "TCP/22,TCP/80,UDP/123")
@@ -149,7 +149,7 @@ class PortAssignmentTest {
     }
 
     @Test
-    void aNodeThatDoesNotSayItsPortsYetKeepsAllOfThem() {
+    void aNodeThatHasNotReportedItsPortsKeepsAllOfThem() {
         Node before = new NodeBuilder(TILL)
                 .editMetadata()
                 .withAnnotations(Map.of())
@@ -160,7 +160,7 @@ class PortAssignmentTest {
     }
 
     @Test
-    void portsThatServicesHaveAtNodesInOtherWaysAreLeftToThem() {
+    void nodePortsAndExternalIpPortsStayWithTheirServices() {
         Service byNodePort = new ServiceBuilder(Site.service("shop", 8080))
                 .editSpec()
                 .withType("NodePort")
@@ -203,7 +203,7 @@ class PortAssignmentTest {
     }
 
     @Test
-    void noServiceTakesThePortOfTheApi() {
+    void noServiceGetsTheApiServersPort() {
         assertThat(served(on(List.of(TILL)), Site.service("web", 6443)))
                 .containsEntry(
                         "web", "port 6443/TCP is reserved for access to the nodes; use another port for the Service");

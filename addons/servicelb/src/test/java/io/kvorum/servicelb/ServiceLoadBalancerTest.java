@@ -117,7 +117,7 @@ class ServiceLoadBalancerTest {
     }
 
     @Test
-    void whoHasThePortIsSaidInAnEvent() {
+    void anEventNamesTheUserOfThePort() {
         api.create(Site.node("till", "10.0.0.9"));
         api.create(Site.podWithHostPort("proxy", "till", 80));
         eventually(() -> assertThat(informers.of(Pod.class).all()).hasSize(1));

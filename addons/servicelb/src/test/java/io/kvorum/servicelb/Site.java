@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** Nodes, Services and pods of a small shop. */
+/** Test fixtures: the nodes, Services and pods of a small cluster. */
 final class Site {
     static final AddressPool POOL = AddressPool.of(List.of("10.0.0.200-10.0.0.201"));
     static final Offer OFFER = offer(POOL);

@@ -33,7 +33,7 @@ class VirtualAddressesInUseTest {
                 .build();
     }
 
-    /** An agent got its address from a DHCP server that does not know of the pool. */
+    /** An agent got its address from a DHCP server that does not exclude the pool. */
     @Test
     void aNodesAddressInThePoolStaysWithTheNode() throws InterruptedException {
         var server = new MemoryApi(InstantSource.system());

@@ -60,7 +60,7 @@ class VirtualAssignmentTest {
     }
 
     @Test
-    void aServiceHasTheAddressOfThePoolThatItNamesInAnyOfTheUsualWays() {
+    void aServiceGetsThePoolAddressThatItRequestsByFieldOrAnnotation() {
         assertThat(served(
                         Site.POOL,
                         naming(Site.service("field", 80), "10.0.0.201"),
@@ -75,13 +75,13 @@ class VirtualAssignmentTest {
     }
 
     @Test
-    void anAddressOutsideThePoolIsNoWishAsInK3s() {
+    void aRequestedAddressOutsideThePoolIsIgnoredAsInK3s() {
         assertThat(served(Site.POOL, naming(Site.service("web", 80), "192.0.2.1")))
                 .containsEntry("web", "10.0.0.9");
     }
 
     @Test
-    void theClassGetsAnyAddressThatNobodyNamesAndKeepsIt() {
+    void theClassGetsAnUnrequestedAddressAndKeepsIt() {
         assertThat(served(
                         Site.POOL,
                         ofClass(Site.service("any", 80)),
@@ -99,7 +99,7 @@ class VirtualAssignmentTest {
                         "no load balancer: no virtual IPs are configured; start the servers with --virtual-ip-pool");
     }
 
-    /** The servers would take it from the node, and nobody would reach that any more. */
+    /** The servers would claim the address, and the node would become unreachable. */
     @Test
     void noServiceGetsTheAddressOfANodeThatIsInThePool() {
         AddressPool pool = AddressPool.of(List.of("10.0.0.9-10.0.0.10"));
@@ -118,7 +118,7 @@ class VirtualAssignmentTest {
     }
 
     @Test
-    void ofTwoServicesWithOneAddressEachHasPortsOfItsOwn() {
+    void twoServicesShareAnAddressOnDifferentPorts() {
         assertThat(served(
                         Site.POOL,
                         naming(Site.service("a", 80), "10.0.0.200"),

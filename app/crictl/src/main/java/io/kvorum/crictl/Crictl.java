@@ -10,18 +10,18 @@ import java.io.PrintStream;
 import java.util.List;
 import java.util.Map;
 
-/** The container runtime's command line. {@link #run} may be called from any thread, also inside a bigger process. */
+/** The entry point of crictl. {@link #run} is thread-safe and may be called inside another program. */
 public final class Crictl {
     private static final int INTERRUPTED = 130;
 
     private Crictl() {}
 
-    /** The thin process around {@link #run}. */
+    /** Runs {@link #run} as a process. */
     public static void main(String[] args) {
         CommandProcess.end("crictl", Crictl::run, args);
     }
 
-    /** Runs one command and answers its exit code: 0, 1, or that of the command run in a container. */
+    /** Runs one command and returns its exit code: 0, 1, or that of the command run in a container. */
     public static int run(
             String[] args, Map<String, String> environment, InputStream in, PrintStream out, PrintStream err) {
         Notices notices = new Notices(err);

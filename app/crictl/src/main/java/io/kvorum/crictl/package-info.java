@@ -1,4 +1,4 @@
-/** The container runtime's command line: what people ask a node's containerd with. */
+/** The bundled crictl, a command-line client for the container runtime. */
 @NullMarked
 package io.kvorum.crictl;
 

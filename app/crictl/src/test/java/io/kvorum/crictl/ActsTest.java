@@ -15,7 +15,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What commands do to the runtime. */
+/** The calls that commands make to the runtime. */
 class ActsTest {
     @TempDir
     Path folder;
@@ -69,7 +69,7 @@ class ActsTest {
     }
 
     @Test
-    void theLogGoesWithItsContainerUnlessItIsToBeKept() throws Exception {
+    void theLogIsRemovedWithItsContainerUnlessKept() throws Exception {
         Path kept = Files.writeString(folder.resolve("kept.log"), "x");
         Path log = Files.writeString(folder.resolve("0.log"), "x");
         Path rotated = Files.writeString(folder.resolve("0.log.20260101"), "x");
@@ -129,7 +129,7 @@ class ActsTest {
     }
 
     @Test
-    void aPodAndAContainerAreMadeFromDescriptionsInJsonOrYaml() throws Exception {
+    void aPodAndAContainerAreCreatedFromJsonOrYaml() throws Exception {
         Path pod = Files.writeString(folder.resolve("pod.json"), """
                 {"metadata": {"name": "sand", "namespace": "default", "attempt": 1}, "log_directory": "/tmp", "linux": {}}
                 """);
@@ -156,7 +156,7 @@ class ActsTest {
     }
 
     @Test
-    void aMistakeInADescriptionIsNamedWithItsPlace() throws Exception {
+    void anErrorInAConfigFileIsReportedWithItsPath() throws Exception {
         Path pod = Files.writeString(folder.resolve("pod.yaml"), "metadata: {nam: x}");
 
         assertThat(player.run("runp", pod.toString()).err()).contains("pod.yaml.metadata: there is no field \"nam\"");

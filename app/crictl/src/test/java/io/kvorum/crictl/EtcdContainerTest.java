@@ -11,7 +11,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The server's own etcd among the containers. */
+/** The embedded etcd, listed as a container. */
 class EtcdContainerTest {
     @TempDir
     Path folder;
@@ -75,7 +75,7 @@ class EtcdContainerTest {
     }
 
     @Test
-    void whatEtcdctlSaysIsNotSaidAgain() {
+    void etcdctlsErrorIsNotRepeated() {
         Player.Result result = player.run("exec", id(), "etcdctl", "nonsense");
 
         assertThat(result.exitCode()).isEqualTo(1);
@@ -98,7 +98,7 @@ class EtcdContainerTest {
     }
 
     @Test
-    void theBeginningOfAnIdMustNotMeanTwoContainers() {
+    void anAmbiguousIdPrefixIsRejected() {
         String prefix = id().substring(0, 4);
         runtime.containers.add(Container.newBuilder()
                 .setId(prefix + "0".repeat(60))

@@ -34,7 +34,7 @@ class ExecTest {
     }
 
     @Test
-    void inputGoesThroughTheCommandAndItsEndToo() throws Exception {
+    void inputAndItsEofReachTheCommand() throws Exception {
         try (StreamingServer server = new StreamingServer(0, true)) {
             runtime.streamUrl = server.url();
 

@@ -18,7 +18,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-/** A container runtime that holds what a test puts in and remembers what it was asked to do. */
+/** An in-memory container runtime that records its calls. */
 final class FakeRuntime implements AutoCloseable {
     final List<Container> containers = new ArrayList<>();
     final List<ContainerStatusResponse> statuses = new ArrayList<>();
@@ -27,7 +27,7 @@ final class FakeRuntime implements AutoCloseable {
     final List<String> acts = new CopyOnWriteArrayList<>();
     final Path socket;
 
-    /** Where the runtime's streaming server serves the next command. */
+    /** The streaming URL for the next command. */
     String streamUrl = "";
 
     private final MultiThreadIoEventLoopGroup loop = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
@@ -76,7 +76,7 @@ final class FakeRuntime implements AutoCloseable {
                 .orElse(Image.getDefaultInstance());
     }
 
-    /** Returns when all its callers are cut off. */
+    /** Returns when all clients are disconnected. */
     void stop() throws InterruptedException {
         if (!server.shutdownNow().awaitTermination(60, TimeUnit.SECONDS)) {
             throw new IllegalStateException("the runtime did not stop");

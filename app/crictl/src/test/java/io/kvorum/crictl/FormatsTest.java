@@ -20,7 +20,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** How answers look, to the blank. */
+/** The exact output formats, including whitespace. */
 class FormatsTest {
     private static final String WEB = "1111111111111111111111111111111111111111111111111111111111111111";
     private static final String JOB = "2222222222222222222222222222222222222222222222222222222222222222";
@@ -183,7 +183,7 @@ class FormatsTest {
     }
 
     @Test
-    void aContainerIsInspectedWithWhatTheRuntimeKnowsBeyondItsStatus() {
+    void inspectIncludesTheRuntimesVerboseInfo() {
         runtime.statuses.add(ContainerStatusResponse.newBuilder()
                 .setStatus(ContainerStatus.newBuilder()
                         .setId(WEB)
@@ -226,7 +226,7 @@ class FormatsTest {
     }
 
     @Test
-    void theRuntimeTellsWhoItIs() {
+    void theRuntimeReportsItsNameAndVersion() {
         assertThat(player.out("version")).isEqualTo("""
                 Version:  0.1.0
                 RuntimeName:  containerd

@@ -57,12 +57,12 @@ class LogsTest {
     }
 
     @Test
-    void followingEndsWithTheContainer() {
+    void followingStopsWhenTheContainerExits() {
         assertThat(player.out("logs", "-f", "c")).isEqualTo("one\nhalf a line\n");
     }
 
     @Test
-    void aPartOfTheLogCanBeAskedFor() {
+    void aPartOfTheLogCanBeRequested() {
         assertThat(player.out("logs", "--tail", "2", "c")).isEqualTo("half a line\n");
         assertThat(player.out("logs", "--tail=0", "c")).isEmpty();
         assertThat(player.out("logs", "--limit-bytes", "6", "c")).isEqualTo("one\n");
@@ -73,7 +73,7 @@ class LogsTest {
     }
 
     @Test
-    void theLogOfTheContainerBeforeIsBesideIt() {
+    void thePreviousContainersLogIsInTheSameDirectory() {
         assertThat(player.out("logs", "-p", "c")).isEqualTo("of before\n");
     }
 }

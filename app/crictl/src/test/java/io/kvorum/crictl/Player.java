@@ -9,9 +9,9 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Runs commands as a user on a node would, with that node's data folder and runtime. */
+/** Runs commands as a user on a node would, with that node's data directory and runtime. */
 final class Player {
-    /** What a command left behind. */
+    /** The exit code and output of a command. */
     record Result(int exitCode, String out, String err) {}
 
     private final Map<String, String> environment = new TreeMap<>();

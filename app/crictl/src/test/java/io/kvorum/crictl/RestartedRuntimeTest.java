@@ -13,7 +13,7 @@ class RestartedRuntimeTest {
     @TempDir
     private Path folder;
 
-    /** The second runtime stands for the first one after its restart. */
+    /** The second runtime simulates the first one after its restart. */
     @Test
     void aRuntimeThatWasRestartedBetweenTwoCallsIsReachedAgain() throws Exception {
         try (FakeRuntime before = new FakeRuntime(folder);

@@ -15,24 +15,24 @@ import java.util.logging.Level;
 import java.util.logging.Logger;
 
 /**
- * The process around a bundled command line: nothing logs, since standard output belongs to the answer. On a signal the
- * command is interrupted and has a few seconds to give back what it holds: a lock, a lease, the terminal.
+ * Runs a bundled command-line tool as a process. Logging is disabled, because standard output carries the result. A signal interrupts
+ * the command, which then has a few seconds to release its lock, lease or terminal.
  */
 public final class CommandProcess {
     private static final int INTERRUPTED = 130;
     private static final int LEAVE_SECONDS = 5;
 
-    /** Kept here, since the logging system forgets loggers that nobody holds. */
+    /** Strong references, because the logging system holds loggers only weakly. */
     private static final List<Logger> QUIET = List.of(Logger.getLogger("io.grpc"), Logger.getLogger("io.netty"));
 
     private CommandProcess() {}
 
-    /** A command line; answers its exit code. */
+    /** A command-line tool; returns its exit code. */
     public interface Tool {
         int run(String[] args, Map<String, String> environment, InputStream in, PrintStream out, PrintStream err);
     }
 
-    /** Runs it with this process' arguments and streams, and ends the process. */
+    /** Runs the tool with this process's arguments and streams, and exits. */
     public static void end(String name, Tool tool, String[] args) {
         System.setProperty("slf4j.internal.verbosity", "WARN");
         System.setProperty("slf4j.provider", "org.slf4j.helpers.NOP_FallbackServiceProvider");

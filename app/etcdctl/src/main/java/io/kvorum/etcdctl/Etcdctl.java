@@ -12,16 +12,16 @@ import java.io.PrintStream;
 import java.util.List;
 import java.util.Map;
 
-/** etcd's command line. {@link #run} may be called from any thread, also inside a bigger process. */
+/** The entry point of etcdctl. {@link #run} is thread-safe and may be called inside another program. */
 public final class Etcdctl {
     private Etcdctl() {}
 
-    /** The thin process around {@link #run}. */
+    /** Runs {@link #run} as a process. */
     public static void main(String[] args) {
         CommandProcess.end("etcdctl", Etcdctl::run, args);
     }
 
-    /** Runs one command and answers its exit code: 0, or one of {@link Failure.Code}, or an executed command's. */
+    /** Runs one command and returns its exit code: 0, one of {@link Failure.Code}, or that of an external command. */
     public static int run(
             String[] args, Map<String, String> environment, InputStream in, PrintStream out, PrintStream err) {
         try {

@@ -1,4 +1,4 @@
-/** etcd's command line: the entry. */
+/** The bundled etcdctl. */
 @NullMarked
 package io.kvorum.etcdctl;
 

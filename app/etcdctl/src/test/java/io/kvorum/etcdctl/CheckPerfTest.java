@@ -8,7 +8,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The command's minute cut short, against a real etcd. */
+/** A shortened {@code check perf} against a real etcd. */
 class CheckPerfTest {
     @TempDir
     private Path folder;
@@ -28,7 +28,7 @@ class CheckPerfTest {
                     .anyMatch(line -> line.matches("(PASS: Slowest request took|Slowest request took too long:) .*"))
                     .anyMatch(line -> line.matches("(PASS: Stddev is|Stddev too high:) .*"))
                     .anyMatch(line -> line.equals("PASS") || line.equals("FAIL"));
-            // On a busy machine either may be right, but the code has to go with the word.
+            // On a busy host either result is valid, but the exit code must match it.
             assertThat(said).endsWith(said.contains("\nPASS\n") ? "-> 0" : "-> 1");
             assertThat(ours.play("get /perf/ --prefix --keys-only")).isEqualTo("-> 0");
             String refused = ours.play("put /perf/mine 1") + ours.play("check perf --prefix /perf/");

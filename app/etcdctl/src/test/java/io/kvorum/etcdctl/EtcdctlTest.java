@@ -33,7 +33,7 @@ class EtcdctlTest {
     }
 
     @Test
-    void aVariableStandsInForAMissingFlag() {
+    void aVariableIsUsedWhenItsFlagIsMissing() {
         run(
                 Map.of("ETCDCTL_ENDPOINTS", "127.0.0.1:3", "ETCDCTL_COMMAND_TIMEOUT", "100ms"),
                 "endpoint",
@@ -68,7 +68,7 @@ class EtcdctlTest {
     }
 
     @Test
-    void discoveryIsRefusedByName() {
+    void discoveryIsRejectedWithTheFlagsName() {
         assertThat(run(Map.of(), "--discovery-srv", "example.org", "get", "a")).isEqualTo(128);
         assertThat(err.toString(UTF_8)).contains("--discovery-srv is not supported");
     }

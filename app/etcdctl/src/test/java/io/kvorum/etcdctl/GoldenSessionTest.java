@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** The same sessions with the real etcdctl and with ours, each against real etcd servers of its own. */
+/** Runs the same sessions with upstream etcdctl and with ours, each against separate real etcd servers. */
 @Execution(ExecutionMode.CONCURRENT)
 class GoldenSessionTest {
     @TempDir
@@ -73,7 +73,7 @@ class GoldenSessionTest {
         }
     }
 
-    /** A busy machine takes longer to load what the first stream needs than a session gives an endless command. */
+    /** On a busy host, loading the classes for the first stream takes longer than a session lets a streaming command run. */
     private static void loadStreams(List<String> always) {
         List<String> command = new ArrayList<>(always);
         command.addAll(List.of("--command-timeout=60s", "lease", "keep-alive", "--once", "1"));

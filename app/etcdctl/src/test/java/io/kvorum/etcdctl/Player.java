@@ -16,7 +16,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Plays steps with one of the two command lines against servers of its own and keeps what was said. */
+/** Runs a session with one of the two etcdctl programs against dedicated servers, and records the output. */
 final class Player {
     private static final Pattern LEASE = Pattern.compile("lease ([0-9a-f]{16}) granted");
 
@@ -32,7 +32,7 @@ final class Player {
         this.always = always;
     }
 
-    /** A step is words apart by blanks; '' is the empty word; what follows "<<<" is standard input. */
+    /** A step is words separated by spaces; '' is the empty word; the text after "<<<" is standard input. */
     String play(String step) throws Exception {
         String[] parts = step.split(" <<< ", 2);
         List<String> arguments = new ArrayList<>(always);
@@ -75,7 +75,7 @@ final class Player {
                 .replaceAll("(?m)^\\{\"level\".*\\n", "")
                 .replaceAll(" ?\\b(?=[0-9a-f]*[a-f])[0-9a-f]{14,16}\\b", "HEX")
                 .replaceAll("\\b[0-9]{16,20}\\b", "NUMBER")
-                // seconds go by between the two clients
+                // the two clients run seconds apart
                 .replaceAll("remaining\\([0-9]+s\\)", "remaining(T)")
                 .replaceAll("\"(ttl|TTL)\"( ?: ?)[0-9]+", "\"$1\"$2T")
                 .replaceAll("\\b[0-9]+(\\.[0-9]+)?(s|ms|µs)(?=[\\s\",|])", "TOOK")
@@ -84,7 +84,7 @@ final class Player {
                 .replaceAll("(?s)(Error: [^\\n]*)\\nNAME:.*(-> )", "$1\n$2")
                 .replaceAll("(?m), [0-9]+ [kMG]?B, (true|false), (true|false), [0-9]+, [0-9]+, [0-9]+, $", ", SIZES")
                 .replaceAll("-{2,}", "--");
-        // the width of a column depends on what stands in it
+        // the width of a column depends on its content
         return Pattern.compile("(?m)^\\|.*$")
                 .matcher(text)
                 .replaceAll(row -> row.group().replace(" ", ""));

@@ -14,7 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** Real etcd servers on this machine's loopback, for as long as a test lasts. */
+/** Real etcd servers on loopback, for the duration of a test. */
 final class RealEtcd implements AutoCloseable {
     static final Path SERVER = Path.of("/usr/bin/etcd");
     static final Path CLIENT = Path.of("/usr/bin/etcdctl");
@@ -61,7 +61,7 @@ final class RealEtcd implements AutoCloseable {
                 ",", clientPorts.stream().map(port -> "127.0.0.1:" + port).toList());
     }
 
-    /** The servers' ports by stable names. */
+    /** Replaces the servers' ports with stable names. */
     String withoutPorts(String text) {
         String changed = text;
         for (int i = 0; i < clientPorts.size(); i++) {

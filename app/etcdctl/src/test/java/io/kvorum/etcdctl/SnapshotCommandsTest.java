@@ -16,7 +16,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Snapshots of a real etcd, saved and looked at. */
+/** Saving and inspecting snapshots of a real etcd. */
 class SnapshotCommandsTest {
     @TempDir
     private Path folder;
@@ -74,7 +74,7 @@ class SnapshotCommandsTest {
     }
 
     @Test
-    void aRestoreSaysWhichCommandDoesIt() {
+    void restoreNamesTheCommandToUseInstead() {
         assertThat(run("snapshot", "restore", "some.db", "--data-dir=x")).isEqualTo(4);
         assertThat(err.toString(UTF_8)).contains("--cluster-reset-restore-path=some.db");
     }

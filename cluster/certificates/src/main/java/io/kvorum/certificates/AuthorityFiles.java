@@ -3,11 +3,11 @@ package io.kvorum.certificates;
 import java.util.List;
 
 /**
- * The authorities of a cluster, and where their files stand.
+ * The cluster's CAs and their files.
  *
- * @param name K3s's, of the certificates; the key's has {@code Key} behind it
- * @param file below {@code server/tls}, without {@code .crt} and {@code .key}
- * @param label what the subject begins with
+ * @param name K3s's name for the certificate; the key's name adds {@code Key}
+ * @param file the path in {@code server/tls}, without {@code .crt} or {@code .key}
+ * @param label the prefix of the subject
  */
 record AuthorityFiles(String name, String file, String label) {
     static final List<AuthorityFiles> ALL = List.of(
@@ -17,7 +17,7 @@ record AuthorityFiles(String name, String file, String label) {
             new AuthorityFiles("ETCDServerCA", "etcd/server-ca", "etcd-server-ca"),
             new AuthorityFiles("ETCDPeerCA", "etcd/peer-ca", "etcd-peer-ca"));
 
-    /** K3s's name of what signs service accounts' tokens, which has no certificate. */
+    /** K3s's name for the service account signing key, which has no certificate. */
     static final String SERVICE_KEY = "ServiceKey";
 
     static final String SERVICE_KEY_FILE = "service.key";

@@ -37,8 +37,8 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * Gives the cluster other authorities: K3s's {@code PUT /v1-k3s/cert/cacerts} judges them and writes them into the store,
- * where every server finds them and keeps them beside its own until it starts again. Any thread; looks on one of its own.
+ * Rotates the cluster's CAs. K3s's {@code PUT /v1-k3s/cert/cacerts} validates the new CAs and writes them to the store. Each server
+ * polls the store on a dedicated thread, and stages them on disk for its next start. Thread-safe.
  */
 public final class AuthorityRotation implements Endpoint, AutoCloseable {
     static final String PATH = "/v1-k3s/cert/cacerts";
@@ -86,7 +86,7 @@ public final class AuthorityRotation implements Endpoint, AutoCloseable {
         }
     }
 
-    /** Of those authorities that are given; nothing at all is a problem as well. */
+    /** Validates the CAs given. An empty set is invalid too. */
     private Optional<String> problem(JsonNode given, boolean isForced) {
         int found = 0;
         for (AuthorityFiles files : AuthorityFiles.ALL) {
@@ -118,7 +118,7 @@ public final class AuthorityRotation implements Endpoint, AutoCloseable {
         return serviceKeyProblem(serviceKey, isForced);
     }
 
-    /** A key that is not there any more ends all tokens that it has signed, and with them every pod's way to the API. */
+    /** Removing a key invalidates all tokens that it signed, so every pod would lose API access. */
     private Optional<String> serviceKeyProblem(String serviceKey, boolean isForced) {
         try {
             PublicKey present = Pem.keyPair(serverFolder.resolve("tls/" + AuthorityFiles.SERVICE_KEY_FILE))
@@ -144,7 +144,7 @@ public final class AuthorityRotation implements Endpoint, AutoCloseable {
         }
     }
 
-    /** What is not given stays as it is in the store: this server's disk may lag behind it. */
+    /** CAs that are not given keep their stored value, because this server's disk may be out of date. */
     private void put(JsonNode given) throws IOException {
         String secret = password.get();
         Optional<BootstrapData> found = BootstrapData.read(store, secret, Consistency.LINEARIZABLE);
@@ -193,7 +193,7 @@ public final class AuthorityRotation implements Endpoint, AutoCloseable {
         }
     }
 
-    /** Keeps what another server may have put there, once. */
+    /** Polls the store once, and stages CAs that another server has written. */
     synchronized void look() throws IOException {
         String secret = password.get();
         Key key = Key.of(BootstrapCipher.storageKey(secret));

@@ -16,7 +16,7 @@ import java.util.Base64;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Gives the cluster of this machine's server other authorities: those of a folder, or new ones. One thread. */
+/** Asks the local server to rotate the cluster's CAs, to those in a directory or to generated ones. Not thread-safe. */
 public final class AuthorityRotationClient {
     private static final Duration LIMIT = Duration.ofSeconds(30);
 
@@ -24,7 +24,7 @@ public final class AuthorityRotationClient {
     private final URI server;
     private final InstantSource clock;
 
-    /** @param serverFolder {@code <data-dir>/server} of a server on this machine */
+    /** @param serverFolder {@code <data-dir>/server} of a local server */
     public AuthorityRotationClient(Path serverFolder, URI server, InstantSource clock) {
         this.serverFolder = serverFolder;
         this.server = server;
@@ -32,10 +32,10 @@ public final class AuthorityRotationClient {
     }
 
     /**
-     * Takes what stands in {@code <folder>/tls}, named as in a server's own; what is not there stays as it is.
+     * Rotates to the files in {@code <folder>/tls}, named as in a server's directory. CAs without a file are unchanged.
      *
-     * @param isForced even if no present authority vouches for them
-     * @throws OperatorError when there is nothing, or the server refuses it
+     * @param isForced true to accept CAs that no current CA has signed
+     * @throws OperatorError if there are no files, or the server rejects them
      */
     public void rotate(Path folder, boolean isForced) {
         ObjectNode document = JsonMapper.shared().createObjectNode();
@@ -67,7 +67,7 @@ public final class AuthorityRotationClient {
                 .put("Content", Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.UTF_8)));
     }
 
-    /** Makes new authorities, for each of which the present one vouches. */
+    /** Generates new CAs, each cross-signed by the current one. */
     public void rotate() {
         ObjectNode document = JsonMapper.shared().createObjectNode();
         for (AuthorityFiles files : AuthorityFiles.ALL) {

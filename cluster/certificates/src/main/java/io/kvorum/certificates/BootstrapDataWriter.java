@@ -21,13 +21,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the cluster's keys in the store, encrypted under the server token, so that a snapshot and the token are all that a
- * restore needs. Writes them once, on a virtual thread of its own, as soon as the store takes writes.
+ * Saves the bootstrap data (the cluster's CAs and keys) in the store, encrypted with the server token, so that a restore needs only a
+ * snapshot and the token. Writes once, on a virtual thread, as soon as the store accepts writes.
  */
 public final class BootstrapDataWriter implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(BootstrapDataWriter.class);
     private static final Duration RETRY = Duration.ofSeconds(1);
-    /** Under each token its own. */
+    /** Each token has a separate store key. */
     private static final KeyRange EVERY_TOKEN = KeyRange.prefix(Key.of("/bootstrap/"));
 
     private final Store store;
@@ -45,7 +45,7 @@ public final class BootstrapDataWriter implements AutoCloseable {
     private void run() {
         try {
             while (!isWritten() && !closing.await(RETRY.toMillis(), TimeUnit.MILLISECONDS)) {
-                // tried again
+                // retried
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -69,7 +69,7 @@ public final class BootstrapDataWriter implements AutoCloseable {
         }
     }
 
-    /** Where the store holds the cluster's keys; nowhere before there is a cluster. */
+    /** The store keys of the bootstrap data; empty before the cluster exists. */
     static List<Key> keysIn(Store store) {
         return store.range(new Operation.Range(EVERY_TOKEN), Consistency.LINEARIZABLE).answer().items().stream()
                 .map(KeyValue::key)
@@ -77,9 +77,9 @@ public final class BootstrapDataWriter implements AutoCloseable {
     }
 
     /**
-     * Puts the cluster's keys into a store that has none, not even under another token: that would be a second cluster.
+     * Writes the bootstrap data unless the store has any, even under another token, which would create a second cluster.
      *
-     * @return false when it has
+     * @return false if the store already has bootstrap data
      */
     static boolean putFirst(Store store, String password, byte[] keys) {
         var isNone = new Compare.OfNumber(EVERY_TOKEN, Compare.Target.VERSION, Compare.Relation.EQUAL, 0);

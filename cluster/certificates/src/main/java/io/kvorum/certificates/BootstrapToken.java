@@ -6,7 +6,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A token that lets agents in for a time.
+ * A bootstrap token, with which agents can join until it expires.
  *
  * @param id 6 letters and digits, not secret
  * @param secret 16 letters and digits
@@ -24,7 +24,7 @@ public record BootstrapToken(
         groups = List.copyOf(groups);
     }
 
-    /** How long it is good for yet; null for ever. */
+    /** The remaining lifetime; null if the token never expires. */
     public @Nullable Duration left(Instant now) {
         return expires == null ? null : Duration.between(now, expires);
     }

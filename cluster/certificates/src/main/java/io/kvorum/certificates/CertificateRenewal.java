@@ -16,8 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Renews a server's certificates before they end, or when somebody put them aside, while the server runs; on a virtual
- * thread of its own. What is left of each is shown as K3s's metric.
+ * Renews a running server's certificates before they expire, or when their files were removed. Runs on a virtual thread, and exports
+ * each certificate's remaining lifetime as K3s's metric.
  */
 public final class CertificateRenewal implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(CertificateRenewal.class);
@@ -30,12 +30,12 @@ public final class CertificateRenewal implements AutoCloseable {
     private final Gauge left;
     private final CountDownLatch closed = new CountDownLatch(1);
 
-    /** Hears of certificates, on the thread of the renewal. */
+    /** Receives certificate updates, on the renewal thread. */
     public interface Listener {
-        /** What holds a copy of the admin's certificate is to be written again. */
+        /** Signals that copies of the admin certificate must be rewritten. */
         void adminRenewed();
 
-        /** After each look, what there is now. */
+        /** Receives the current certificates after each check. */
         void seen(List<Line> lines);
     }
 
@@ -70,7 +70,7 @@ public final class CertificateRenewal implements AutoCloseable {
         }
     }
 
-    /** One look at all certificates. A full disk or a damaged file is reported and looked at again. */
+    /** Checks all certificates once. A full disk or a damaged file is reported and retried. */
     void look() {
         try {
             List<Path> renewed = certificates.renewDue();

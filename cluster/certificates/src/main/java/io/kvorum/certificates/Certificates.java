@@ -16,8 +16,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The certificates and the token of one server while it runs: renews what ends, exchanges authorities and token, and keeps a
- * copy of the cluster's keys in the store.
+ * Manages the certificates and the token of a running server: renews certificates, rotates the CAs and the token, and saves the
+ * bootstrap data in the store.
  */
 public final class Certificates implements ServerPart {
     private final Settings settings;
@@ -30,9 +30,9 @@ public final class Certificates implements ServerPart {
     private final Parts parts = new Parts();
 
     /**
-     * @param dataFolder such as {@code /var/lib/rancher/k3s}; the server's own is {@code server} in it
-     * @param token a password or a whole token, as the configuration has it; null for none
-     * @param isStrictAboutNames whether the API's certificate speaks for no other names than those it was made with
+     * @param dataFolder the data directory, such as {@code /var/lib/rancher/k3s}
+     * @param token the configured password or full token; null for none
+     * @param isStrictAboutNames true if no SANs are added to the API server certificate at run time
      */
     public record Settings(Path dataFolder, @Nullable String token, boolean isStrictAboutNames) {
         Path serverFolder() {
@@ -46,13 +46,13 @@ public final class Certificates implements ServerPart {
         }
     }
 
-    /** What it works with. */
+    /** The dependencies. */
     public record Environment(
             ServerCertificates certificates, Store store, PrometheusRegistry metrics, InstantSource clock) {}
 
     /**
-     * @param names that the API's certificate is made with
-     * @param listener hears of renewed and of ending certificates
+     * @param names the initial SANs of the API server certificate
+     * @param listener is notified of renewed and expiring certificates
      */
     public Certificates(
             Settings settings,
@@ -76,12 +76,12 @@ public final class Certificates implements ServerPart {
         return "certificates";
     }
 
-    /** What the API's listener shows. */
+    /** The keys of the API listener. */
     public ReloadableKeyManager servingKeys() {
         return serving.keys();
     }
 
-    /** Somebody with a valid token reached this server by this name or address. */
+    /** Records that a client with a valid token reached this server by this name or address. */
     public void joinedBy(String host) {
         names.tell(host);
     }

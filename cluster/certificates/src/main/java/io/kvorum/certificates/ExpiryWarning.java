@@ -11,24 +11,24 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Says in the log and by an Event, twice a day, which certificates somebody has to look after: authorities, which are not
- * renewed by themselves, a year ahead; others when their renewal must have failed. One thread.
+ * Warns twice a day, in the log and with an Event, about certificates that need attention: a year before a CA expires, because CAs are
+ * not renewed automatically, and for other certificates once renewal must have failed. Not thread-safe.
  */
 public final class ExpiryWarning {
     private static final Logger LOG = LoggerFactory.getLogger(ExpiryWarning.class);
     private static final Duration AUTHORITY = Duration.ofDays(365);
-    /** They are renewed 120 days before their end. */
+    /** Leaf certificates are renewed 120 days before they expire. */
     private static final Duration LEAF = Duration.ofDays(30);
 
     private static final Duration EVERY = Duration.ofHours(12);
-    /** K3s's reason, which dashboards and alerts look for. */
+    /** K3s's Event reason, which dashboards and alerts match. */
     public static final String REASON = "CertificateExpirationWarning";
 
     private final Consumer<String> warning;
     private final InstantSource clock;
     private Instant lastTold = Instant.MIN;
 
-    /** @param warning is told to people; the same words for as long as the same certificates are meant */
+    /** @param warning receives the message, which stays the same while it concerns the same certificates */
     public ExpiryWarning(Consumer<String> warning, InstantSource clock) {
         this.warning = warning;
         this.clock = clock;

@@ -9,8 +9,8 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * The server tokens that were rotated away, as hashes in {@code server/former-tokens}: flags, files and units may still have
- * one of them when the server starts again months later.
+ * The hashes of previous server tokens, in {@code server/former-tokens}. Flags, files and units may still contain such a token when the
+ * server restarts months after a rotation.
  */
 final class FormerTokens {
     private final Path file;

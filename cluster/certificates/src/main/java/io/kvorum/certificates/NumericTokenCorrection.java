@@ -16,8 +16,8 @@ import org.snakeyaml.engine.v2.api.LoadSettings;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 
 /**
- * Rotates the server token to the text in the configuration where the cluster has the number that YAML makes of it, such as
- * Infinity for {@code 12e4567}, which can be guessed. On a virtual thread of its own, as soon as the store takes writes.
+ * Rotates the server token to the configured text if the cluster uses the guessable number that YAML parsed from it, such as Infinity
+ * for {@code 12e4567}. Runs on a virtual thread as soon as the store accepts writes.
  */
 public final class NumericTokenCorrection implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NumericTokenCorrection.class);
@@ -32,7 +32,7 @@ public final class NumericTokenCorrection implements AutoCloseable {
         this.typed = typed;
     }
 
-    /** @param given a password or a whole token; null for none */
+    /** @param given a password or a full token; null for none */
     static NumericTokenCorrection start(TokenRotation rotation, @Nullable String given) {
         String typed = given == null ? "" : ServerToken.parse(given).password();
         var correction = new NumericTokenCorrection(rotation, typed);
@@ -42,7 +42,7 @@ public final class NumericTokenCorrection implements AutoCloseable {
         return correction;
     }
 
-    /** What a password becomes where YAML reads it as a number; empty where that changes nothing. */
+    /** The result of parsing the password as a YAML number; empty if that does not change it. */
     public static Optional<String> numberIn(String password) {
         try {
             Object loaded = new Load(LoadSettings.builder().build()).loadFromString(password);
@@ -57,7 +57,7 @@ public final class NumericTokenCorrection implements AutoCloseable {
     private void run() {
         try {
             while (!isCorrected() && !closing.await(RETRY.toMillis(), TimeUnit.MILLISECONDS)) {
-                // tried again
+                // retried
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

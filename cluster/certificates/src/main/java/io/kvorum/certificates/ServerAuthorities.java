@@ -9,15 +9,15 @@ import java.nio.file.StandardCopyOption;
 import java.time.Instant;
 import java.util.List;
 
-/** A server's authorities as they lie on its disk, with what they have signed. One thread, under the data folder's lock. */
+/** A server's CAs on disk, with the certificates they signed. Not thread-safe; requires the data directory lock. */
 public final class ServerAuthorities {
     private ServerAuthorities() {}
 
     /**
-     * Puts others in their place; the old ones are kept beside them, and the start makes certificates of the new ones.
+     * Replaces the CAs and keeps a backup of the old ones. The next start issues certificates from the new CAs.
      *
-     * @param document as servers give it to each other
-     * @param afterStep hears of every change on the disk
+     * @param document the bootstrap data
+     * @param afterStep called after every change on disk
      */
     public static void replace(Path serverFolder, Path agentFolder, byte[] document, Instant now, Runnable afterStep)
             throws IOException {
@@ -36,7 +36,7 @@ public final class ServerAuthorities {
         }
     }
 
-    /** A name that nothing has yet, by the second. */
+    /** An unused file name with a timestamp in seconds. */
     public static Path free(Path folder, String prefix, Instant now) {
         long seconds = now.getEpochSecond();
         while (Files.exists(folder.resolve(prefix + seconds))) {

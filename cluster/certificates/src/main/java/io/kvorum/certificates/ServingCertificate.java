@@ -9,13 +9,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The certificate that the API's listener shows. Unless told to be strict, it takes in the names and addresses by which somebody
- * with a valid token reached this server, such as a load balancer's. Any thread.
+ * The API server's serving certificate. Unless it is strict, it adds SANs for the names and addresses by which clients with a valid
+ * token reached this server, such as a load balancer's. Thread-safe.
  */
 public final class ServingCertificate {
     private static final Logger LOG = LoggerFactory.getLogger(ServingCertificate.class);
     private static final Pattern HOST = Pattern.compile("[A-Za-z0-9:]([-A-Za-z0-9.:]{0,251}[A-Za-z0-9])?");
-    /** More would make every handshake slow; who knows the token is trusted, but not with that. */
+    /** More SANs would slow down every handshake, so even token holders cannot add them. */
     private static final int MOST_LEARNED = 32;
 
     private final ServerCertificates certificates;
@@ -36,9 +36,9 @@ public final class ServingCertificate {
     }
 
     /**
-     * Shown from the next handshake on.
+     * Adds a SAN, effective from the next handshake.
      *
-     * @return whether it was new, and one to be shown
+     * @return true if it was added
      */
     synchronized boolean learn(String host) {
         if (isStrict

@@ -21,8 +21,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The cluster's keys in a datastore that servers share: the first server puts its own there, and all others begin with
- * those, so that endpoint and token are all that makes servers one cluster. Used by the starting thread.
+ * The bootstrap data in a shared external datastore. The first server writes it and the others read it, so servers need only the same
+ * endpoint and token to form a cluster. Used by the startup thread.
  */
 public final class SharedBootstrapData {
     private static final Logger LOG = LoggerFactory.getLogger(SharedBootstrapData.class);
@@ -43,11 +43,11 @@ public final class SharedBootstrapData {
     }
 
     /**
-     * Brings the cluster's keys onto this disk, if there is a cluster.
+     * Copies the bootstrap data to this disk, if the cluster exists.
      *
-     * @param given a password or a whole token, as the configuration has it; null for none
-     * @return whether there is
-     * @throws OperatorError when there is, and neither the given token nor the one on this disk opens its keys
+     * @param given the configured password or full token; null for none
+     * @return true if the cluster exists
+     * @throws OperatorError if neither the given token nor the one on disk decrypts the data
      */
     public boolean take(@Nullable String given, Instant now) {
         if (!exists()) {
@@ -64,7 +64,7 @@ public final class SharedBootstrapData {
             if (found.isPresent()) {
                 take(found.get().document().toString().getBytes(StandardCharsets.UTF_8), now);
                 if (onDisk.isPresent() && !onDisk.get().equals(password)) {
-                    // it was rotated while this server was off; the start writes the given one
+                    // the token was rotated while this server was down; startup writes the given one
                     delete(serverFolder.resolve("token"));
                 }
                 return true;
@@ -110,16 +110,16 @@ public final class SharedBootstrapData {
                 ServerAuthorities.replace(serverFolder, agentFolder, document, now, () -> {});
                 new EncryptionFiles(serverFolder).keepOnlyIfIn(document);
             }
-            StagedAuthorities.keep(serverFolder, document); // notes that these are here
+            StagedAuthorities.keep(serverFolder, document); // records that this disk has these CAs
         } catch (IOException e) {
             throw new UncheckedIOException("cannot write the bootstrap data to " + serverFolder, e);
         }
     }
 
     /**
-     * Puts the keys on this disk into the datastore, unless another server was faster, with whatever token.
+     * Writes this disk's bootstrap data to the datastore, unless another server did so first, with any token.
      *
-     * @return false when one was; its keys are to be taken then
+     * @return false if one did; the caller must then use its data
      */
     public boolean put(String password) {
         try {

@@ -16,8 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The further names of the API's certificate, shared by all servers: whoever reaches the cluster by a load balancer may
- * come to any of them. Kept in the store; a virtual thread looks for new ones, any thread may tell of one.
+ * Shares the additional SANs of the API server certificate through the store, because a load balancer may route a client to any server.
+ * A virtual thread polls for new ones. Thread-safe.
  */
 public final class SharedServingNames implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SharedServingNames.class);
@@ -56,7 +56,7 @@ public final class SharedServingNames implements AutoCloseable {
         }
     }
 
-    /** Somebody with a valid token came by this name or address. */
+    /** Records that a client with a valid token used this name or address. */
     void tell(String host) {
         if (!certificate.learn(host)) {
             return;

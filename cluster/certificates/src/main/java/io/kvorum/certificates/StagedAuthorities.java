@@ -16,13 +16,13 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * Authorities that wait beside a server's own for its next start. A start that is cut off while it takes them over is
- * finished by the next one. One thread at a time.
+ * New CAs, staged on disk for the server's next start. If a start is interrupted while applying them, the next one
+ * finishes. Not thread-safe.
  *
  * <pre>
- *  server/authorities-next.json   those that wait
- *  server/tls/rotation            which rotation the present ones are of
- *  server/tls-1770638400          what was there before
+ *  server/authorities-next.json   the staged CAs
+ *  server/tls/rotation            the rotation that the current CAs belong to
+ *  server/tls-1770638400          a backup of the previous files
  * </pre>
  */
 public final class StagedAuthorities {
@@ -31,7 +31,7 @@ public final class StagedAuthorities {
 
     private StagedAuthorities() {}
 
-    /** Lets servers see that these are others than those they have; K3s passes over what it does not know. */
+    /** Marks the document so that servers detect the rotation. K3s ignores unknown fields. */
     static void mark(ObjectNode document, Instant now) {
         document.putObject(ROTATION).put("Timestamp", now.toString());
     }
@@ -45,9 +45,9 @@ public final class StagedAuthorities {
     }
 
     /**
-     * Keeps the authorities unless this server has them already.
+     * Stages the CAs unless this server already has them.
      *
-     * @return whether that is news
+     * @return true if they are new
      */
     static boolean keep(Path serverFolder, byte[] document) throws IOException {
         String rotation = rotationOf(document);
@@ -58,7 +58,7 @@ public final class StagedAuthorities {
         if (isKnown) {
             return false;
         }
-        if (isPresent(serverFolder, document)) { // it joined later, or was restored
+        if (isPresent(serverFolder, document)) { // this server joined after the rotation, or was restored
             AtomicFile.write(taken(serverFolder), rotation + "\n", "rw-------");
             return false;
         }
@@ -66,7 +66,7 @@ public final class StagedAuthorities {
         return true;
     }
 
-    /** Whether the document's authorities are those that this server has; K3s has none of etcd's in some. */
+    /** Returns true if this server has the document's CAs. Some K3s documents have no etcd CAs. */
     static boolean isPresent(Path serverFolder, byte[] document) throws IOException {
         JsonNode all = JsonMapper.shared().readTree(document);
         for (AuthorityFiles files : AuthorityFiles.ALL) {
@@ -96,7 +96,7 @@ public final class StagedAuthorities {
         return Files.exists(file) ? Files.readString(file).strip() : "";
     }
 
-    /** Puts what waits in the place of what is there; certificates of the old authorities are made anew by the start. */
+    /** Replaces the current CAs with the staged ones. Startup then reissues the certificates. */
     public static void takeOver(Path serverFolder, Path agentFolder, Instant now) {
         Path staged = staged(serverFolder);
         if (!Files.exists(staged)) {
@@ -104,7 +104,7 @@ public final class StagedAuthorities {
         }
         try {
             byte[] document = Files.readAllBytes(staged);
-            // the keys of Secrets are followed as they change, and may be others than when this was staged
+            // the secrets encryption keys are synced separately, and may have changed since staging
             ServerAuthorities.replace(
                     serverFolder, agentFolder, BootstrapData.withoutEncryption(document), now, () -> {});
             AtomicFile.write(taken(serverFolder), rotationOf(document) + "\n", "rw-------");

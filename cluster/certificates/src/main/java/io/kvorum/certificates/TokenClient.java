@@ -41,9 +41,9 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Makes, lists and deletes join tokens by the API of this machine's server, and rotates the server token. One thread. */
+/** Creates, lists and deletes bootstrap tokens through the local server's API, and rotates the server token. Not thread-safe. */
 public final class TokenClient implements AutoCloseable {
-    /** What the server answers when all servers have the new token. */
+    /** The server's response when all servers have the new token. */
     public static final String ROTATED = "rotated";
 
     private static final String NAMESPACE = "kube-system";
@@ -61,14 +61,14 @@ public final class TokenClient implements AutoCloseable {
     private final URI server;
     private final ReloadableKeyManager user;
     private final X509ExtendedTrustManager trust;
-    /** Made for what changes something alone: to load it takes a command that only reads several times as long. */
+    /** Created only for writes, because loading it would make read-only commands several times slower. */
     private @Nullable KubernetesClient client;
-    /** In PEM, as the tokens pin it. */
+    /** The server CA in PEM, whose hash is in the tokens. */
     private final String authority;
 
     /**
-     * @param serverFolder {@code <data-dir>/server} of a server on this machine
-     * @throws OperatorError when there is none, or its files may not be read
+     * @param serverFolder {@code <data-dir>/server} of a local server
+     * @throws OperatorError if there is none, or its files are not readable
      */
     public TokenClient(Path serverFolder, URI server) {
         this.serverFolder = serverFolder;
@@ -89,9 +89,9 @@ public final class TokenClient implements AutoCloseable {
     }
 
     /**
-     * Acts as the user of a kubeconfig at its server, which may be another machine.
+     * Uses a kubeconfig's user and server, which may be remote.
      *
-     * @throws OperatorError when it names no server, or no certificates to come in by
+     * @throws OperatorError if it has no server or no client certificate
      */
     public TokenClient(Path serverFolder, Path kubeconfig) {
         this.serverFolder = serverFolder;
@@ -131,16 +131,16 @@ public final class TokenClient implements AutoCloseable {
         return Files.readString(Path.of(file));
     }
 
-    /** A bootstrap token by chance, which lets nobody in before it is created. */
+    /** Generates a random bootstrap token, which is not valid until it is created. */
     public static String generate() {
         var random = new SecureRandom();
         return random(6, random) + "." + random(16, random);
     }
 
     /**
-     * @param given {@code <id>.<secret>}; null makes one up
-     * @param ttl zero for no end
-     * @return the token in its secure form
+     * @param given {@code <id>.<secret>}; null to generate one
+     * @param ttl zero for no expiry
+     * @return the token in its secure format
      */
     public String create(
             @Nullable String given, String description, List<String> usages, List<String> groups, Duration ttl) {
@@ -177,7 +177,7 @@ public final class TokenClient implements AutoCloseable {
         return new ServerToken(ServerToken.hash(authority), "", token).secureForm();
     }
 
-    /** Letters and digits as kubeadm's. */
+    /** Letters and digits, as in kubeadm's tokens. */
     private static String random(int length, SecureRandom random) {
         var text = new StringBuilder();
         for (int i = 0; i < length; i++) {
@@ -186,7 +186,7 @@ public final class TokenClient implements AutoCloseable {
         return text.toString();
     }
 
-    /** In the order of their ids. */
+    /** Sorted by ID. */
     public List<BootstrapToken> list() {
         List<BootstrapToken> tokens = new ArrayList<>();
         for (JsonNode secret : read(SECRETS_OF_TOKENS).path("items")) {
@@ -210,7 +210,7 @@ public final class TokenClient implements AutoCloseable {
         return tokens;
     }
 
-    /** A page of the API. */
+    /** Sends a GET request to the API. */
     private JsonNode read(String path) {
         try {
             HttpURLConnection connection = CommandConnection.to(
@@ -233,7 +233,7 @@ public final class TokenClient implements AutoCloseable {
         return new String(Base64.getDecoder().decode(value), StandardCharsets.UTF_8);
     }
 
-    /** @param token its id, or the whole of it */
+    /** @param token its ID, or the full token */
     public void delete(String token) {
         String id = token.length() > 6 ? token.substring(0, 6) : token;
         var secret = client().secrets().inNamespace(NAMESPACE).withName(PREFIX + id);
@@ -244,9 +244,9 @@ public final class TokenClient implements AutoCloseable {
     }
 
     /**
-     * Makes the servers take another server token; what nodes have got by the old one stays good.
+     * Rotates the server token. Credentials that nodes obtained with the old token stay valid.
      *
-     * @return {@link #ROTATED}, or which servers could not be told and what to do there
+     * @return {@link #ROTATED}, or a message that names the servers that were not notified and what to do there
      */
     public String rotate(String oldToken, String newPassword) {
         byte[] body = JsonMapper.shared()
@@ -264,7 +264,7 @@ public final class TokenClient implements AutoCloseable {
         }
     }
 
-    /** The server token as it stands on this machine. */
+    /** The server token on this host. */
     public String currentToken() {
         try {
             return Files.readString(serverFolder.resolve("token")).strip();

@@ -14,17 +14,17 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The token file of a server, and the links that K3s puts beside it. */
+/** A server's token file, and the links that K3s creates next to it. */
 public final class TokenFiles {
     private static final Logger LOG = LoggerFactory.getLogger(TokenFiles.class);
 
     private TokenFiles() {}
 
     /**
-     * Reads the token, or makes it: from what the operator gave, else from chance.
+     * Reads the token, or creates it from the given value or at random.
      *
-     * @param given a password or a whole token; null for none
-     * @throws OperatorError when the cluster has another token and never had this one
+     * @param given a password or a full token; null for none
+     * @throws OperatorError if the cluster has a different token and never had this one
      */
     public static ServerToken ensure(Path serverFolder, @Nullable String given, String serverCaPem) {
         Path file = serverFolder.resolve("token");
@@ -55,9 +55,9 @@ public final class TokenFiles {
     }
 
     /**
-     * Shows the token that agents may be given: one of their own, or else the server's.
+     * Provides the token file for agents: a separate agent token, or else the server token.
      *
-     * @param given a password or a whole token; null for none
+     * @param given a password or a full token; null for none
      */
     public static void showForAgents(Path serverFolder, @Nullable String given, ServerToken token) {
         Path file = serverFolder.resolve("agent-token");
@@ -68,7 +68,7 @@ public final class TokenFiles {
                 }
                 link(file, serverFolder.resolve("token"));
             } else {
-                Files.deleteIfExists(file); // the link, through which the server's token would be overwritten
+                Files.deleteIfExists(file); // remove the link, or the write would overwrite the server token
                 var own = new ServerToken(
                         token.caHash(), "node", ServerToken.parse(given).password());
                 AtomicFile.write(file, own.secureForm() + "\n", "rw-------");
@@ -78,7 +78,7 @@ public final class TokenFiles {
         }
     }
 
-    /** {@link NumericTokenCorrection} ends the difference where the cluster has the number that was read from the text. */
+    /** Also true if the cluster has the number that YAML parsed from the text; {@link NumericTokenCorrection} corrects that. */
     private static boolean isSame(ServerToken present, ServerToken wanted) {
         return present.hasPassword(wanted.password())
                 || NumericTokenCorrection.numberIn(wanted.password())
@@ -86,14 +86,14 @@ public final class TokenFiles {
                         .isPresent();
     }
 
-    /** Also by a token from before the authority was exchanged for one that it vouches for. */
+    /** Also true for the hash of a previous CA that cross-signed the current one. */
     private static boolean isPinned(String hash, String serverCaPem) {
         return hash.equalsIgnoreCase(ServerToken.hash(serverCaPem))
                 || Pem.certificatesIn(serverCaPem).stream()
                         .anyMatch(one -> hash.equalsIgnoreCase(ServerToken.hash(Pem.encode(List.of(one)))));
     }
 
-    /** @param isGiven whether the operator says the token, so that a file which a power cut left empty can be written anew */
+    /** @param isGiven true if the token is configured, so that a file emptied by a power failure can be rewritten */
     private static @Nullable ServerToken present(Path file, boolean isGiven) {
         try {
             if (!Files.exists(file)) {

@@ -33,8 +33,8 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * The server token of this server, which can be exchanged: the cluster's keys in the store are encrypted anew, and every
- * server that runs is told. Any thread.
+ * Holds and rotates the server token. A rotation re-encrypts the bootstrap data in the store and notifies every running server.
+ * Thread-safe.
  */
 public final class TokenRotation implements Endpoint {
     private static final Logger LOG = LoggerFactory.getLogger(TokenRotation.class);
@@ -96,11 +96,11 @@ public final class TokenRotation implements Endpoint {
     }
 
     /**
-     * Gives the cluster another token.
+     * Rotates the cluster's token.
      *
-     * @return the servers that could not be told
-     * @throws IOException when the cluster's keys were changed meanwhile
-     * @throws StoreException when the store takes no writes
+     * @return the servers that could not be notified
+     * @throws IOException if the bootstrap data changed concurrently
+     * @throws StoreException if the store does not accept writes
      */
     synchronized List<String> rotate(String password) throws IOException {
         ServerToken old = token;
@@ -111,14 +111,14 @@ public final class TokenRotation implements Endpoint {
         return untold;
     }
 
-    /** What stands in the store counts: this server's disk may lag behind it. */
+    /** Starts from the stored data, because this server's disk may be out of date. */
     private void encryptAnew(ServerToken old, ServerToken fresh) throws IOException {
         Key before = Key.of(BootstrapCipher.storageKey(old.password()));
         Optional<BootstrapData> found = BootstrapData.read(store, old.password(), Consistency.LINEARIZABLE);
         if (found.isEmpty()
                 && BootstrapData.read(store, fresh.password(), Consistency.LINEARIZABLE)
                         .isPresent()) {
-            return; // another server did it while this one was off
+            return; // another server rotated it while this one was down
         }
         byte[] keys = found.isPresent()
                 ? found.get().document().toString().getBytes(StandardCharsets.UTF_8)

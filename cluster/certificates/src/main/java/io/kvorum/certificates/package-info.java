@@ -1,4 +1,4 @@
-/** Authorities, their rotation, renewal of certificates, and join tokens. */
+/** CA rotation, certificate renewal and join tokens. */
 @NullMarked
 package io.kvorum.certificates;
 

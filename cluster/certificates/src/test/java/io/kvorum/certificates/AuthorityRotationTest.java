@@ -89,7 +89,7 @@ class AuthorityRotationTest {
     }
 
     @Test
-    void everyServerTakesOtherAuthoritiesOverWhenItStartsAgain() throws IOException {
+    void everyServerAppliesTheNewCasAtItsNextStart() throws IOException {
         String before = serverCa(second);
         String clientCa = Files.readString(second.resolve("tls/client-ca.crt"));
 
@@ -110,7 +110,7 @@ class AuthorityRotationTest {
     }
 
     @Test
-    void theKeyOfServiceAccountsIsExchangedAloneWhenTheOldOneGoesWithIt() throws Exception {
+    void theServiceAccountKeyRotatesAloneIfTheOldKeyIsIncluded() throws Exception {
         Path file = first.resolve("tls/service.key");
         String old = Files.readString(file);
         var generator = KeyPairGenerator.getInstance("RSA");
@@ -135,7 +135,7 @@ class AuthorityRotationTest {
     }
 
     @Test
-    void otherAuthoritiesDoNotBringOldKeysOfSecretsBack() throws IOException {
+    void caRotationDoesNotRestoreOldEncryptionKeys() throws IOException {
         Path keys = second.resolve("cred/encryption-config.json");
         Files.createDirectories(first.resolve("cred"));
         Files.createDirectories(second.resolve("cred"));
@@ -151,7 +151,7 @@ class AuthorityRotationTest {
     }
 
     @Test
-    void whatAServerHasTakenOverItDoesNotTakeOverAgain() throws IOException {
+    void aServerAppliesARotationOnlyOnce() throws IOException {
         put(successorOfServerCa(), "");
         StagedAuthorities.takeOver(first, first.resolve("agent"), NOW);
         String taken = serverCa(first);
@@ -187,7 +187,7 @@ class AuthorityRotationTest {
     }
 
     @Test
-    void anAuthorityThatNobodyVouchesForIsTakenByForceAlone() throws IOException {
+    void aCaThatIsNotCrossSignedRequiresForce() throws IOException {
         Path strange = folder.resolve("strange");
         CertificateAuthority.openOrCreate(strange, "server-ca", "k3s-server-ca", clock);
         ObjectNode document = document(
@@ -202,7 +202,7 @@ class AuthorityRotationTest {
     }
 
     @Test
-    void halfAnAuthorityAndNoneAreRefused() throws IOException {
+    void anIncompleteOrMissingCaIsRejected() throws IOException {
         ObjectNode half = successorOfServerCa();
         half.remove("ServerCAKey");
 

@@ -25,7 +25,7 @@ final class CertificateRenewalTest {
     private final InstantSource clock = () -> now;
 
     @Test
-    void aServerThatNeverRestartsNeverShowsAnEndedCertificate() {
+    void aServerThatNeverRestartsNeverServesAnExpiredCertificate() {
         ServerCertificates certificates = ServerCertificates.open(data.resolve("server/tls"), clock);
         ReloadableKeyManager shown = certificates.live(certificates.controllerManager());
         certificates.admin();

@@ -35,7 +35,7 @@ class ExpiryWarningTest {
     }
 
     @Test
-    void anAuthorityIsAnnouncedAYearAheadAndALeafWhenItsRenewalMustHaveFailed() {
+    void warnsAYearBeforeACaExpiresAndWhenALeafsRenewalMustHaveFailed() {
         warning.look(List.of(authority(days(366)), leaf(days(31))));
         assertThat(told).isEmpty();
 
@@ -48,7 +48,7 @@ class ExpiryWarningTest {
     }
 
     @Test
-    void itIsToldTwiceADayInTheSameWords() {
+    void theSameWarningRepeatsTwiceADay() {
         for (int hour = 0; hour < 71; hour++) {
             now = BIRTH.plus(Duration.ofHours(hour));
             warning.look(List.of(authority(days(100))));

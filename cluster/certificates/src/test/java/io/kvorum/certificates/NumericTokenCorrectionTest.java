@@ -20,7 +20,7 @@ class NumericTokenCorrectionTest {
         server = new SingleServer(folder);
     }
 
-    /** What the store holds under this password. */
+    /** The bootstrap data stored under this password. */
     private Optional<BootstrapData> keysOf(String password) {
         return BootstrapData.read(server.store, password, Consistency.SERIALIZABLE);
     }
@@ -44,7 +44,7 @@ class NumericTokenCorrectionTest {
     }
 
     @Test
-    void aServerThatWasOffTakesTheTokenThatAnotherOneRotatedTo() throws IOException {
+    void aServerThatWasDownAdoptsTheRotatedToken() throws IOException {
         server.rotation(server.startWith("Infinity")).rotate("12e4567");
         BootstrapData rotated = keysOf("12e4567").orElseThrow();
 

@@ -56,7 +56,7 @@ class SharedBootstrapDataTest {
     }
 
     @Test
-    void theSecondServerBeginsWithTheKeysOfTheFirst() throws IOException {
+    void theSecondServerStartsWithTheKeysOfTheFirst() throws IOException {
         beginAtFirst();
 
         assertThat(keysAt(second).take("secret", NOW)).isTrue();
@@ -66,7 +66,7 @@ class SharedBootstrapDataTest {
     }
 
     @Test
-    void anotherTokenOrNoneIsRefusedAndLeavesTheDiskAsItIs() {
+    void aWrongOrMissingTokenIsRejectedAndTheDiskIsUnchanged() {
         beginAtFirst();
 
         assertThatThrownBy(() -> keysAt(second).take("wrong", NOW))
@@ -79,7 +79,7 @@ class SharedBootstrapDataTest {
     }
 
     @Test
-    void ofTwoServersThatBeginTogetherOnePutsItsKeysAndTheOtherTakesThem() throws IOException {
+    void ofTwoConcurrentServersOneWritesItsKeysAndTheOtherReadsThem() throws IOException {
         assertThat(keysAt(second).take("secret", NOW)).isFalse();
         makeKeys(second);
         beginAtFirst();
@@ -92,7 +92,7 @@ class SharedBootstrapDataTest {
     }
 
     @Test
-    void ofTwoServersThatBeginTogetherWithDifferentTokensOneIsRefused() {
+    void ofTwoConcurrentServersWithDifferentTokensOneIsRejected() {
         assertThat(keysAt(second).take(null, NOW)).isFalse();
         makeKeys(second);
         beginAtFirst();
@@ -126,7 +126,7 @@ class SharedBootstrapDataTest {
     }
 
     @Test
-    void authoritiesThatTheDatastoreLacksStayAsTheyAre() throws IOException {
+    void casMissingFromTheDatastoreAreUnchanged() throws IOException {
         Files.createDirectories(first);
         makeKeys(first);
         Files.delete(first.resolve("tls/etcd/server-ca.crt"));

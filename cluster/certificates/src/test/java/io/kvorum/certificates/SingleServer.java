@@ -10,7 +10,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 
-/** The only server of a cluster: its data folder with its certificates, and its store. */
+/** A single-server cluster: its data directory, certificates and store. */
 final class SingleServer implements AutoCloseable {
     private static final String CA = "-----BEGIN CERTIFICATE-----\n";
 
@@ -24,12 +24,12 @@ final class SingleServer implements AutoCloseable {
         ServerCertificates.open(folder.resolve("tls"), clock);
     }
 
-    /** Starts it with this password in its settings, and returns the token that it takes. */
+    /** Starts the server with this password configured, and returns the token that it uses. */
     ServerToken startWith(String password) {
         return TokenFiles.ensure(folder, password, CA);
     }
 
-    /** The token with this password, whatever the server's files say. */
+    /** The token with this password, regardless of the server's files. */
     static ServerToken token(String password) {
         return new ServerToken(ServerToken.hash(CA), "server", password);
     }

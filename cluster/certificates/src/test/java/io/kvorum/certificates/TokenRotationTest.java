@@ -22,9 +22,9 @@ class TokenRotationTest {
         server.rotation(server.startWith(from)).rotate(to);
     }
 
-    /** As after a power cut, with K3S_TOKEN as it was when the service was installed. */
+    /** Simulates a start after a power failure, with the K3S_TOKEN from the installation. */
     @Test
-    void aServerThatIsStartedWithAFormerTokenGoesOnWithThePresentOne() throws IOException {
+    void aServerStartedWithAPreviousTokenUsesTheCurrentOne() throws IOException {
         rotate("first", "second");
         rotate("second", "third");
 
@@ -34,7 +34,7 @@ class TokenRotationTest {
     }
 
     @Test
-    void aTokenThatTheClusterNeverHadIsRefused() throws IOException {
+    void aTokenThatTheClusterNeverHadIsRejected() throws IOException {
         rotate("first", "second");
 
         assertThatThrownBy(() -> server.startWith("another"))

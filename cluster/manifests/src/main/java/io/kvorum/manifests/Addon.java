@@ -13,13 +13,13 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * K3s's object for a file of manifests.
+ * K3s's Addon object, which tracks one manifest file.
  *
  * @param source the file's path
- * @param checksum of the text that was applied last; empty while there was none
- * @param kinds of the objects that were applied, such as {@code apps/v1, Kind=Deployment}
- * @param fileChanged when the file that was applied last came to its server; null when K3s applied it
- * @param uid null until the cluster has it
+ * @param checksum the checksum of the last applied content; empty if never applied
+ * @param kinds the kinds of the applied objects, such as {@code apps/v1, Kind=Deployment}
+ * @param fileChanged the time at which the last applied file arrived on its server; null if K3s applied it
+ * @param uid null until the object is created
  */
 record Addon(
         String name,
@@ -61,7 +61,7 @@ record Addon(
         }
     }
 
-    /** Servers may have their folders in other places. */
+    /** The manifests directory may have a different path on each server. */
     boolean isOf(Path file) {
         return source.isEmpty() || belowManifests(source).equals(belowManifests(file.toString()));
     }

@@ -14,18 +14,18 @@ import java.util.Optional;
 import java.util.Set;
 import tools.jackson.databind.node.ObjectNode;
 
-/** The add-ons of a server: the files of its folder {@code manifests}, applied to the cluster. */
+/** Applies the files in a server's {@code manifests} directory to the cluster. */
 public final class Addons implements ServerPart {
     private static final Duration LOOK = Duration.ofSeconds(15);
-    /** A copy over a slow network may pause as long; half a file would take away what the other half has. */
+    /** A copy over a slow network may pause for this long. Applying half a file would prune the objects of the other half. */
     private static final Duration SETTLED = Duration.ofSeconds(5);
 
     private final Manifests manifests;
 
     /**
      * @param folder {@code <data-dir>/server/manifests}
-     * @param disabled names of files without their endings, and of folders, that are not applied
-     * @param definitions of further kinds that manifests may use from the first start on, in YAML
+     * @param disabled the names of directories, and of files without their extension, that are not applied
+     * @param definitions additional CustomResourceDefinitions in YAML, which manifests may use from the first start
      */
     public Addons(
             Path folder,
@@ -78,7 +78,7 @@ public final class Addons implements ServerPart {
 
         @Override
         public void delete(String path) throws IOException {
-            // pods of a Job would stay otherwise
+            // otherwise a Job's pods would remain
             api.delete(path + "?propagationPolicy=Background");
         }
     }

@@ -5,24 +5,24 @@ import java.util.Optional;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Where objects are in the API; the cluster itself says what kinds it has. Stateless. */
+/** Resolves the API paths of objects through discovery. Stateless. */
 record ApiPaths(ManifestApi cluster) {
     /**
-     * @param base of the version, such as {@code /apis/apps/v1}
+     * @param base the path of the group version, such as {@code /apis/apps/v1}
      * @param plural such as {@code deployments}
      */
     record Resource(String base, String plural, boolean isNamespaced) {
-        /** Of all namespaces. */
+        /** The collection across all namespaces. */
         String collection() {
             return base + "/" + plural;
         }
 
-        /** @param object without a namespace it is in {@code default} */
+        /** @param object without a namespace, it is in {@code default} */
         String path(JsonNode object) {
             return base + inVersion(object);
         }
 
-        /** The same for each version of the object. */
+        /** The same for all API versions of the object. */
         String identity(JsonNode object) {
             return base.substring(0, base.lastIndexOf('/')) + inVersion(object);
         }

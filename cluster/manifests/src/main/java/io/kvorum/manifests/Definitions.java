@@ -10,7 +10,7 @@ import java.util.List;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** K3s's own kinds, which manifests may use from the first start on. Used by one thread. */
+/** Installs K3s's CustomResourceDefinitions, which manifests may use from the first start. Not thread-safe. */
 final class Definitions {
     private static final String ALL = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions/";
 
@@ -19,7 +19,7 @@ final class Definitions {
     private boolean areApplied;
     private boolean areServed;
 
-    /** @param further texts in YAML */
+    /** @param further additional definitions in YAML */
     Definitions(ManifestApi cluster, List<String> further) {
         this.cluster = cluster;
         List<String> texts = new ArrayList<>(further);
@@ -37,7 +37,7 @@ final class Definitions {
         }
     }
 
-    /** Brings them to the cluster where they are missing. */
+    /** Also creates the missing definitions. */
     boolean areServed() throws IOException {
         if (!areApplied) {
             for (ObjectNode definition : definitions) {

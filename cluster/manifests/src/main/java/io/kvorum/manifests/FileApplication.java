@@ -15,11 +15,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Brings a file's objects to the cluster, takes away those that the file had before, and says how it went. One thread. */
+/** Applies a file's objects, prunes those that were removed from it, and reports the result. Not thread-safe. */
 final class FileApplication {
     private static final Logger LOG = LoggerFactory.getLogger(FileApplication.class);
 
-    /** Hears what became of a file. */
+    /** Receives the result of applying a file. */
     interface Listener {
         void applied(Addon addon, String message);
 
@@ -30,7 +30,7 @@ final class FileApplication {
     private final AddonObjects addons;
     private final FolderObjects folder;
     private final Listener listener;
-    /** By file: what was said of its failure, which is not said again each time. */
+    /** The last reported failure of each file, so that it is not repeated. */
     private final Map<Path, String> failures = new HashMap<>();
 
     FileApplication(ManifestApi cluster, FolderObjects folder, Listener listener) {
@@ -41,9 +41,9 @@ final class FileApplication {
     }
 
     /**
-     * @param name of the file's Addon
-     * @param before as the cluster has it; null for a new one
-     * @return false when something is left to be tried again
+     * @param name the name of the file's Addon
+     * @param before the existing Addon; null if there is none
+     * @return false if a retry is needed
      */
     boolean apply(ManifestFile file, String name, @Nullable Addon before) {
         @Nullable Addon addon = before;
@@ -84,7 +84,7 @@ final class FileApplication {
             }
         }
         if (!problems.isEmpty()) {
-            // what did get there must be found again if the file changes before all is well
+            // record the kinds, so that partly applied objects are found if the file changes before it succeeds
             remember(addon, kinds);
             throw new IOException(String.join("; ", problems));
         }
@@ -101,9 +101,9 @@ final class FileApplication {
     }
 
     /**
-     * Deletes what came from the file, but for some. What has moved to another file stays, and its data with it.
+     * Deletes the file's objects except those in {@code kept}. An object that moved to another file stays, with its data.
      *
-     * @return false while that cannot be told
+     * @return false while that cannot be determined
      */
     private boolean deleteOthers(Addon addon, Set<String> kept) throws IOException {
         Map<String, String> others = new ObjectSet(addon.name(), cluster).others(addon.kinds(), kept);
@@ -129,7 +129,7 @@ final class FileApplication {
         }
     }
 
-    /** Says that the file could not be applied, unless that was the last that was said of it. */
+    /** Reports that the file could not be applied, unless the same failure was reported last. */
     void refuse(Path file, String name, @Nullable Addon addon, String reason) {
         if (reason.equals(failures.put(file, reason))) {
             return;
@@ -148,9 +148,9 @@ final class FileApplication {
     }
 
     /**
-     * Takes everything away that came from a file.
+     * Deletes all objects of a file.
      *
-     * @return false when something is left to be tried again
+     * @return false if a retry is needed
      */
     boolean remove(Addon addon) {
         Path file = Path.of(addon.source());

@@ -11,7 +11,7 @@ import java.util.Set;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** What all files of the folder hold together. Stateless. */
+/** The objects of all files in the manifests directory. Stateless. */
 record FolderObjects(ManifestFolder folder, ManifestApi cluster, InstantSource clock) {
     /**
      * Reads all files.
@@ -37,7 +37,7 @@ record FolderObjects(ManifestFolder folder, ManifestApi cluster, InstantSource c
         return Optional.of(identities);
     }
 
-    /** Unlike the values of a chart, or what Kustomize reads. */
+    /** False for other YAML, such as chart values or Kustomize files. */
     private static boolean isManifest(JsonNode document) {
         return (document.has("apiVersion") || document.has("kind"))
                 && !document.path("kind").asString("").equals("Kustomization");

@@ -7,11 +7,11 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * The fields that K3s wrote into an object when it applied a file. A port or a container that has gone from the file since would stay
- * as K3s's, unless this server counts as the one that applied it. Stateless.
+ * Takes ownership of the fields that K3s set when it applied a file. Otherwise a port or container that was later removed from the file
+ * would remain, owned by K3s's field manager. Stateless.
  */
 record K3sFields(ManifestApi cluster) {
-    /** K3s alone writes this annotation, with the fields. */
+    /** Only K3s writes this annotation, together with the fields. */
     private static final String APPLIED = "f:objectset.rio.cattle.io/applied";
 
     void takeOver(String path) throws IOException {
@@ -28,7 +28,7 @@ record K3sFields(ManifestApi cluster) {
         }
     }
 
-    /** Before 1.21.2 one entry had what controllers wrote, too, such as the claim that a volume is for; that stays K3s's. */
+    /** Before 1.21.2, one entry also had the fields that controllers wrote, such as a volume's claim. That entry stays with K3s. */
     private static boolean areOfK3s(JsonNode owner) {
         return owner.path("operation").asString("").equals("Update")
                 && owner.path("manager").asString("").startsWith("deploy@")

@@ -3,11 +3,11 @@ package io.kvorum.manifests;
 import java.util.Map;
 
 /**
- * The manifests that K3s writes into the folder at each start, for what this server does itself. They bring nothing new to a
- * cluster, such as a second provisioner; what they brought while K3s ran it stays. Pure functions.
+ * Recognizes the manifests that K3s writes for components that are built into this server. They are not applied, so no second
+ * provisioner appears, but objects that K3s created from them remain. Stateless.
  */
 final class K3sManifests {
-    /** By the end of the path: what K3s's own file says, unlike one that somebody else gave this name. */
+    /** Text that distinguishes K3s's file from a user's file with the same name, keyed by path suffix. */
     private static final Map<String, String> WORDS = Map.of(
             "/manifests/coredns.yaml", "coredns-coredns",
             "/manifests/local-storage.yaml", "rancher/local-path-provisioner",
@@ -28,7 +28,7 @@ final class K3sManifests {
                         && file.text().contains(each.getValue()));
     }
 
-    /** Whether K3s applied it, and nobody has changed the file since. */
+    /** Returns true if K3s applied the file and it has not changed since. */
     static boolean broughtBy(Addon addon) {
         return addon.fileChanged() == null && WORDS.keySet().stream().anyMatch(addon.source()::endsWith);
     }

@@ -4,24 +4,24 @@ import java.io.IOException;
 import java.util.Optional;
 import tools.jackson.databind.node.ObjectNode;
 
-/** The cluster's API, by paths. Calls block. */
+/** Blocking access to the Kubernetes API by path. */
 interface ManifestApi {
-    /** Who applies; the same on all servers, so that one of them can take back what another has said. */
+    /** The field manager. It is the same on all servers, so that one can remove fields that another applied. */
     String MANAGER = "k3s-manifests";
 
-    /** @return empty when there is none of that path */
+    /** @return empty if the object does not exist */
     Optional<ObjectNode> find(String path) throws IOException;
 
-    /** Of an object that has changed or gone meanwhile, nothing is written. */
+    /** Writes nothing if the object was concurrently changed or deleted. */
     void replace(String path, ObjectNode object) throws IOException;
 
     /**
-     * Server-side apply: what the object says is so from now on, whoever said otherwise.
+     * Server-side apply that forces conflicts.
      *
-     * @return the object as it is now
+     * @return the resulting object
      */
     ObjectNode apply(String path, ObjectNode object) throws IOException;
 
-    /** What is not there is no error. */
+    /** Succeeds if the object does not exist. */
     void delete(String path) throws IOException;
 }

@@ -4,9 +4,9 @@ import java.nio.file.Path;
 import java.time.Instant;
 
 /**
- * A file of manifests as it was found.
+ * The content of a manifest file.
  *
  * @param checksum SHA-256 of the text
- * @param changed when it came to be as it is on this machine, by copying, moving or writing
+ * @param changed the time at which it was last copied, moved or written on this host
  */
 record ManifestFile(Path path, String text, String checksum, Instant changed) {}

@@ -24,9 +24,8 @@ import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code server/manifests}: YAML and JSON files, also in folders below and in linked ones. Names that begin with a dot are
- * editors' and copies' leftovers, not manifests. A file {@code x.yaml.skip} beside {@code x.yaml} keeps
- * that from being applied, and so does its name, or that of a folder above it, among those left out. One thread at a time.
+ * The YAML and JSON files in {@code server/manifests}, including subdirectories and linked directories. Names that start with a dot are
+ * ignored. {@code x.yaml} is skipped if {@code x.yaml.skip} exists, or if it or a parent directory is disabled. Not thread-safe.
  */
 final class ManifestFolder {
     private static final Pattern NAME = Pattern.compile("([^.].*)\\.(yaml|yml|json)", Pattern.CASE_INSENSITIVE);
@@ -38,8 +37,8 @@ final class ManifestFolder {
     private final Duration settled;
 
     /**
-     * @param leftOut names without endings, as {@code --disable} has them
-     * @param settled a file that changed less than this ago may be written still
+     * @param leftOut names without extensions, as in {@code --disable}
+     * @param settled a file that changed more recently may still be being written
      */
     ManifestFolder(Path folder, Set<String> leftOut, Duration settled) {
         this.folder = folder;
@@ -51,14 +50,14 @@ final class ManifestFolder {
         Files.createDirectories(folder);
     }
 
-    /** What is to be applied, in the order of the paths. */
+    /** The files to apply, sorted by path. */
     List<Path> files() throws IOException {
         List<Path> files = new ArrayList<>();
         addFrom(folder, files, new HashSet<>());
         return files.stream().sorted().toList();
     }
 
-    /** @param seen without its links, each folder is looked into once, so that links may go round in circles */
+    /** @param seen the real paths of visited directories, so that link cycles are harmless */
     private void addFrom(Path place, List<Path> files, Set<Path> seen) throws IOException {
         try {
             if (place.getNameCount() - folder.getNameCount() >= DEEPEST || !seen.add(place.toRealPath())) {
@@ -83,11 +82,11 @@ final class ManifestFolder {
     }
 
     /**
-     * The names of the files' Addons: each file's own without its ending, as K3s has it. Where two files have the same, the folders
-     * belong to it: an Addon of two files would delete what the other one brought. Other characters stand in for those that no
-     * object's name may have.
+     * Names each file's Addon after the file without its extension, as K3s does. If two files have the same name, their directories are
+     * included, because a shared Addon would make each prune the other's objects. Characters that are invalid in object names are
+     * replaced.
      *
-     * @param known the cluster's Addons by name, which may be those of files that are gone or on other servers
+     * @param known the cluster's Addons by name, including those of deleted files and of other servers
      */
     Map<Path, String> addons(List<Path> files, Map<String, Addon> known) {
         Map<Path, String> names = new TreeMap<>();
@@ -111,8 +110,8 @@ final class ManifestFolder {
     }
 
     /**
-     * @return empty while it is being written, as far as that can be told: half a file would take away what the other half has
-     * @throws IOException when it cannot be read, or is too large
+     * @return empty if the file seems to be still being written, because half a file would prune the objects of the other half
+     * @throws IOException if it is unreadable or too large
      */
     Optional<ManifestFile> read(Path path, Instant now) throws IOException {
         Instant changed = changed(path);
@@ -133,7 +132,7 @@ final class ManifestFolder {
         }
     }
 
-    /** Unlike the time of its last change, it tells when an old file was put in place of a newer one. */
+    /** Unlike the modification time, this also changes when an old file replaces a newer one. */
     private static Instant changed(Path path) throws IOException {
         return ((FileTime) Files.getAttribute(path, "unix:ctime")).toInstant();
     }
@@ -144,7 +143,7 @@ final class ManifestFolder {
                 && !isLeftOut(path);
     }
 
-    /** @param path of a file that this folder has or had, or that the folder of another server has */
+    /** @param path a current or former file of this server, or a file of another server */
     boolean isLeftOut(Path path) {
         Path own = path.startsWith(folder) ? folder.relativize(path) : path.getFileName();
         Path parent = own.getParent();

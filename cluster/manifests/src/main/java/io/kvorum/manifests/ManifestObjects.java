@@ -7,18 +7,18 @@ import java.util.List;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** The objects of a manifest, those first that others live in or are kinds of. Stateless. */
+/** Parses a manifest's objects, with namespaces and CustomResourceDefinitions first. Stateless. */
 final class ManifestObjects {
     private static final List<String> FIRST = List.of("Namespace", "CustomResourceDefinition", "ServiceAccount");
 
     private ManifestObjects() {}
 
-    /** @throws IllegalArgumentException when the text is no YAML, or holds what is no object */
+    /** @throws IllegalArgumentException if the text is not YAML, or contains something other than objects */
     static List<ObjectNode> of(String text) {
         return of(YamlDocuments.read(text));
     }
 
-    /** @throws IllegalArgumentException when one of the documents is no object */
+    /** @throws IllegalArgumentException if a document is not an object */
     static List<ObjectNode> of(List<JsonNode> documents) {
         List<ObjectNode> objects = new ArrayList<>();
         documents.forEach(document -> take(document, objects));

@@ -15,13 +15,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the cluster in line with the files of a server's folder of manifests: what is in a file is in the cluster, and what is taken
- * out of one goes. The objects stay when the whole file goes, as in K3s. The cluster remembers what was applied, so that a start
- * changes nothing, and several servers with the same file do not either. A thread of its own does the work.
+ * Reconciles the cluster with a server's manifests directory, on a dedicated thread. Objects removed from a file are pruned; deleting
+ * the whole file keeps its objects, as in K3s. Addon objects record what was applied, so a restart or another server with the same file
+ * changes nothing.
  */
 final class Manifests implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Manifests.class);
-    /** The part of the time between two looks after which what failed is tried again first. */
+    /** The first retry delay is the polling interval divided by this. */
     private static final int FIRST_RETRY = 60;
 
     private final ManifestFolder folder;
@@ -31,14 +31,14 @@ final class Manifests implements AutoCloseable {
     private final Duration look;
     private final InstantSource clock;
     private final CountDownLatch closing = new CountDownLatch(1);
-    /** By file: the checksum that this server found when it had nothing more to do for the file. */
+    /** The checksum of each file when it was last fully reconciled. */
     private final Map<Path, String> settled = new HashMap<>();
 
     private boolean isDisabledGone;
     private @Nullable String folderFailure;
     private @Nullable Thread thread;
 
-    /** @param look how long a change of the folder may go unseen */
+    /** @param look the polling interval */
     Manifests(
             ManifestFolder folder,
             Definitions definitions,
@@ -76,7 +76,7 @@ final class Manifests implements AutoCloseable {
         return one.compareTo(other) < 0 ? one : other;
     }
 
-    /** @return whether there is nothing to be tried again */
+    /** @return false if a retry is needed */
     private boolean lookAtAll() {
         try {
             folder.make();
@@ -102,7 +102,7 @@ final class Manifests implements AutoCloseable {
         }
     }
 
-    /** What {@code --disable} names leaves the cluster; a file of that name stays where it is. */
+    /** Deletes the objects of files named by {@code --disable}. The files remain. */
     private boolean removeDisabled(Map<String, Addon> known) {
         if (!isDisabledGone) {
             List<Addon> disabled = known.values().stream()
@@ -140,10 +140,7 @@ final class Manifests implements AutoCloseable {
         return true;
     }
 
-    /**
-     * Servers are given a new version of a file one after the other: the others' older copies must not come back meanwhile, nor when
-     * such a server starts.
-     */
+    /** Servers get a new version of a file one at a time. Older copies on the others must not be applied in the meantime, or at startup. */
     private boolean isToBeApplied(ManifestFile file, @Nullable Addon addon) {
         if (addon == null) {
             return true;

@@ -14,7 +14,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * The objects that came from one file: they have K3s's label and annotations, by which K3s finds them too. Stateless.
+ * The objects applied from one file. They carry K3s's label and annotations, so K3s finds them too. Stateless.
  *
  * @param owner the name of the file's Addon
  */
@@ -24,9 +24,9 @@ record ObjectSet(String owner, ManifestApi cluster) {
     private static final String OWNER_NAME = PREFIX + "owner-name";
 
     /**
-     * Applies the object as one of this file's.
+     * Applies the object as part of this file.
      *
-     * @throws IOException also while it is being deleted: it would be missing afterwards
+     * @throws IOException also if the object is terminating, because it would then disappear
      */
     void apply(ApiPaths.Resource resource, ObjectNode object) throws IOException {
         ObjectNode marked = object.deepCopy();
@@ -43,7 +43,7 @@ record ObjectSet(String owner, ManifestApi cluster) {
         }
     }
 
-    /** Labels and annotations may be there as null. */
+    /** Labels and annotations may be explicitly null. */
     private static ObjectNode member(ObjectNode metadata, String name) {
         return metadata.get(name) instanceof ObjectNode there ? there : metadata.putObject(name);
     }
@@ -59,9 +59,9 @@ record ObjectSet(String owner, ManifestApi cluster) {
     }
 
     /**
-     * Finds the file's objects of these kinds but for some.
+     * Finds the file's objects of these kinds, except those in {@code kept}.
      *
-     * @param kinds such as {@code apps/v1, Kind=Deployment}; one that the cluster has no more has no objects
+     * @param kinds such as {@code apps/v1, Kind=Deployment}; kinds that no longer exist are skipped
      * @param kept identities, see {@link ApiPaths.Resource#identity}
      * @return their paths by identity
      */
@@ -92,7 +92,7 @@ record ObjectSet(String owner, ManifestApi cluster) {
         }
     }
 
-    /** What controllers make of an object, such as the endpoints of a Service, may have got its labels. */
+    /** Objects that controllers derive, such as a Service's endpoints, may have copied its labels. */
     private boolean isOwned(JsonNode item) {
         return item.path("metadata")
                 .path("annotations")
@@ -101,7 +101,7 @@ record ObjectSet(String owner, ManifestApi cluster) {
                 .equals(owner);
     }
 
-    /** As K3s names it; the core group is empty. */
+    /** K3s's format; the core group is empty. */
     static String kind(JsonNode object) {
         String version = object.path("apiVersion").asString("");
         return (version.contains("/") ? "" : "/") + version + ", Kind="

@@ -1,4 +1,4 @@
-/** Applies the files of server/manifests. */
+/** Applies the files in {@code server/manifests}. */
 @NullMarked
 package io.kvorum.manifests;
 

@@ -52,7 +52,7 @@ class K3sFieldsTest {
     }
 
     @Test
-    void whatK3sAppliedCountsAsAppliedHere() throws IOException {
+    void takesOwnershipOfFieldsThatK3sApplied() throws IOException {
         takeOver(OURS, OF_K3S, OF_KUBECTL);
 
         assertThat(replaced).singleElement().satisfies(object -> {

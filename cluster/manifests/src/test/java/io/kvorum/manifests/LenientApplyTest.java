@@ -16,7 +16,7 @@ final class LenientApplyTest {
     private final FieldOwnership server = new FieldOwnership(BuiltInCatalogue.load());
 
     @Test
-    void unknownFieldsAndRepeatedKeysAreLeftOut() throws IOException {
+    void unknownFieldsAndRepeatedKeysAreDropped() throws IOException {
         ObjectNode manifest = json(
                 "{'dta':1,'spec':{'tolerations':[{},{'kye':'a'}],'containers':[{'name':'a','imag':'b',"
                         + "'env':[{'name':'A','value':'1'},{'name':'B'},{'name':'A'}],"

@@ -33,7 +33,7 @@ class ManifestFolderTest {
     }
 
     @Test
-    void namesThatBeginWithADotAreLeftAlone() throws IOException {
+    void namesThatStartWithADotAreIgnored() throws IOException {
         file("manifests/.hidden.yaml");
         file("manifests/._copied.yaml");
         file("manifests/.git/inner.yaml");
@@ -49,7 +49,7 @@ class ManifestFolderTest {
     }
 
     @Test
-    void linkedFoldersAreFollowedOnceEvenInACircle() throws IOException {
+    void linkedDirectoriesAreFollowedOnceEvenInACycle() throws IOException {
         file("elsewhere/linked.yaml");
         file("manifests/below/inner.yaml");
         Files.createSymbolicLink(place.resolve("manifests/link"), place.resolve("elsewhere"));
@@ -59,7 +59,7 @@ class ManifestFolderTest {
     }
 
     @Test
-    void aFileInAnotherEncodingSaysSo() throws IOException {
+    void aFileInAnotherEncodingIsReported() throws IOException {
         Path file = file("manifests/latin.yaml");
         Files.write(file, new byte[] {'#', (byte) 0xfc, '\n'});
         assertThatThrownBy(

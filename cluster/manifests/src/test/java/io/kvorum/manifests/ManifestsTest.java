@@ -137,7 +137,7 @@ class ManifestsTest {
     }
 
     @Test
-    void whatFailsIsToldOnceAndTriedUntilItWorksWhileTheRestIsApplied() throws IOException {
+    void aFailureIsReportedOnceAndRetriedWhileTheRestIsApplied() throws IOException {
         write("a.yaml", "not: [closed");
         write("b.yaml", """
                 apiVersion: helm.cattle.io/v1
@@ -165,7 +165,7 @@ class ManifestsTest {
     }
 
     @Test
-    void whatIsTakenOutOfAFileLeavesTheClusterAndNothingElse() throws IOException {
+    void onlyObjectsRemovedFromAFileArePruned() throws IOException {
         write("shop.yaml", settings("a", "1") + "---\n" + settings("b", "1"));
         write("other.yaml", settings("c", "1"));
         start();
@@ -190,7 +190,7 @@ class ManifestsTest {
         await(() -> cluster.value("b").equals("2") && cluster.value("a").isEmpty());
     }
 
-    /** Deleting and making it anew would lose what a volume claim, a namespace or a chart's release holds. */
+    /** Deleting and recreating it would lose the data of a volume claim, a namespace or a Helm release. */
     @Test
     void whatMovesToAnotherFileIsNeverDeleted() throws IOException {
         write("a.yaml", settings("moved", "1") + "---\n" + settings("out", "1") + "---\n" + settings("a", "1"));
@@ -222,7 +222,7 @@ class ManifestsTest {
     }
 
     @Test
-    void whatIsBeingDeletedIsMadeAnewOnceItIsGone() throws IOException {
+    void aTerminatingObjectIsRecreatedAfterItsDeletion() throws IOException {
         cluster.ending = SETTINGS.formatted("default", "a");
         write("shop.yaml", settings("a", "1"));
         start();
@@ -235,7 +235,7 @@ class ManifestsTest {
     }
 
     @Test
-    void aFileDeletesNothingThatANamesakeInAnotherFolderBrought() throws IOException {
+    void aFileDoesNotPruneObjectsOfASameNamedFileInAnotherDirectory() throws IOException {
         write("a.yaml", settings("first", "1"));
         start();
         await(() -> told.contains("applied a"));
@@ -249,9 +249,9 @@ class ManifestsTest {
         assertThat(cluster.value("first")).isEqualTo("1");
     }
 
-    /** The server itself does what they are for. K3s leaves them in the folder of a machine that it ran on. */
+    /** These components are built into the server. K3s leaves their manifests behind on its host. */
     @Test
-    void manifestsOfK3sBringNoSecondProvisioner() throws IOException {
+    void k3sManifestsInstallNoSecondProvisioner() throws IOException {
         write("local-storage.yaml", settings("local", "1") + "# rancher/local-path-provisioner:v0.0.31\n");
         write("wanted.yaml", settings("wanted", "1"));
         start();
@@ -260,7 +260,7 @@ class ManifestsTest {
     }
 
     @Test
-    void whatK3sBroughtStaysWhenItIsDisabledHere() throws IOException {
+    void objectsThatK3sCreatedStayWhenTheComponentIsDisabled() throws IOException {
         write("traefik.yaml", settings("routes", "1"));
         start();
         await(() -> told.contains("applied traefik"));
@@ -278,7 +278,7 @@ class ManifestsTest {
     }
 
     @Test
-    void aFileThatLostItsTextInAPowerCutTakesNothingAway() throws IOException {
+    void aFileEmptiedByAPowerFailurePrunesNothing() throws IOException {
         write("shop.yaml", settings("a", "1"));
         start();
         await(() -> told.contains("applied shop"));
@@ -303,7 +303,7 @@ class ManifestsTest {
     }
 
     @Test
-    void anOlderCopyOnAnotherServerDoesNotComeBack() throws IOException {
+    void anOlderCopyOnAnotherServerIsNotApplied() throws IOException {
         Path other = place.resolve("other/manifests");
         Files.createDirectories(other);
         Files.writeString(other.resolve("shop.yaml"), settings("a", "1"));
@@ -323,7 +323,7 @@ class ManifestsTest {
     }
 
     @Test
-    void anAddonTellsWhatWasAppliedAsK3sHasIt() throws IOException {
+    void anAddonRecordsWhatWasAppliedInK3sFormat() throws IOException {
         write("coredns.yaml", settings("a", "1"));
         start();
         await(() -> told.contains("applied coredns"));
@@ -334,7 +334,7 @@ class ManifestsTest {
         assertThat(addon.at("/spec/checksum").asString()).hasSize(64);
         assertThat(addon.at("/metadata/annotations/addon.k3s.cattle.io~1gvks").asString())
                 .isEqualTo("/v1, Kind=ConfigMap");
-        // that of CoreDNS in every cluster of K3s
+        // the value for CoreDNS in every K3s cluster
         assertThat(cluster.objects
                         .get(SETTINGS.formatted("default", "a"))
                         .at("/metadata/labels")
@@ -364,7 +364,7 @@ class ManifestsTest {
         return "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: %s}\ndata: {value: \"%s\"}\n".formatted(name, value);
     }
 
-    /** The whole file at once. */
+    /** Writes the file atomically. */
     private void write(String name, String text) throws IOException {
         Path file = folder().resolve(name);
         Files.createDirectories(file.getParent());
@@ -379,7 +379,7 @@ class ManifestsTest {
         }
     }
 
-    /** Has a few kinds. */
+    /** An in-memory API with a few kinds. */
     private static final class MemoryCluster implements ManifestApi {
         private static final Map<String, String> KINDS = Map.of(
                 "/api/v1",
@@ -392,7 +392,7 @@ class ManifestsTest {
                 "[{'name':'addons','kind':'Addon','namespaced':true}]");
 
         private final Map<String, ObjectNode> objects = new ConcurrentSkipListMap<>();
-        /** But Addons and definitions. */
+        /** Excludes Addons and definitions. */
         private final List<String> order = new CopyOnWriteArrayList<>();
 
         private final List<String> deleted = new CopyOnWriteArrayList<>();

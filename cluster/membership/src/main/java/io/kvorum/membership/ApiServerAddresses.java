@@ -2,7 +2,7 @@ package io.kvorum.membership;
 
 import java.util.List;
 
-/** The API servers that run now, this one among them until it is closed. Any thread may ask. */
+/** The addresses of the running API servers, including this one until it is closed. Thread-safe. */
 public interface ApiServerAddresses extends AutoCloseable {
     /** Such as {@code 10.0.0.2}; this server's own address is always among them. */
     List<String> all();

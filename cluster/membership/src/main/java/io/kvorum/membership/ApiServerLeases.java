@@ -18,12 +18,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Lists the API servers that run now: each keeps a key with its address under a lease in the store, where upstream's API
- * servers keep theirs, and the key of a dead one expires. Renewed on a virtual thread; any thread may ask.
+ * Lists the running API servers. As upstream does, each keeps its address in a key with a lease, which expires when the server fails. A
+ * virtual thread renews the lease. Thread-safe.
  */
 final class ApiServerLeases implements ApiServerAddresses {
     private static final Logger LOG = LoggerFactory.getLogger(ApiServerLeases.class);
-    /** Of the keys, each with an address behind it. */
+    /** The prefix of the keys, which is followed by an address. */
     static final String PREFIX = "/registry/masterleases/";
 
     private static final long TTL_SECONDS = 15;
@@ -33,7 +33,7 @@ final class ApiServerLeases implements ApiServerAddresses {
     private final String address;
     private final LeaseId lease;
     private final CountDownLatch closing = new CountDownLatch(1);
-    /** A lease may have been granted while the key that it is for could not be written. */
+    /** A lease may have been granted although its key could not be written. */
     private boolean isAnnounced;
 
     ApiServerLeases(EmbeddedStore store, String address, RandomGenerator random) {
@@ -82,7 +82,7 @@ final class ApiServerLeases implements ApiServerAddresses {
         var range = new Operation.Range(KeyRange.prefix(Key.of(PREFIX)));
         try {
             List<String> found = store.range(range, Consistency.SERIALIZABLE).answer().items().stream()
-                    // one without a lease came from another datastore, and nobody would take it away
+                    // a key without a lease was migrated from another datastore, and never expires
                     .filter(item -> !item.lease().equals(LeaseId.NONE))
                     .map(item -> item.key().bytes().utf8().substring(PREFIX.length()))
                     .toList();
@@ -95,7 +95,7 @@ final class ApiServerLeases implements ApiServerAddresses {
         }
     }
 
-    /** An orderly end takes the address away at once. */
+    /** A graceful shutdown removes the address immediately. */
     @Override
     public void close() {
         closing.countDown();

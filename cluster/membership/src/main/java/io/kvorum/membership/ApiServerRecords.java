@@ -29,9 +29,9 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * Lists the API servers that share a datastore: each writes its record again and again where upstream's API servers keep
- * theirs, and one whose record does not change any more is gone. What counts is the looks that found it unchanged and not the
- * time, so that nobody is given up while the datastore is away. Written on a virtual thread; any thread may ask.
+ * Lists the API servers that share an external datastore. Each periodically rewrites its record under upstream's key, and a server whose
+ * record stops changing is considered down. Unchanged polls are counted instead of time, so a datastore outage removes no server. Writes
+ * on a virtual thread. Thread-safe.
  */
 final class ApiServerRecords implements ApiServerAddresses {
     private static final Logger LOG = LoggerFactory.getLogger(ApiServerRecords.class);
@@ -45,7 +45,7 @@ final class ApiServerRecords implements ApiServerAddresses {
     private final CountDownLatch closing = new CountDownLatch(1);
     private volatile Map<String, Sighting> sightings = Map.of();
 
-    /** A record as it was found so many times. */
+    /** A record, and the number of polls that found it unchanged. */
     private record Sighting(Revision modified, Bytes document, int unchangedLooks) {}
 
     ApiServerRecords(Store store, String address, MemberIdentity self) {
@@ -69,7 +69,7 @@ final class ApiServerRecords implements ApiServerAddresses {
         }
     }
 
-    /** Writes the own record and looks at the others' once. */
+    /** Writes this server's record and reads the others, once. */
     void renew() {
         try {
             var put = new Operation.Put(Key.of(PREFIX + address), Bytes.utf8(document()));
@@ -80,7 +80,7 @@ final class ApiServerRecords implements ApiServerAddresses {
         }
     }
 
-    /** An Endpoints, as upstream has it. */
+    /** An Endpoints object, in upstream's format. */
     private String document() {
         ObjectNode document = JsonMapper.shared().createObjectNode();
         document.put("kind", "Endpoints").put("apiVersion", "v1");
@@ -135,7 +135,7 @@ final class ApiServerRecords implements ApiServerAddresses {
                 .toList();
     }
 
-    /** Other servers of Kvorum; a record that says nothing of one is K3s's. */
+    /** The other Kvorum servers. A record that does not identify one is from K3s. */
     List<ClusterMember> others() {
         List<ClusterMember> others = new ArrayList<>();
         sightings.forEach((place, sighting) -> {
@@ -157,11 +157,11 @@ final class ApiServerRecords implements ApiServerAddresses {
         try {
             return JsonMapper.shared().readTree(document.toByteArray()).path("metadata");
         } catch (JacksonException e) {
-            return JsonMapper.shared().createObjectNode(); // in upstream's binary form
+            return JsonMapper.shared().createObjectNode(); // in upstream's protobuf encoding
         }
     }
 
-    /** An orderly end takes the address away at once. */
+    /** A graceful shutdown removes the address immediately. */
     @Override
     public void close() {
         closing.countDown();

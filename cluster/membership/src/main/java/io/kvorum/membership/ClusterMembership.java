@@ -9,34 +9,33 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/** Which servers a cluster has, and how they come and go: that depends on where it keeps its data. */
+/** The servers of a cluster, and how they join and leave. The implementation depends on the datastore. */
 public interface ClusterMembership extends ServerPart {
-    /** All servers, this one too: those that must agree on the keys of Secrets. */
+    /** All servers, including this one. They must agree on the secrets encryption keys. */
     List<ClusterMember> servers();
 
     /** Such as {@code https://10.0.0.2:6443}, sorted. */
     List<String> otherServers();
 
-    /** Where servers answer as members of an etcd, such as {@code 10.0.0.2}; none where they share another datastore. */
+    /** The addresses at which servers serve the etcd API, such as {@code 10.0.0.2}; empty with an external datastore. */
     List<String> etcdAddresses();
 
-    /** Tells the other servers that an API server runs at this address, until it is closed. */
+    /** Announces to the other servers that an API server runs at this address, until the result is closed. */
     ApiServerAddresses announce(String address);
 
     /**
-     * What this server's Node says of the member of an etcd that the server answers as.
+     * The Node annotations that describe this server's etcd member.
      *
-     * @param address of this server's node
-     * @return empty where servers share another datastore
+     * @param address the address of this server's node
+     * @return empty with an external datastore
      */
     Map<String, String> etcdAnnotations(String address);
 
     /**
-     * What the leader does about servers: it ends the membership of those whose Node goes, and warns of those that are gone
-     * without a Node.
+     * Starts the leader's tasks: removes members whose Node is deleted, and warns about unreachable members without a Node.
      *
-     * @param client whose writes fail once another server leads
-     * @return ends it
+     * @param client a client whose writes fail once another server is the leader
+     * @return stops the tasks when closed
      */
     AutoCloseable lead(KubernetesClient client, Informers informers, Consumer<String> warning, InstantSource clock);
 }

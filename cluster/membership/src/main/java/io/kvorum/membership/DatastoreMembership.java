@@ -15,7 +15,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** One of the servers that keep their data in the same datastore, where each makes itself known. */
+/** Membership for servers that share a datastore, in which each registers itself. */
 public final class DatastoreMembership implements ClusterMembership {
     private final Store store;
     private final MemberIdentity self;
@@ -23,14 +23,14 @@ public final class DatastoreMembership implements ClusterMembership {
     private volatile @Nullable ApiServerRecords records;
 
     /**
-     * The only server that can use its datastore, which answers as the only member of an etcd.
+     * The only server that can use its datastore. It appears to etcd clients as a single-member cluster.
      *
-     * @param address of its node
-     * @param letOthersJoin has it change over to embedded etcd soon, if it can, and says what to tell others meanwhile
+     * @param address its node's address
+     * @param letOthersJoin schedules a migration to embedded etcd if possible, and returns the message for joining servers
      */
     public record SoleServer(String address, Supplier<String> letOthersJoin) {}
 
-    /** @param sole null where servers share the datastore */
+    /** @param sole null if servers share the datastore */
     public DatastoreMembership(Store store, MemberIdentity self, @Nullable SoleServer sole) {
         this.store = store;
         this.self = self;
@@ -42,7 +42,7 @@ public final class DatastoreMembership implements ClusterMembership {
         return "cluster membership";
     }
 
-    /** What a server is told that wants to join this one by {@code --server}. */
+    /** The routes that respond to servers that try to join with {@code --server}. */
     @Override
     public List<Route> routes() {
         return Stream.of("/db/info", "/db/join").map(this::route).toList();

@@ -17,19 +17,17 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * The store's members for the supervisor, which shows them and adds servers that join, one after the other. Any thread.
- */
+/** Lists the etcd members for the supervisor, and adds joining servers one at a time. Thread-safe. */
 public final class EngineMembers implements StoreMembers {
     private static final Logger LOG = LoggerFactory.getLogger(EngineMembers.class);
     private static final Duration ENTRY_LIMIT = Duration.ofSeconds(60);
     private static final Duration CALL_LIMIT = Duration.ofSeconds(1);
-    /** A member that answers none of so many calls is gone. */
+    /** A member is considered down after this many failed calls. */
     private static final int CALLS = 3;
 
     private final Members members;
     private final long clusterId;
-    /** Servers that join at the same time queue here; beyond the limit they are told to ask again. */
+    /** Queues concurrent joins. A server that waits too long is told to retry. */
     private final Semaphore turn = new Semaphore(1, true);
 
     public EngineMembers(Members members, long clusterId) {
@@ -101,7 +99,7 @@ public final class EngineMembers implements StoreMembers {
         return members.all().stream().filter(member -> member.id().equals(id)).findFirst();
     }
 
-    /** The member that the newcomer replaces goes first: one of the same node that has lost its data or its machine. */
+    /** First removes the member that the new one replaces: that of the same node, whose data or host was lost. */
     private void clearPlace(String nodeName, StoreMember newcomer) {
         for (ClusterMember member : members.all()) {
             boolean isSameAddress = member.peerUrls().stream().anyMatch(newcomer.peerUrls()::contains);
@@ -124,13 +122,13 @@ public final class EngineMembers implements StoreMembers {
         }
     }
 
-    /** A member's name is its node's and 8 hex digits. */
+    /** A member's name is its node's name followed by 8 hex digits. */
     public static String nodeOf(String memberName) {
         int dash = memberName.lastIndexOf('-');
         return dash < 0 ? memberName : memberName.substring(0, dash);
     }
 
-    /** Whether a connection to it succeeds; that says nothing of how it is. */
+    /** Returns true if the member accepts a connection, which does not mean that it is healthy. */
     static boolean answers(ClusterMember member) {
         for (int call = 0; call < CALLS; call++) {
             for (String url : member.peerUrls()) {

@@ -7,7 +7,7 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Removes members of the embedded etcd, which this server leads. One thread. */
+/** Removes members of the embedded etcd while this server is the leader. Not thread-safe. */
 record EtcdMemberDeparture(EmbeddedStore store) implements MemberRemoval.Departure {
     private static final Logger LOG = LoggerFactory.getLogger(EtcdMemberDeparture.class);
 
@@ -31,7 +31,7 @@ record EtcdMemberDeparture(EmbeddedStore store) implements MemberRemoval.Departu
         return true;
     }
 
-    /** The leader does not remove itself: the next one does, unless there is none. */
+    /** The leader does not remove itself; the next leader does, unless there is no other member. */
     private boolean isHandedOn(MemberId self) {
         Optional<ClusterMember> next = store.members().all().stream()
                 .filter(one -> !one.id().equals(self) && !one.isLearner())

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/** One server as a member of the embedded etcd: takes in servers that join, and remembers where the others are. */
+/** Membership for embedded etcd: admits joining servers and records the addresses of the others. */
 public final class EtcdMembership implements ClusterMembership {
     private final Path serverFolder;
     private final EmbeddedStore store;

@@ -8,13 +8,13 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a server needs to join a cluster.
+ * The settings with which a server joins a cluster.
  *
  * @param folder {@code <data-dir>/server}
- * @param server one of the cluster's; null when those last known are to be asked
- * @param token null for the one in the folder
- * @param agentToken null when agents join by the server's
- * @param critical by flag: what must be the same on all servers
+ * @param server a server of the cluster; null to use the last known servers
+ * @param token null to use the token on disk
+ * @param agentToken null if agents join with the server token
+ * @param critical the flags that must match on all servers
  */
 public record JoinSettings(
         Path folder,

@@ -16,8 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a list of the cluster's other servers outside the store, so that a server whose store was deleted joins that cluster
- * again instead of beginning a second one. Written by a virtual thread.
+ * Keeps a list of the other servers outside the store, so that a server whose store was deleted rejoins its cluster instead of creating
+ * a second one. Written by a virtual thread.
  */
 public final class KnownServersFile implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(KnownServersFile.class);
@@ -39,7 +39,7 @@ public final class KnownServersFile implements AutoCloseable {
         return serverFolder.resolve("cluster");
     }
 
-    /** The other servers that were last known, such as {@code https://10.0.0.2:6443}; none for a server that was alone. */
+    /** The other servers last known, such as {@code https://10.0.0.2:6443}; empty for a single server. */
     static List<URI> lastKnownServers(Path serverFolder) {
         Path file = in(serverFolder);
         try {
@@ -88,7 +88,7 @@ public final class KnownServersFile implements AutoCloseable {
                 .toList();
     }
 
-    /** Where the members of the store are, by the addresses that they give their peers, such as {@code 10.0.0.2}. */
+    /** The peer addresses of the etcd members, such as {@code 10.0.0.2}. */
     public static List<String> storeAddresses(EmbeddedStore store) {
         return store.members().all().stream()
                 .filter(member -> !member.isLearner())

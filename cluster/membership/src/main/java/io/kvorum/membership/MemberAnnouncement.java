@@ -12,11 +12,11 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * What a member of the store broadcasts while it has no leader: its id and address, authenticated by a key that only servers
- * of the cluster have.
+ * The message that a member without a leader broadcasts: its ID and address, authenticated with a key that only the
+ * cluster's servers have.
  *
  * <pre>
- *  {@code kvorum-member-1 <cluster> <member> <address> <port> <HMAC-SHA256 of what stands before>}
+ *  {@code kvorum-member-1 <cluster> <member> <address> <port> <HMAC-SHA256 of the preceding text>}
  * </pre>
  */
 public record MemberAnnouncement(long clusterId, MemberId member, InetSocketAddress address) {
@@ -31,7 +31,7 @@ public record MemberAnnouncement(long clusterId, MemberId member, InetSocketAddr
         return (text + " " + HexFormat.of().formatHex(seal(text, secret))).getBytes(StandardCharsets.US_ASCII);
     }
 
-    /** Empty when it is not one, or sealed with another secret. */
+    /** Empty if the message is not an announcement, or is signed with another secret. */
     static Optional<MemberAnnouncement> open(byte[] bytes, int length, byte[] secret) {
         String all = new String(bytes, 0, length, StandardCharsets.US_ASCII);
         int end = all.lastIndexOf(' ');

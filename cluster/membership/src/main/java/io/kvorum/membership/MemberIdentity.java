@@ -12,16 +12,16 @@ import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which member of the store this server is: an id for life, and the name that K3s gives members.
+ * This server's etcd member: a permanent ID, and a name in K3s's format.
  *
  * @param name {@code <node>-<8 hex digits>}
- * @param clusterId of the cluster it belongs to
+ * @param clusterId the ID of its cluster
  */
 public record MemberIdentity(MemberId id, String name, long clusterId) {
     /**
-     * Reads it from {@code db/etcd}, or makes it up once.
+     * Reads the identity from {@code db/etcd}, or generates it once.
      *
-     * @param joined the cluster that this member is to belong to; null for the one on disk, or a new one
+     * @param joined the cluster to join; null for the one on disk, or a new one
      */
     public static MemberIdentity ensure(Path etcdFolder, String nodeName, @Nullable Long joined) {
         Path nameFile = etcdFolder.resolve("name");
@@ -48,12 +48,12 @@ public record MemberIdentity(MemberId id, String name, long clusterId) {
                 joined == null ? random.nextLong() : joined);
         AtomicFile.write(nameFile, member.name() + "\n", "rw-------");
         AtomicFile.write(idFile, "%016x%n".formatted(member.id().value()), "rw-------");
-        // last: a start that was cut off before begins anew, since no log can be there yet
+        // written last: a start that is interrupted earlier starts over, because no log exists yet
         AtomicFile.write(clusterFile, "%016x%n".formatted(member.clusterId()), "rw-------");
         return member;
     }
 
-    /** The member stays who it is, and belongs to the cluster that its log names, in which others take it by that. */
+    /** Keeps the member's identity, and takes the cluster ID from its log, by which the other members recognize it. */
     public MemberIdentity movedTo(long cluster, Path etcdFolder) {
         if (cluster == clusterId) {
             return this;

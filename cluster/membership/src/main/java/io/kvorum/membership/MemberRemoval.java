@@ -20,8 +20,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Removes a member of the store together with its Node, while this server leads: when the Node is deleted, or annotated for
- * removal as K3s has it. A finalizer holds the Node until the member is gone, so that a change of leader does not lose it.
+ * Removes an etcd member when its Node is deleted or has K3s's removal annotation. Runs on the leader. A finalizer keeps the Node until
+ * the member is removed, so the removal survives a leader change.
  */
 public final class MemberRemoval implements AutoCloseable {
     static final String MEMBER_ANNOTATION = "etcd.k3s.cattle.io/node-name";
@@ -30,37 +30,37 @@ public final class MemberRemoval implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(MemberRemoval.class);
     private static final String FINALIZER = "wrangler.cattle.io/managed-etcd-controller";
-    /** K3s puts this one on Nodes as well; in a cluster that comes from there nobody else would take it off. */
+    /** K3s also puts its finalizer on Nodes. After a migration from K3s, nothing else would remove it. */
     private static final List<String> ENDED_WITH_THE_NODE = List.of(FINALIZER, "wrangler.cattle.io/node");
 
     private static final Duration RETRY = Duration.ofSeconds(2);
 
     private final KubernetesClient client;
     private final Departure departure;
-    /** A Node that changes often may stand in it several times; past the bound it is looked at when it changes again. */
+    /** May contain a Node several times. If it is full, the Node is handled at its next change. */
     private final BlockingQueue<Change> changes = new LinkedBlockingQueue<>(4096);
 
     private final Thread thread;
 
     record Change(String node, boolean isGone) {}
 
-    /** How a server's member leaves the store. */
+    /** Removes a server's member from the store. */
     interface Departure {
         /**
-         * Removes it, unless somebody has done so in whatever way: a member that is not there is no error.
+         * Removes the member. Succeeds if it was already removed.
          *
          * @param member its name; empty for none
-         * @return false when that is for the next leader to do
+         * @return false if the next leader must do it
          */
         boolean isDone(String member, String node);
 
-        /** Where servers are no members of the store. */
+        /** For servers that are not etcd members. */
         static Departure none() {
             return (_, _) -> true;
         }
     }
 
-    /** Before the informers start. */
+    /** Must be called before the informers start. */
     MemberRemoval(KubernetesClient client, Informers informers, Departure departure) {
         this.client = client;
         this.departure = departure;
@@ -152,7 +152,7 @@ public final class MemberRemoval implements AutoCloseable {
         }
     }
 
-    /** Others write to a Node that starts, too: its kubelet, its roles. */
+    /** The kubelet and the role labeler also write to a starting Node. */
     private void edit(String node, UnaryOperator<NodeBuilder> change) {
         var api = new ObjectApi(client);
         api.change(
@@ -161,7 +161,7 @@ public final class MemberRemoval implements AutoCloseable {
                 present -> change.apply(new NodeBuilder(present)).build());
     }
 
-    /** Whoever comes next under this name is another machine. */
+    /** The next node with this name is a different host. */
     private void forgetPassword(String node) {
         client.secrets()
                 .inNamespace("kube-system")

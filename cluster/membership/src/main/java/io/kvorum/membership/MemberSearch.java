@@ -22,14 +22,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Lets members of the store find each other when their addresses changed while all were off: one without a leader broadcasts
- * its address, and members of the same cluster try that address too. A wrong address does no harm, since members authenticate
- * each other. Two threads of its own.
+ * Lets members find each other if their addresses changed while all were down. A member without a leader broadcasts its address, and the
+ * other members try that address too. A wrong address is harmless, because members authenticate each other. Runs two threads.
  */
 public final class MemberSearch implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MemberSearch.class);
     private static final Duration EVERY = Duration.ofSeconds(2);
-    /** Networks of so few addresses have no broadcast. */
+    /** Networks this small have no broadcast address. */
     private static final int POINT_TO_POINT = 31;
 
     private final MemberAnnouncement own;
@@ -39,7 +38,7 @@ public final class MemberSearch implements AutoCloseable {
     private final CountDownLatch closing = new CountDownLatch(1);
     private final List<DatagramSocket> sockets = new ArrayList<>();
 
-    /** @param secret known to the servers of this cluster alone */
+    /** @param secret known only to this cluster's servers */
     public MemberSearch(
             MemberAnnouncement own,
             byte[] secret,
@@ -51,7 +50,7 @@ public final class MemberSearch implements AutoCloseable {
         this.heard = heard;
     }
 
-    /** Where there is nothing to call into, such as on a network without broadcasts, it does nothing. */
+    /** Does nothing on a network without broadcast. */
     public MemberSearch start() {
         try {
             Optional<InetAddress> broadcast = broadcast(own.address().getAddress());
@@ -76,8 +75,7 @@ public final class MemberSearch implements AutoCloseable {
         var ear = new DatagramSocket(null);
         sockets.add(ear);
         ear.setReuseAddress(true);
-        ear.bind(place); // hears broadcasts alone
-        // what is bound to a broadcast address cannot send: its words would have no sender
+        ear.bind(place); // a socket bound to a broadcast address can only receive, so sending needs a second one
         var voice = new DatagramSocket(new InetSocketAddress(own.address().getAddress(), 0));
         sockets.add(voice);
         voice.setBroadcast(true);
@@ -98,10 +96,10 @@ public final class MemberSearch implements AutoCloseable {
         return Optional.empty();
     }
 
-    /** What an interface says of itself is empty where nobody said it with the address, as {@code ip addr add} does not. */
+    /** Computed, because an interface reports no broadcast address unless one was set, and {@code ip addr add} sets none by default. */
     static Optional<InetAddress> broadcast(byte[] address, int prefixLength) throws IOException {
         if (address.length != Integer.BYTES) {
-            return Optional.empty(); // IPv6 has none
+            return Optional.empty(); // IPv6 has no broadcast
         }
         int host = -1 >>> prefixLength;
         int all = ByteBuffer.wrap(address).getInt() | host;

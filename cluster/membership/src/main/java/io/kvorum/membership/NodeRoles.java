@@ -14,8 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Labels this server's Node with its roles, and notes there which member of the store runs on it, as K3s does. The node agent may not do it, since a node that could would promote itself; so
- * the server does, on a virtual thread of its own, as soon as the Node is there.
+ * Labels this server's Node with its roles and annotates it with its etcd member, as K3s does. The kubelet must not be able to promote
+ * its own node, so the server does this on a virtual thread as soon as the Node exists.
  */
 public final class NodeRoles implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NodeRoles.class);
@@ -29,7 +29,7 @@ public final class NodeRoles implements AutoCloseable {
     private final Map<String, String> etcdAnnotations;
     private final CountDownLatch closing = new CountDownLatch(1);
 
-    /** @param etcdAnnotations which member of an etcd the server answers as; empty for none */
+    /** @param etcdAnnotations describe the server's etcd member; empty for none */
     public NodeRoles(KubernetesClient client, String nodeName, Map<String, String> etcdAnnotations) {
         this.client = client;
         this.nodeName = nodeName;
@@ -85,7 +85,7 @@ public final class NodeRoles implements AutoCloseable {
         } else {
             builder.addToLabels(ETCD, "true").addToAnnotations(etcdAnnotations);
         }
-        // of the member that was here before, if any
+        // left by a previous member on this node, if any
         builder.removeFromAnnotations(MemberRemoval.REMOVE_ANNOTATION);
         builder.removeFromAnnotations(MemberRemoval.REMOVED_ANNOTATION);
         return builder.endMetadata().build();

@@ -8,22 +8,19 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Sends a request to the cluster's servers until one answers, since a machine may be switched on long before them. One thread
- * a request.
- */
+/** Retries a request until a server responds, because a node may start long before the servers. One thread per request. */
 public final class RepeatedRequest {
     private static final Logger LOG = LoggerFactory.getLogger(RepeatedRequest.class);
     private static final Duration PAUSE = Duration.ofMillis(500);
-    /** Often enough for somebody who looks on, seldom enough for a log of a week. */
+    /** The interval between log messages: frequent enough to follow, and rare enough for a week-long outage. */
     private static final Duration SAY_AGAIN = Duration.ofSeconds(30);
 
-    /** What is asked; an answer of an error that passes counts as none. */
+    /** A request. A transient error is treated as no response. */
     public interface Request<T> {
         T send() throws IOException;
     }
 
-    /** The time was over before a server answered; the text says why none did. */
+    /** Thrown when no server responded before the deadline. The message has the reason. */
     public static final class Unanswered extends Exception {
         Unanswered(String reason) {
             super(reason);
@@ -42,14 +39,14 @@ public final class RepeatedRequest {
         return new RepeatedRequest(new CountDownLatch(1), limit);
     }
 
-    /** @param closing ends the insistence */
+    /** @param closing stops the retries */
     public static RepeatedRequest until(CountDownLatch closing) {
         return new RepeatedRequest(closing, null);
     }
 
     /**
-     * @param what is asked for, for the log
-     * @throws SupervisorRefused when a server said no for good
+     * @param what describes the request in the log
+     * @throws SupervisorRefused if a server rejected it permanently
      */
     public <T> T send(String what, Request<T> request) throws InterruptedException, Unanswered {
         long begun = System.nanoTime();

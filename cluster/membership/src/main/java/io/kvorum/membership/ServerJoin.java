@@ -27,8 +27,8 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * A server's entry into a cluster that is there already: first the cluster's keys come onto this disk, then this server's
- * empty store is taken in. Used by the starting thread.
+ * Joins a server to an existing cluster: downloads the bootstrap data, then adds this server's empty store as a member. Used by the
+ * startup thread.
  */
 public final class ServerJoin {
     private static final Logger LOG = LoggerFactory.getLogger(ServerJoin.class);
@@ -47,9 +47,9 @@ public final class ServerJoin {
     }
 
     /**
-     * Asks the cluster for what makes a server one of it and writes that to disk.
+     * Downloads the bootstrap data and writes it to disk.
      *
-     * @throws OperatorError when the cluster does not want this server, or nobody answers
+     * @throws OperatorError if the cluster rejects this server, or no server responds
      */
     public static ServerJoin prepare(JoinSettings settings) throws InterruptedException {
         Map<URI, ServerToken> tokens = tokens(settings);
@@ -68,7 +68,7 @@ public final class ServerJoin {
                 () -> contactAnyOf(settings, tokens));
     }
 
-    /** The server that the configuration names, then those that were last known, with the token to show there. */
+    /** The configured server, then those last known, each with the token to send. */
     private static Map<URI, ServerToken> tokens(JoinSettings settings) {
         ServerToken token = token(settings);
         Map<URI, ServerToken> tokens = new LinkedHashMap<>();
@@ -76,7 +76,7 @@ public final class ServerJoin {
         if (named != null) {
             tokens.put(named, token);
         }
-        // another machine may have such an address by now: the token is shown to the cluster's authority alone
+        // another host may have that address by now, so the token is sent only to servers verified by the cluster's CA
         ServerToken pinning = token.caHash() == null
                 ? tokenOnDisk(settings)
                         .filter(own -> own.hasPassword(token.password()))
@@ -101,7 +101,7 @@ public final class ServerJoin {
                 failures.add(e);
             }
         }
-        // one that is off may say yes later
+        // a server that is down may accept the request later
         if (failures.stream().allMatch(SupervisorRefused.class::isInstance)) {
             throw (SupervisorRefused) failures.getFirst();
         }
@@ -190,10 +190,10 @@ public final class ServerJoin {
     }
 
     /**
-     * Blocks until this server's member, which must be running by now, has a vote.
+     * Blocks until this server's member, which must be running, is a voter.
      *
      * @param node the name of this server's node
-     * @param peerUrl where other members reach this one
+     * @param peerUrl the URL at which other members reach this one
      */
     public void takeIn(String node, MemberIdentity member, String peerUrl, String clientUrl)
             throws InterruptedException {

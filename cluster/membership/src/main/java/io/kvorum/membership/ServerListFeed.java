@@ -15,10 +15,7 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Tells which servers the cluster has, from the endpoints of the Service {@code kubernetes}. Works on
- * threads of its own until it is closed.
- */
+/** Reports the cluster's servers, from the endpoints of the Service {@code kubernetes}. Runs on dedicated threads until it is closed. */
 public final class ServerListFeed implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ServerListFeed.class);
     private static final Duration FIRST_LIST = Duration.ofSeconds(30);
@@ -29,7 +26,7 @@ public final class ServerListFeed implements AutoCloseable {
     private final Informer<EndpointSlice> slices;
     private final CountDownLatch closing = new CountDownLatch(1);
 
-    /** @param client may read endpoints */
+    /** @param client authorized to read endpoints */
     public ServerListFeed(KubernetesClient client, Consumer<List<ServerAddress>> told) {
         this.told = told;
         this.informers = new Informers(client);

@@ -7,43 +7,43 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Where the content of this server's store comes from. */
+/** The source of this server's initial store content. */
 public enum StoreOrigin {
-    /** It is on this disk; what the flags say of beginning and joining is of no interest any more. */
+    /** The store is on this disk; the flags for creating and joining a cluster are ignored. */
     DISK,
-    /** A new cluster begins here. */
+    /** This server creates a new cluster. */
     NOTHING,
-    /** Other servers send it. */
+    /** Other servers replicate it to this one. */
     CLUSTER;
 
     private static final String MARK = "has-voted";
 
     /**
      * @param serverFolder {@code <data-dir>/server}
-     * @param isToldToJoin whether the configuration names a server to join
+     * @param isToldToJoin true if the configuration names a server to join
      */
     public static StoreOrigin of(Path serverFolder, boolean isToldToJoin) {
         boolean joins = isToldToJoin || hasKnownServers(serverFolder);
         boolean hasLog = hasLog(serverFolder);
         boolean hasVoted = Files.exists(storeFolder(serverFolder).resolve(MARK));
-        // a member that was cut off while it joined goes on joining
+        // an interrupted join resumes
         if (hasLog && (hasVoted || !joins)) {
             return DISK;
         }
         return joins ? CLUSTER : NOTHING;
     }
 
-    /** Whether there is an embedded etcd on this disk. */
+    /** Returns true if this disk has an embedded etcd. */
     public static boolean hasLog(Path serverFolder) {
         return isFilled(storeFolder(serverFolder).resolve("member/wal"));
     }
 
-    /** Whether this server was one of several that each had an embedded etcd. */
+    /** Returns true if this server was part of a multi-server embedded etcd cluster. */
     public static boolean hasKnownServers(Path serverFolder) {
         return !KnownServersFile.lastKnownServers(serverFolder).isEmpty();
     }
 
-    /** From now on this disk counts, whatever the flags say. */
+    /** From now on, the store on this disk is used regardless of the flags. */
     public static void markVoted(Path storeFolder) {
         Path mark = storeFolder.resolve(MARK);
         if (!Files.exists(mark)) {

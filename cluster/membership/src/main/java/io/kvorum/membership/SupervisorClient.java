@@ -25,8 +25,8 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Asks the supervisor of a cluster's servers, one after the other until one answers; for servers and agents, and for the
- * commands that people type. Any thread; each call has a deadline.
+ * A client for the supervisor API that tries each server until one responds. Used by servers, agents and CLI commands. Thread-safe; each
+ * call has a deadline.
  */
 public final class SupervisorClient implements AutoCloseable {
     private static final Duration CONNECT_LIMIT = Duration.ofSeconds(5);
@@ -38,8 +38,8 @@ public final class SupervisorClient implements AutoCloseable {
     private final HttpClient http;
 
     /**
-     * @param credentials headers of every request
-     * @param identity the certificate that this side shows; null for none
+     * @param credentials headers for every request
+     * @param identity the client certificate; null for none
      */
     public SupervisorClient(
             List<URI> servers,
@@ -57,31 +57,31 @@ public final class SupervisorClient implements AutoCloseable {
     }
 
     /**
-     * A client that shows the token, but only to servers of the cluster that it pins.
+     * A client that sends the token, but only to servers that match its CA hash.
      *
-     * @throws IOException when nobody answers; may be tried again
-     * @throws SupervisorRefused when it is another cluster's server
+     * @throws IOException if no server responds; can be retried
+     * @throws SupervisorRefused if the server belongs to another cluster
      */
     public static SupervisorClient connect(URI server, ServerToken token) throws IOException {
         return TrustedCluster.find(server, token).client();
     }
 
-    /** @throws SupervisorRefused for every answer but success */
+    /** @throws SupervisorRefused for any unsuccessful response */
     public byte[] get(String path, Map<String, String> headers) throws IOException {
         return ask("GET", path, headers, BodyPublishers.noBody(), ANSWER_LIMIT);
     }
 
-    /** @throws SupervisorRefused for every answer but success */
+    /** @throws SupervisorRefused for any unsuccessful response */
     public byte[] post(String path, Map<String, String> headers, byte[] body, Duration limit) throws IOException {
         return ask("POST", path, headers, BodyPublishers.ofByteArray(body), limit);
     }
 
-    /** @throws SupervisorRefused for every answer but success */
+    /** @throws SupervisorRefused for any unsuccessful response */
     public byte[] put(String path, byte[] json, Duration limit) throws IOException {
         return ask("PUT", path, Map.of("Content-Type", "application/json"), BodyPublishers.ofByteArray(json), limit);
     }
 
-    /** What {@link #get} brings, as text. */
+    /** The result of {@link #get} as text. */
     public String text(String path, Map<String, String> headers) throws IOException {
         return new String(get(path, headers), StandardCharsets.UTF_8);
     }
@@ -128,7 +128,7 @@ public final class SupervisorClient implements AutoCloseable {
         }
     }
 
-    /** The text of a Kubernetes Status, or what was sent instead. */
+    /** The message of a Kubernetes Status, or else the raw body. */
     private static String message(byte[] body) {
         String text = new String(body, StandardCharsets.UTF_8).strip();
         try {

@@ -1,6 +1,6 @@
 package io.kvorum.membership;
 
-/** A server answered, and not with what was asked for; the text is for people. */
+/** Thrown when a server rejects a request. The message is for users. */
 public final class SupervisorRefused extends RuntimeException {
     private final int status;
 
@@ -13,7 +13,7 @@ public final class SupervisorRefused extends RuntimeException {
         return status;
     }
 
-    /** Whether the same request may succeed later. */
+    /** Returns true if the same request may succeed later. */
     public boolean isPassing() {
         return status >= 500 || status == 429;
     }

@@ -10,19 +10,18 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A cluster whose authority the token vouches for: everything else is believed only from servers of that authority, by
- * whatever address. Immutable.
+ * A cluster whose CA was verified with the token. Only servers with a certificate from that CA are trusted, at any address. Immutable.
  *
- * @param server one of the cluster's
- * @param token with the hash of the authority in it
- * @param authorityPem the bytes of {@code /cacerts}
+ * @param server a server of the cluster
+ * @param token the token, including the CA hash
+ * @param authorityPem the content of {@code /cacerts}
  */
 record TrustedCluster(URI server, ServerToken token, String authorityPem) {
     /**
-     * Fetches the cluster's authority and holds it against the token.
+     * Fetches the cluster's CA and verifies it against the token.
      *
-     * @throws IOException when nobody answers; may be tried again
-     * @throws SupervisorRefused when it is another cluster's
+     * @throws IOException if no server responds; can be retried
+     * @throws SupervisorRefused if it is another cluster's CA
      */
     static TrustedCluster find(URI server, ServerToken token) throws IOException {
         String authorityPem;
@@ -40,7 +39,7 @@ record TrustedCluster(URI server, ServerToken token, String authorityPem) {
         return new TrustedCluster(server, new ServerToken(hash, token.user(), token.password()), authorityPem);
     }
 
-    /** By another server of the same cluster. */
+    /** The same cluster, reached through another server. */
     TrustedCluster at(URI otherServer) {
         return new TrustedCluster(otherServer, token, authorityPem);
     }

@@ -26,24 +26,24 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Warns of members of the store that have no Node and do not answer, while this server leads: nothing else shows them, but each
- * counts in every vote, and an operator has to decide. On a virtual thread of its own.
+ * Warns about unreachable etcd members that have no Node. Nothing else shows them, but they count towards quorum, so an operator must
+ * decide. Runs on the leader, on a virtual thread.
  */
 public final class UnreachableMembers implements AutoCloseable {
     public static final String REASON = "EtcdMemberGone";
     private static final Logger LOG = LoggerFactory.getLogger(UnreachableMembers.class);
     private static final Duration EVERY = Duration.ofMinutes(1);
-    /** A new server has its Node and its address sooner. */
+    /** Longer than a new server needs to register its Node and address. */
     private static final Duration PATIENCE = Duration.ofMinutes(5);
 
     private static final Duration REPEAT = Duration.ofHours(12);
 
     /**
-     * What it looks at.
+     * The dependencies of the check.
      *
      * @param nodes the names of the members' Nodes that exist
-     * @param answers whether the member can be connected to
-     * @param warning tells people
+     * @param answers tests whether a member accepts connections
+     * @param warning reports a warning to users
      */
     record Sight(
             Supplier<List<ClusterMember>> members,
@@ -63,7 +63,7 @@ public final class UnreachableMembers implements AutoCloseable {
         this.clock = clock;
     }
 
-    /** Watches the members of a store that this server leads. */
+    /** Starts monitoring the members. This server must be the leader. */
     public static UnreachableMembers watch(
             EmbeddedStore store, Informers informers, Consumer<String> warning, InstantSource clock) {
         Informer<Node> nodes = informers.of(Node.class);
@@ -93,7 +93,7 @@ public final class UnreachableMembers implements AutoCloseable {
         }
     }
 
-    /** One look at all members. */
+    /** Checks all members once. */
     void look() {
         try {
             List<ClusterMember> members = sight.members().get();

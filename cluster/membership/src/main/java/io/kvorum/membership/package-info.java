@@ -1,4 +1,4 @@
-/** How servers and agents join a cluster, and who its members are. */
+/** Cluster membership: joining and removing servers and agents. */
 @NullMarked
 package io.kvorum.membership;
 

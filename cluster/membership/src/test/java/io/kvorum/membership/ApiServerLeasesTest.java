@@ -31,7 +31,7 @@ class ApiServerLeasesTest {
     }
 
     @Test
-    void aRecordThatCameFromAnotherDatastoreAndNeverEndsIsNoServerThatRuns() {
+    void aMigratedRecordWithoutALeaseIsNotARunningServer() {
         LeaseId lease = new LeaseId(7);
         try (var store = EmbeddedStore.open(EngineConfig.in(folder), new SingleMemberLog(), InstantSource.system())) {
             assertThat(store.leases().grant(lease, 600, Allowance.ANYONE)).isPositive();

@@ -52,7 +52,7 @@ class ApiServerRecordsTest {
     }
 
     @Test
-    void aServerThatEndsIsGoneAtOnceAndOneThatDiesAfterAWhile() {
+    void aStoppedServerIsRemovedAtOnceAndACrashedOneAfterADelay() {
         second.renew();
         first.renew();
         second.close();

@@ -21,7 +21,7 @@ class MemberRemovalTest {
 
     private final List<String> writes = new CopyOnWriteArrayList<>();
 
-    /** Somebody else has written to the Node just before the first write, as its kubelet does when it starts. */
+    /** Simulates a concurrent write to the Node just before the first write, as from a starting kubelet. */
     private void answer(Exchange exchange) throws IOException {
         boolean isConflict = false;
         if (!exchange.method().equals("GET")) {

@@ -37,7 +37,7 @@ class MemberSearchTest {
     }
 
     @Test
-    void aMemberOfTheSameClusterIsHeard() {
+    void anAnnouncementFromTheSameClusterIsAccepted() {
         hear(announcement(CLUSTER, 2, "10.0.0.2"), SECRET);
         hear(announcement(CLUSTER, 3, "fd00:0:0:0:0:0:0:3"), SECRET);
 
@@ -45,14 +45,14 @@ class MemberSearchTest {
     }
 
     @Test
-    void whoDoesNotKnowTheServersSecretIsNotHeard() {
+    void anAnnouncementWithoutTheServersSecretIsIgnored() {
         hear(announcement(CLUSTER, 2, "10.0.0.2"), "guessed".getBytes(StandardCharsets.US_ASCII));
 
         assertThat(heard).isEmpty();
     }
 
     @Test
-    void anotherClusterAndItsOwnVoiceAreNotHeard() {
+    void ownAnnouncementsAndThoseOfOtherClustersAreIgnored() {
         hear(announcement(7, 2, "10.0.0.2"), SECRET);
         hear(announcement(CLUSTER, 1, "10.0.0.1"), SECRET);
 
@@ -60,7 +60,7 @@ class MemberSearchTest {
     }
 
     @Test
-    void whatWasChangedOnTheWayIsNotHeard() {
+    void aTamperedAnnouncementIsIgnored() {
         byte[] good = announcement(CLUSTER, 2, "10.0.0.2").sealed(SECRET);
         assertThat(good.length).isLessThan(MemberAnnouncement.MOST_BYTES);
         for (int at = 0; at < good.length; at++) {
@@ -90,7 +90,7 @@ class MemberSearchTest {
     }
 
     @Test
-    void membersThatMissALeaderHearEachOther() throws Exception {
+    void membersWithoutALeaderDiscoverEachOther() throws Exception {
         var atFirst = new LinkedBlockingQueue<MemberId>();
         var atSecond = new LinkedBlockingQueue<MemberId>();
         var place = new InetSocketAddress("127.255.255.255", freePort());

@@ -42,7 +42,7 @@ class SupervisorClientTest {
     }
 
     @Test
-    void aServerThatDoesNotAnswerInTimeIsNamed() {
+    void aServerThatTimesOutIsNamedInTheError() {
         assertThatThrownBy(() -> client.post("/db/join", Map.of(), new byte[0], Duration.ofMillis(200)))
                 .isInstanceOf(HttpTimeoutException.class)
                 .hasMessageContaining("no response from " + authority());
@@ -58,7 +58,7 @@ class SupervisorClientTest {
                 server.accept().close();
             }
         } catch (IOException e) {
-            // the test is over
+            // the test has finished
         }
     }
 }

@@ -35,7 +35,7 @@ class UnreachableMembersTest {
     }
 
     @Test
-    void aMemberWithoutNodeThatDoesNotAnswerIsReportedWithWhatToDo() {
+    void anUnreachableMemberWithoutANodeIsReportedWithARemedy() {
         nodes.remove("shop-b");
         answering.remove(new MemberId(2));
 
@@ -49,7 +49,7 @@ class UnreachableMembersTest {
     }
 
     @Test
-    void aServerThatIsOffIsSeenByItsNodeAndOneWithoutAgentAnswers() {
+    void aMemberThatHasANodeOrIsReachableIsNotReported() {
         answering.remove(new MemberId(1));
         nodes.remove("shop-b");
 
@@ -68,7 +68,7 @@ class UnreachableMembersTest {
     }
 
     @Test
-    void whoAnswersInBetweenBeginsAnew() {
+    void aResponseResetsTheFailureCount() {
         nodes.remove("shop-b");
         answering.remove(new MemberId(2));
         lookFor(Duration.ofMinutes(3));

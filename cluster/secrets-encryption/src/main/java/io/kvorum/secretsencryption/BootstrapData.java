@@ -19,16 +19,16 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * The cluster's keys as they stand in the store, encrypted under the server token, in K3s's format. Whoever changes one of
- * them begins with what stands there, since a server's disk may lag behind. Any thread.
+ * The bootstrap data in the store: the cluster's CAs and keys, encrypted with the server token in K3s's format. An update must start
+ * from the stored value, because a server's disk may be out of date. Thread-safe.
  *
- * @param document the caller owns it
+ * @param document owned by the caller
  */
 public record BootstrapData(Key key, Revision modified, ObjectNode document) {
     private static final String CONFIGURATION = "EncryptionConfig";
     private static final String MARK = "EncryptionHash";
 
-    /** Empty when there is none under this token. */
+    /** Empty if there is no bootstrap data for this token. */
     public static Optional<BootstrapData> read(Store store, String password, Consistency consistency) {
         Key key = Key.of(BootstrapCipher.storageKey(password));
         return store.range(new Operation.Range(KeyRange.single(key)), consistency).answer().items().stream()
@@ -44,12 +44,12 @@ public record BootstrapData(Key key, Revision modified, ObjectNode document) {
                 return document;
             }
         } catch (JacksonException e) {
-            // as if there were none of them in it
+            // treated as missing
         }
         return JsonMapper.shared().createObjectNode();
     }
 
-    /** Holds while nobody else changed it. */
+    /** A condition that holds while the stored data is unchanged. */
     public Compare isUnchanged() {
         return Compare.isModifiedAt(key, modified);
     }
@@ -59,7 +59,7 @@ public record BootstrapData(Key key, Revision modified, ObjectNode document) {
         return new Operation.Put(key, Bytes.utf8(BootstrapCipher.encrypt(password, plain)));
     }
 
-    /** The configuration of encryption in it. */
+    /** The encryption configuration in the data. */
     Optional<String> encryption() {
         return content(document, CONFIGURATION);
     }
@@ -75,12 +75,12 @@ public record BootstrapData(Key key, Revision modified, ObjectNode document) {
                 .put("Content", Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.UTF_8)));
     }
 
-    /** The configuration of encryption in the plain document. */
+    /** The encryption configuration in the decrypted document. */
     static Optional<String> encryptionIn(byte[] document) {
         return content(document(document), CONFIGURATION);
     }
 
-    /** Without what changes by itself, for a document that is put onto a disk later. */
+    /** Removes the encryption files, which change independently, from a document that is written to disk later. */
     public static byte[] withoutEncryption(byte[] document) {
         ObjectNode rest = document(document);
         rest.remove(List.of(CONFIGURATION, MARK));
@@ -98,7 +98,7 @@ public record BootstrapData(Key key, Revision modified, ObjectNode document) {
         }
     }
 
-    /** Names no secret. */
+    /** Hides the secrets. */
     @Override
     public String toString() {
         return "BootstrapData[%s, %s]".formatted(key, modified);

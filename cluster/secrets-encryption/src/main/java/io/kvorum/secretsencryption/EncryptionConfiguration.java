@@ -19,20 +19,20 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * The keys of a cluster's Secrets: an {@code EncryptionConfiguration} as K3s writes it. Immutable, any thread.
+ * The secrets encryption keys: an {@code EncryptionConfiguration} as K3s writes it. Immutable.
  *
- * @param writesPlain whether what is written now is not encrypted
- * @param keys the first one encrypts, unless {@code writesPlain}
+ * @param writesPlain true if new values are written unencrypted
+ * @param keys the first key encrypts, unless {@code writesPlain} is set
  */
 public record EncryptionConfiguration(boolean writesPlain, List<NamedKey> keys) {
     private static final int KEY_BYTES = 32;
     private static final Bytes ENCRYPTED = Bytes.utf8("k8s:enc:");
-    /** Longer than any prefix that is made. */
+    /** Longer than any generated prefix. */
     private static final int LONGEST_PREFIX = 256;
 
     static final EncryptionConfiguration NONE = new EncryptionConfiguration(true, List.of());
 
-    /** In the words of the configuration. */
+    /** An encryption provider, named as in the configuration. */
     enum Provider {
         AESCBC("AES-CBC"),
         SECRETBOX("XSalsa20-POLY1305");
@@ -43,7 +43,7 @@ public record EncryptionConfiguration(boolean writesPlain, List<NamedKey> keys) 
             this.shown = shown;
         }
 
-        /** As K3s's status has it. */
+        /** The format of K3s's status output. */
         String shown() {
             return shown;
         }
@@ -70,7 +70,7 @@ public record EncryptionConfiguration(boolean writesPlain, List<NamedKey> keys) 
     }
 
     /**
-     * A key by the name that values are marked with.
+     * A key, and the name that prefixes the values it encrypts.
      *
      * @param secret in Base64
      */
@@ -86,7 +86,7 @@ public record EncryptionConfiguration(boolean writesPlain, List<NamedKey> keys) 
             return of(provider, name, Base64.getEncoder().encodeToString(secret));
         }
 
-        /** What stands before a value that this key encrypted. */
+        /** The prefix of the values that this key encrypts. */
         String prefix() {
             return "k8s:enc:%s:v1:%s:".formatted(provider.word(), name);
         }
@@ -95,7 +95,7 @@ public record EncryptionConfiguration(boolean writesPlain, List<NamedKey> keys) 
             return provider.shown() + " " + name;
         }
 
-        /** Names no secret. */
+        /** Hides the secret. */
         @Override
         public String toString() {
             return shown();
@@ -110,7 +110,7 @@ public record EncryptionConfiguration(boolean writesPlain, List<NamedKey> keys) 
         return !writesPlain && !keys.isEmpty();
     }
 
-    /** @throws IllegalArgumentException when it holds anything but keys for Secrets by providers that are known here */
+    /** @throws IllegalArgumentException if it has resources other than Secrets, or unsupported providers */
     static EncryptionConfiguration parse(String json) {
         List<NamedKey> keys = new ArrayList<>();
         boolean writesPlain = false;
@@ -147,12 +147,12 @@ public record EncryptionConfiguration(boolean writesPlain, List<NamedKey> keys) 
                         .formatted(String.join(", ", written.propertyNames())));
     }
 
-    /** One that encrypts by a new key, under the name that K3s gives a cluster's first. */
+    /** A configuration with one new key, named as K3s names a cluster's first key. */
     static EncryptionConfiguration first(Provider provider, RandomGenerator random) {
         return new EncryptionConfiguration(false, List.of(NamedKey.random(provider, provider.word() + "key", random)));
     }
 
-    /** As it stands in K3s's file: keys of one provider that follow each other stand together. */
+    /** K3s's file format, in which consecutive keys of one provider are grouped. */
     String json() {
         ObjectNode document = JsonMapper.shared().createObjectNode();
         document.put("kind", "EncryptionConfiguration").put("apiVersion", "apiserver.config.k8s.io/v1");
@@ -177,7 +177,7 @@ public record EncryptionConfiguration(boolean writesPlain, List<NamedKey> keys) 
         return document.toString();
     }
 
-    /** With a new key that reads only, named by the second as K3s does. */
+    /** Adds a key that only decrypts, named with a timestamp in seconds as in K3s. */
     EncryptionConfiguration prepared(Provider provider, Instant now, RandomGenerator random) {
         Instant second = now.truncatedTo(ChronoUnit.SECONDS);
         while (isTaken(name(provider, second))) {
@@ -196,14 +196,14 @@ public record EncryptionConfiguration(boolean writesPlain, List<NamedKey> keys) 
         return keys.stream().anyMatch(key -> key.name().equals(name));
     }
 
-    /** The last key becomes the one that writes. */
+    /** Makes the last key the active one. */
     EncryptionConfiguration rotated() {
         List<NamedKey> turned = new ArrayList<>(keys);
         turned.addFirst(turned.removeLast());
         return new EncryptionConfiguration(writesPlain, turned);
     }
 
-    /** With the key that writes alone. */
+    /** Keeps only the active key. */
     EncryptionConfiguration withoutOthers() {
         return new EncryptionConfiguration(writesPlain, keys.subList(0, 1));
     }
@@ -216,7 +216,7 @@ public record EncryptionConfiguration(boolean writesPlain, List<NamedKey> keys) 
         return stored.startsWith(ENCRYPTED);
     }
 
-    /** Whether a value stands in the store as it would be written now. */
+    /** Returns true if the value is stored as it would be written now. */
     boolean isUpToDate(Bytes stored) {
         return isOn() ? stored.startsWith(Bytes.utf8(keys.getFirst().prefix())) : !isEncrypted(stored);
     }
@@ -228,12 +228,12 @@ public record EncryptionConfiguration(boolean writesPlain, List<NamedKey> keys) 
         return keys.stream().filter(key -> beginning.startsWith(key.prefix())).findFirst();
     }
 
-    /** As the name of the one that writes, for people. */
+    /** The name of the active key, for messages. */
     String writer() {
         return isOn() ? keys.getFirst().shown() : "none";
     }
 
-    /** Names no secret. */
+    /** Hides the secrets. */
     @Override
     public String toString() {
         return "EncryptionConfiguration[writes=%s, keys=%s]".formatted(writer(), keys);

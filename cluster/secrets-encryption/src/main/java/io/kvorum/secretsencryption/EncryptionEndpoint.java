@@ -19,7 +19,7 @@ import tools.jackson.databind.node.ObjectNode;
 
 /**
  * K3s's {@code GET /v1-k3s/encrypt/status} and {@code PUT /v1-k3s/encrypt/config}, for holders of the server
- * token. Any thread.
+ * token. Thread-safe.
  */
 final class EncryptionEndpoint {
     private static final Logger LOG = LoggerFactory.getLogger(EncryptionEndpoint.class);
@@ -45,7 +45,7 @@ final class EncryptionEndpoint {
         exchange.respond(200, "application/json", status().toString().getBytes(StandardCharsets.UTF_8));
     }
 
-    /** As K3s has it. */
+    /** The status in K3s's format. */
     ObjectNode status() {
         EncryptionConfiguration configuration = secrets.state().configuration();
         ObjectNode status = JsonMapper.shared().createObjectNode();

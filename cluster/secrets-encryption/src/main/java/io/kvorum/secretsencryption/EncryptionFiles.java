@@ -13,8 +13,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The keys of Secrets on this server's disk, where K3s has them: {@code cred/encryption-config.json}, and the stage of their
- * change in {@code cred/encryption-state.json}. Written by one thread at a time.
+ * The secrets encryption files at K3s's paths: the keys in {@code cred/encryption-config.json}, and the rotation stage in {@code
+ * cred/encryption-state.json}. Written by one thread at a time.
  */
 public final class EncryptionFiles {
     private static final Logger LOG = LoggerFactory.getLogger(EncryptionFiles.class);
@@ -28,11 +28,11 @@ public final class EncryptionFiles {
     }
 
     /**
-     * What is there; a new cluster makes its own when it is to encrypt.
+     * Reads the files. A new cluster with encryption enabled generates them.
      *
      * @param wanted aescbc or secretbox; null for none
-     * @param isNewCluster whether nothing was ever written
-     * @throws OperatorError when Secrets are to be encrypted and cannot be
+     * @param isNewCluster true if nothing was ever stored
+     * @throws OperatorError if encryption is requested but cannot be enabled
      */
     EncryptionState open(@Nullable String wanted, boolean isNewCluster, RandomGenerator random) {
         try {
@@ -73,7 +73,7 @@ public final class EncryptionFiles {
                         "--secrets-encryption-provider must be aescbc or secretbox, not \"%s\"".formatted(word)));
     }
 
-    /** A cluster that came from K3s may be in the middle of a change. */
+    /** A cluster migrated from K3s may be in the middle of a rotation. */
     private RotationStage stage() throws IOException {
         if (!Files.exists(mark)) {
             return RotationStage.START;
@@ -84,7 +84,7 @@ public final class EncryptionFiles {
                 .orElse(RotationStage.START);
     }
 
-    /** @throws UncheckedIOException when the disk does not take it */
+    /** @throws UncheckedIOException if the write fails */
     void write(EncryptionState state) {
         if (!state.text().isEmpty()) {
             AtomicFile.write(configuration, state.text(), "rw-------");
@@ -93,9 +93,9 @@ public final class EncryptionFiles {
     }
 
     /**
-     * Deletes them: a restored snapshot that brings none was made before this cluster had any.
+     * Deletes the files unless the restored snapshot has them, because it then predates encryption.
      *
-     * @param document the cluster's keys as the snapshot has them
+     * @param document the snapshot's bootstrap data
      */
     public void keepOnlyIfIn(byte[] document) throws IOException {
         if (BootstrapData.encryptionIn(document).isEmpty()) {

@@ -11,12 +11,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What this process reads and writes Secrets by: the cluster's keys, and those that it had before, for reading old
- * revisions that are still on their way to a watch or a list. Immutable, any thread.
+ * The keys with which this process encrypts and decrypts Secrets: the current ones, and previous ones for old revisions that a watch or
+ * list may still read. Immutable.
  */
 final class EncryptionKeys {
     private static final Logger LOG = LoggerFactory.getLogger(EncryptionKeys.class);
-    /** Of so many rotations in one process's life old events are read; nothing else hangs on it. */
+    /** The number of rotations in one process's lifetime after which old events can still be decrypted. */
     private static final int MOST_FORMER = 16;
 
     private final EncryptionState state;
@@ -35,7 +35,7 @@ final class EncryptionKeys {
         return state;
     }
 
-    /** The cluster has agreed on others. */
+    /** Switches to the keys of a new state. */
     EncryptionKeys followedBy(EncryptionState next) {
         List<NamedKey> kept = new ArrayList<>();
         state.configuration().keys().stream()
@@ -46,7 +46,7 @@ final class EncryptionKeys {
         return new EncryptionKeys(next, new EncryptionConfiguration(true, kept));
     }
 
-    /** As the cluster writes now. */
+    /** Encodes a value with the active configuration. */
     Bytes seal(Bytes value, RandomGenerator random) {
         if (!state.configuration().isOn()) {
             return value;
@@ -55,7 +55,7 @@ final class EncryptionKeys {
         return Bytes.utf8(by.prefix()).concat(Bytes.wrap(by.cipher().encrypt(value.toByteArray(), random)));
     }
 
-    /** Whether there is a key for a value that is encrypted. */
+    /** Returns true if a key exists for this encrypted value. */
     boolean canOpen(Bytes stored) {
         return keyOf(stored).isPresent();
     }
@@ -64,7 +64,7 @@ final class EncryptionKeys {
         return state.configuration().keyOf(stored).or(() -> former.keyOf(stored));
     }
 
-    /** As it is when it was never encrypted; empty when no key fits. */
+    /** Decrypts a value, or returns an unencrypted one as it is; empty if no key matches. */
     Optional<Bytes> open(Bytes stored) {
         if (!EncryptionConfiguration.isEncrypted(stored)) {
             return Optional.of(stored);

@@ -4,11 +4,11 @@ import io.kvorum.model.Revision;
 import io.kvorum.model.Sha256;
 
 /**
- * What the servers of a cluster agreed on about Secrets. Immutable, any thread.
+ * The cluster-wide state of secrets encryption. Immutable.
  *
- * @param text of the configuration as it lies on every server's disk; empty for none
- * @param before the stage that writing anew began in; the same as the stage otherwise
- * @param revision of the agreement in the store; zero while a cluster has the keys that it began with
+ * @param text the configuration file's content on every server; empty for none
+ * @param before the stage in which re-encryption started; otherwise equal to the stage
+ * @param revision the store revision of this state; zero while the cluster has its initial keys
  */
 record EncryptionState(
         EncryptionConfiguration configuration,
@@ -19,24 +19,24 @@ record EncryptionState(
     static final EncryptionState NONE = new EncryptionState(
             EncryptionConfiguration.NONE, "", RotationStage.START, RotationStage.START, Revision.ZERO);
 
-    /** @throws IllegalArgumentException when the text is not a configuration that is known here */
+    /** @throws IllegalArgumentException if the text is not a supported configuration */
     static EncryptionState of(String text, RotationStage stage, RotationStage before, Revision revision) {
         EncryptionConfiguration configuration =
                 text.isEmpty() ? EncryptionConfiguration.NONE : EncryptionConfiguration.parse(text);
         return new EncryptionState(configuration, text, stage, before, revision);
     }
 
-    /** As K3s compares servers by: SHA-256 of the file. */
+    /** The SHA-256 of the file, by which K3s compares servers. */
     String hash() {
         return text.isEmpty() ? "" : Sha256.hex(text);
     }
 
-    /** What K3s keeps in {@code cred/encryption-state.json}; it does not keep that it writes anew. */
+    /** The content of K3s's {@code cred/encryption-state.json}, which does not record an active re-encryption. */
     String mark() {
         return before.word() + "-" + hash();
     }
 
-    /** Names no secret. */
+    /** Hides the secrets. */
     @Override
     public String toString() {
         return "EncryptionState[%s, %s, %s]".formatted(configuration, stage.word(), revision);

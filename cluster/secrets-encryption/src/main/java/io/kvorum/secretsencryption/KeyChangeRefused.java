@@ -1,6 +1,6 @@
 package io.kvorum.secretsencryption;
 
-/** A change of the keys of Secrets that cannot be made now; the text says why and what to do. */
+/** Thrown when the encryption keys cannot be changed now. The message says why and what to do. */
 final class KeyChangeRefused extends RuntimeException {
     private static final long serialVersionUID = 1;
 

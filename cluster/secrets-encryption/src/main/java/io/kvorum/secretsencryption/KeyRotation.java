@@ -15,15 +15,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Changes the keys of a cluster's Secrets, in an order in which every Secret can be read whatever ends where:
+ * Rotates the secrets encryption keys, in an order that keeps every Secret readable after a crash at any point:
  *
  * <pre>
- *  start ──new key reads──► prepare ──it writes──► rotate ──► reencrypt_active ──old key is dropped──► reencrypt_finished
- *            all servers must have it ┘    all must know it ┘   every Secret is written anew ┘
+ *  start
+ *  prepare             the new key decrypts; waits until all servers have it
+ *  rotate              the new key encrypts; waits until all servers use it
+ *  reencrypt_active    every Secret is re-encrypted
+ *  reencrypt_finished  the old key is removed
  * </pre>
  *
- * Every step is one transaction, after which a command goes on where another, or a server that is gone, ended. Any thread;
- * one change at a time on this server, and others elsewhere are noticed.
+ * Each step is one transaction, so a command can resume an interrupted rotation. Thread-safe. Runs one change at a time
+ * on this server, and detects concurrent changes on others.
  */
 final class KeyRotation implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(KeyRotation.class);
@@ -41,8 +44,8 @@ final class KeyRotation implements AutoCloseable {
     private volatile boolean isClosed;
 
     /**
-     * @param wanted of new keys; empty for that of the present key
-     * @param patience with servers that have not got a change
+     * @param wanted the provider for new keys; empty for that of the current key
+     * @param patience the time to wait for all servers to receive a change
      */
     KeyRotation(
             Store store,
@@ -61,7 +64,7 @@ final class KeyRotation implements AutoCloseable {
         this.random = random;
     }
 
-    /** Adds a key that reads. */
+    /** Adds a key that only decrypts. */
     void prepare(boolean isForced) {
         inTurn(() -> {
             EncryptionState now = encrypting();
@@ -72,7 +75,7 @@ final class KeyRotation implements AutoCloseable {
         });
     }
 
-    /** Makes the key that was added last the one that writes. */
+    /** Makes the newest key the active one. */
     void rotate(boolean isForced) {
         inTurn(() -> {
             EncryptionState now = encrypting();
@@ -84,9 +87,9 @@ final class KeyRotation implements AutoCloseable {
     }
 
     /**
-     * Begins to write every Secret anew, and goes on in the background.
+     * Starts re-encrypting every Secret in the background.
      *
-     * @param keepsKeys whether the other keys stay, and the stage
+     * @param keepsKeys true to keep the other keys and the stage
      */
     void reencrypt(boolean isForced, boolean keepsKeys) {
         takeTurn();
@@ -120,7 +123,7 @@ final class KeyRotation implements AutoCloseable {
         }
     }
 
-    /** All of it, or what is left of it. */
+    /** Runs all remaining stages of a rotation. */
     void rotateKeys() {
         inTurn(() -> {
             EncryptionState now = encrypting();
@@ -137,7 +140,7 @@ final class KeyRotation implements AutoCloseable {
         });
     }
 
-    /** From now on Secrets are encrypted, and those that are there as well. A cluster without a key gets its first one. */
+    /** Enables encryption and encrypts the existing Secrets. Generates the first key if there is none. */
     void enable() {
         inTurn(() -> {
             EncryptionState now = notRotating();
@@ -150,7 +153,7 @@ final class KeyRotation implements AutoCloseable {
         });
     }
 
-    /** From now on Secrets stand in the store as they are, and those that are there as well. The keys stay. */
+    /** Disables encryption and decrypts the existing Secrets. The keys remain. */
     void disable() {
         inTurn(() -> {
             EncryptionState now = notRotating();
@@ -235,7 +238,7 @@ final class KeyRotation implements AutoCloseable {
         }
     }
 
-    /** In K3s's words. */
+    /** Uses K3s's wording. */
     private KeyChangeRefused wrongStage(EncryptionState now) {
         return new KeyChangeRefused(
                 "incorrect stage: %s found on node %s".formatted(now.stage().word(), servers.node()));

@@ -3,17 +3,17 @@ package io.kvorum.secretsencryption;
 import java.util.Locale;
 import java.util.Optional;
 
-/** How far a change of the keys of Secrets is, in K3s's words. */
+/** The stage of a key rotation, with K3s's names. */
 enum RotationStage {
     START,
-    /** There is a new key, which reads. */
+    /** A new key exists, and only decrypts. */
     PREPARE,
-    /** The new key writes. */
+    /** The new key encrypts. */
     ROTATE,
     REENCRYPT_REQUEST,
-    /** What stands in the store is being written anew. */
+    /** The stored Secrets are being re-encrypted. */
     REENCRYPT_ACTIVE,
-    /** Everything is written by the new key; the old one is gone. */
+    /** All Secrets use the new key, and the old key is removed. */
     REENCRYPT_FINISHED;
 
     String word() {
@@ -29,7 +29,7 @@ enum RotationStage {
         return Optional.empty();
     }
 
-    /** Whether no change is under way. */
+    /** Returns true if no rotation is in progress. */
     boolean isAtRest() {
         return this == START || this == REENCRYPT_FINISHED;
     }

@@ -26,12 +26,11 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Encrypts Secrets on their way into the store by the key that the cluster's servers agreed on, and decrypts what any of
- * their keys encrypted. Any thread.
+ * Encrypts Secrets with the cluster's active key, and decrypts them with any of its keys. Thread-safe.
  *
- * <p>The agreement is a key of the store, beside the bootstrap data, which hold the configuration itself; both are written in
- * one transaction. Every write of a Secret compares that key, so that a server that has not heard of a change cannot write by
- * a key that the others have left; and what a replica holds, it can read by the agreement that the same replica holds.
+ * <p>The encryption state is a store key, written in one transaction with the bootstrap data, which contains the configuration. Every
+ * write of a Secret compares that key, so a server that missed a change cannot write with a retired key. A replica can always decrypt
+ * its data with the state in the same replica.
  */
 public final class SecretsAtRest implements ValueSeal {
     static final Bytes SECRETS = Bytes.utf8("/registry/secrets/");
@@ -47,14 +46,14 @@ public final class SecretsAtRest implements ValueSeal {
     private final Supplier<String> password;
     private final InstantSource clock;
     private final RandomGenerator random;
-    /** Files are written in the order of the agreements. */
+    /** Ensures that states are written to disk in order. */
     private final ReentrantLock adopting = new ReentrantLock();
 
     private volatile EncryptionKeys keys;
-    /** What the disk holds. */
+    /** The state on disk. */
     private volatile EncryptionState onDisk;
 
-    /** @param password of the server token, which opens the bootstrap data */
+    /** @param password the server token's password, which decrypts the bootstrap data */
     SecretsAtRest(
             Store store,
             EncryptionFiles files,
@@ -71,7 +70,7 @@ public final class SecretsAtRest implements ValueSeal {
         this.keys = EncryptionKeys.of(onDisk);
     }
 
-    /** What this server goes by. */
+    /** The state that this server uses. */
     EncryptionState state() {
         return keys.state();
     }
@@ -89,7 +88,7 @@ public final class SecretsAtRest implements ValueSeal {
         return new Sealed(by.seal(value, random), List.of(isInForce(by.state())));
     }
 
-    /** Holds in the store while the agreement is this one. */
+    /** A condition that holds while this is the stored state. */
     static Compare isInForce(EncryptionState state) {
         return Compare.isModifiedAt(AGREEMENT, state.revision());
     }
@@ -107,7 +106,7 @@ public final class SecretsAtRest implements ValueSeal {
         }
         if (!keys.canOpen(stored)) {
             try {
-                look(Consistency.SERIALIZABLE); // it came from this replica, which holds the key's agreement then
+                look(Consistency.SERIALIZABLE); // the value came from this replica, which therefore has the state with its key
             } catch (StoreException e) {
                 LOG.atWarn()
                         .addKeyValue("reason", e.getMessage())
@@ -118,15 +117,15 @@ public final class SecretsAtRest implements ValueSeal {
     }
 
     /**
-     * At a server's start, before it serves anything: the cluster may have other keys than this disk.
+     * Adopts the cluster's keys, which may differ from those on disk. Called at startup, before serving.
      *
-     * @throws OperatorError when it has, and they cannot be opened
+     * @throws OperatorError if they differ and cannot be decrypted
      */
     void catchUp() {
         Look found;
         try {
             found = look(Consistency.LINEARIZABLE);
-        } catch (StoreException e) { // what this replica holds can be read by what it holds of the agreement
+        } catch (StoreException e) { // a replica's data can be decrypted with the state in the same replica
             found = look(Consistency.SERIALIZABLE);
         }
         if (found == Look.SEALED) {
@@ -136,15 +135,15 @@ public final class SecretsAtRest implements ValueSeal {
         }
     }
 
-    /** What a look at the agreement brought. */
+    /** The result of polling the encryption state. */
     enum Look {
         KNOWN,
         NEWS,
-        /** It is news that the server token does not open. */
+        /** The state changed, but the server token does not decrypt it. */
         SEALED
     }
 
-    /** Goes by what the store holds now. */
+    /** Adopts the current state from the store. */
     Look look(Consistency consistency) {
         for (int tries = 1; tries <= LOOK_TRIES; tries++) {
             Optional<KeyValue> agreement = agreement(consistency);
@@ -196,7 +195,7 @@ public final class SecretsAtRest implements ValueSeal {
                 return;
             }
             EncryptionState present = state();
-            keys = keys.followedBy(news); // first: values by a new key may be here already
+            keys = keys.followedBy(news); // first, because values encrypted with a new key may have arrived already
             if (!news.hash().equals(present.hash()) || news.stage() != present.stage()) {
                 LOG.atInfo()
                         .addKeyValue("stage", news.stage().word())
@@ -210,7 +209,7 @@ public final class SecretsAtRest implements ValueSeal {
         }
     }
 
-    /** What could not be written when it was agreed on is tried again. */
+    /** Retries writing the state to disk, if that failed. */
     void catchUpOnDisk() {
         adopting.lock();
         try {
@@ -234,10 +233,10 @@ public final class SecretsAtRest implements ValueSeal {
     }
 
     /**
-     * Makes other keys or another stage the agreement, if it is still the one given.
+     * Changes the keys or the stage, if the stored state is still the given one.
      *
-     * @return as every server finds it now
-     * @throws KeyChangeRefused when another was agreed on meanwhile
+     * @return the new state
+     * @throws KeyChangeRefused if the state changed concurrently
      */
     EncryptionState change(
             EncryptionState from, EncryptionConfiguration configuration, RotationStage stage, RotationStage before) {
@@ -269,7 +268,7 @@ public final class SecretsAtRest implements ValueSeal {
         return keys.seal(value, random);
     }
 
-    /** Empty when it is encrypted by a key that nobody here has. */
+    /** Empty if the value is encrypted with an unknown key. */
     Optional<Bytes> opened(Bytes stored) {
         return keys.open(stored);
     }

@@ -14,14 +14,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** The encryption of Secrets on one server: the seal for what it writes, and the routes to see and change the keys. */
+/** Secrets encryption on one server: the transformer for stored values, and the routes that show and change the keys. */
 public final class SecretsEncryption implements ServerPart {
-    /** Where servers tell how Secrets stand. */
+    /** The path of the encryption status. */
     static final String STATUS = "/v1-k3s/encrypt/status";
-    /** Where keys are changed. */
+    /** The path for changing the keys. */
     static final String CONFIG = "/v1-k3s/encrypt/config";
 
-    /** For a server to take over other keys, which takes it half a second when it runs. */
+    /** The timeout for a server to adopt new keys. A running server needs half a second. */
     private static final Duration PATIENCE = Duration.ofSeconds(15);
 
     private final SecretsAtRest secrets;
@@ -36,7 +36,7 @@ public final class SecretsEncryption implements ServerPart {
         this.endpoint = new EncryptionEndpoint(secrets, servers, changes);
     }
 
-    /** What this server's disk has of keys, before its store is open. */
+    /** The keys on this server's disk, read before the store is open. */
     public static final class OnDisk {
         private final EncryptionFiles files;
         private final EncryptionState state;
@@ -50,11 +50,11 @@ public final class SecretsEncryption implements ServerPart {
     }
 
     /**
-     * Reads the keys on this server's disk; a new cluster makes its own when it is to encrypt.
+     * Reads the keys on disk. A new cluster with encryption enabled generates them.
      *
      * @param wanted aescbc or secretbox; empty for none
-     * @param isNewCluster whether nothing was ever written
-     * @throws OperatorError when Secrets are to be encrypted and cannot be
+     * @param isNewCluster true if nothing was ever stored
+     * @throws OperatorError if encryption is requested but cannot be enabled
      */
     public static OnDisk read(Path serverFolder, Optional<String> wanted, boolean isNewCluster) {
         var files = new EncryptionFiles(serverFolder);
@@ -62,12 +62,12 @@ public final class SecretsEncryption implements ServerPart {
     }
 
     /**
-     * Takes over what the cluster agreed on while this server was off, and follows it from now on.
+     * Adopts the changes made while this server was down, and follows the cluster's state from now on.
      *
-     * @param password of the server token
+     * @param password the server token's password
      * @param members all servers, which must agree on the keys
-     * @param self this server's id among them
-     * @throws OperatorError when the cluster has keys that this server cannot open
+     * @param self this server's ID among them
+     * @throws OperatorError if this server cannot decrypt the cluster's keys
      */
     public static SecretsEncryption start(
             OnDisk disk,
@@ -87,7 +87,7 @@ public final class SecretsEncryption implements ServerPart {
         return new SecretsEncryption(secrets, servers, changes);
     }
 
-    /** Of what this server writes. */
+    /** The transformer for the values that this server stores. */
     public ValueSeal seal() {
         return secrets;
     }

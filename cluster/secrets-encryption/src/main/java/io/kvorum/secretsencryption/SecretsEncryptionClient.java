@@ -18,9 +18,9 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Asks a server how Secrets stand in the store, and to change their keys. One thread. */
+/** A client that reads the secrets encryption status and changes the keys. Not thread-safe. */
 public final class SecretsEncryptionClient {
-    /** Many Secrets take a while to be written anew; the server goes on when nobody waits any more. */
+    /** Re-encrypting many Secrets takes time. The server continues after the client times out. */
     private static final Duration LIMIT = Duration.ofMinutes(10);
 
     private final Path serverFolder;
@@ -28,8 +28,8 @@ public final class SecretsEncryptionClient {
     private final @Nullable String token;
 
     /**
-     * @param serverFolder {@code <data-dir>/server} of a server on this machine
-     * @param token null for the one that stands there
+     * @param serverFolder {@code <data-dir>/server} of a local server
+     * @param token null to use the one in that directory
      */
     public SecretsEncryptionClient(Path serverFolder, URI server, @Nullable String token) {
         this.serverFolder = serverFolder;
@@ -38,15 +38,15 @@ public final class SecretsEncryptionClient {
     }
 
     /**
-     * In the words and the table of K3s.
+     * The status in K3s's wording and layout.
      *
-     * @throws OperatorError when there is no server, or it does not answer
+     * @throws OperatorError if there is no server, or it does not respond
      */
     public String status() {
         return text(read());
     }
 
-    /** As {@link #status}, as the server has it. */
+    /** Like {@link #status}, as the server's JSON. */
     public String statusJson() {
         return read().toPrettyString() + "\n";
     }
@@ -59,16 +59,16 @@ public final class SecretsEncryptionClient {
         }
     }
 
-    /** From now on Secrets are encrypted, or not; returns when all are. */
+    /** Enables or disables encryption, and returns when all Secrets are rewritten. */
     public void enable(boolean isEnabled) {
         put(JsonMapper.shared().createObjectNode().put("enable", isEnabled));
     }
 
     /**
-     * Goes to a stage of K3s's.
+     * Advances to one of K3s's stages.
      *
-     * @param isForced whatever the present one is
-     * @param keepsKeys of writing anew
+     * @param isForced true to ignore the current stage
+     * @param keepsKeys true to keep the old keys after re-encryption
      */
     public void stage(String stage, boolean isForced, boolean keepsKeys) {
         put(JsonMapper.shared()

@@ -17,13 +17,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes every Secret in the store anew that does not stand there as it would be written now, one after the other, each only
- * if nobody wrote it in between. It goes past the API, which would not write what has not changed. May be broken off anywhere
- * and run again. One thread at a time.
+ * Rewrites, one at a time, every Secret that is not stored with the active key, unless it was modified concurrently. Bypasses the API
+ * server, which skips unchanged objects. Can be interrupted at any point and run again. Not thread-safe.
  */
 final class SecretsReencryption {
     private static final Logger LOG = LoggerFactory.getLogger(SecretsReencryption.class);
-    /** Of names; the values are read one by one, since each may be a megabyte. */
+    /** The number of keys per page. Values are read one by one, because each may be a megabyte. */
     private static final long PAGE = 500;
 
     private static final int SAY_EVERY = 1000;
@@ -43,11 +42,11 @@ final class SecretsReencryption {
     }
 
     /**
-     * From the barrier on every write by others is as it should be, for they compare the agreement: so one pass finds all,
-     * and the next one proves it.
+     * After the barrier, all other writes use the active key, because they compare the encryption state. So one pass finds every stale
+     * Secret, and the next verifies that.
      *
-     * @return how many were written
-     * @throws KeyChangeRefused when the agreement is another meanwhile, or a Secret cannot be decrypted
+     * @return the number of Secrets rewritten
+     * @throws KeyChangeRefused if the state changed concurrently, or a Secret cannot be decrypted
      */
     long run(EncryptionState by) {
         store.readBarrier();

@@ -27,12 +27,12 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * What every server says of the keys of Secrets that it has on its disk, so that a change can wait for all of them. Follows
- * the agreement on a virtual thread of its own; any thread may ask.
+ * Publishes and reads each server's report of the encryption keys on its disk, so that a rotation can wait for all servers. Polls the
+ * encryption state on a virtual thread. Thread-safe.
  */
 final class ServerReports implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ServerReports.class);
-    /** Behind it the member's id; {@code {"node": "h1", "revision": 17, "hash": ...}}. */
+    /** Followed by the member's ID. The value is {@code {"node": "h1", "revision": 17, "hash": ...}}. */
     private static final String PREFIX = "/kvorum/secrets-encryption-servers/";
 
     private static final Duration LOOK_EVERY = Duration.ofMillis(500);
@@ -48,7 +48,7 @@ final class ServerReports implements AutoCloseable {
     /**
      * This server.
      *
-     * @param member its id in the store
+     * @param member its member ID
      */
     record Self(String member, String node) {}
 
@@ -92,7 +92,7 @@ final class ServerReports implements AutoCloseable {
         }
     }
 
-    /** Takes over what the cluster agreed on, and says so. */
+    /** Adopts the cluster's state and publishes this server's report. */
     SecretsAtRest.Look look() {
         SecretsAtRest.Look found = secrets.look(Consistency.SERIALIZABLE);
         secrets.catchUpOnDisk();
@@ -114,9 +114,9 @@ final class ServerReports implements AutoCloseable {
     }
 
     /**
-     * Waits until every server of the cluster has the keys on its disk.
+     * Waits until every server has the keys on its disk.
      *
-     * @throws KeyChangeRefused with the names of those that have not
+     * @throws KeyChangeRefused with the names of the servers that do not
      */
     void await(EncryptionState state, Duration patience) {
         List<String> missing = missing(state, patience);
@@ -129,7 +129,7 @@ final class ServerReports implements AutoCloseable {
         }
     }
 
-    /** As above, behind a change that is made, so that whoever looks at the status then finds all servers alike. */
+    /** Waits for all servers after a completed change, so that the status then shows matching hashes. */
     void settle(EncryptionState state, Duration patience) {
         try {
             List<String> missing = missing(state, patience);
@@ -163,7 +163,7 @@ final class ServerReports implements AutoCloseable {
         }
     }
 
-    /** Who has not said that it has the agreement of the revision. */
+    /** The servers that have not reported the state of this revision. */
     List<String> behind(Revision revision) {
         Map<String, JsonNode> reports = reports();
         List<String> behind = new ArrayList<>();
@@ -176,7 +176,7 @@ final class ServerReports implements AutoCloseable {
         return behind;
     }
 
-    /** In K3s's words, which servers go by other keys than this one; empty when none does. */
+    /** K3s's message about servers whose keys differ from this one's; empty if none do. */
     Optional<String> mismatch() {
         Map<String, JsonNode> reports = reports();
         for (ClusterMember member : members.get()) {

@@ -6,7 +6,7 @@ import io.kvorum.pki.BootstrapCipher;
 import java.util.Collection;
 import java.util.Optional;
 
-/** Reads the Secrets of a snapshot by the keys of its time, which are in it under the server token. Immutable, any thread. */
+/** Decrypts a snapshot's Secrets with the keys in that snapshot, which are encrypted with the server token. Immutable. */
 public final class SnapshotSecrets {
     private final EncryptionKeys keys;
 
@@ -25,7 +25,7 @@ public final class SnapshotSecrets {
         return new SnapshotSecrets(EncryptionKeys.of(state));
     }
 
-    /** What stood in the store, decrypted if need be; empty when it was encrypted by a key that is not there. */
+    /** The stored value, decrypted if necessary; empty if its key is missing. */
     public Optional<Bytes> open(Bytes stored) {
         return keys.open(stored);
     }

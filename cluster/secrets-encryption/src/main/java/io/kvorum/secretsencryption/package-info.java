@@ -1,4 +1,4 @@
-/** Secrets that stand in the store encrypted, in the formats of Kubernetes and K3s. */
+/** Encryption of Secrets at rest, in the formats of Kubernetes and K3s. */
 @NullMarked
 package io.kvorum.secretsencryption;
 

@@ -11,7 +11,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** A server's way to its store, which a dead server has lost: writes are counted, and refused behind the last one. */
+/** A store that simulates a server crash by rejecting all writes after a given number. */
 final class CutStore extends ForwardingStore {
     private final AtomicInteger left = new AtomicInteger(Integer.MAX_VALUE);
     private volatile Consumer<Operation.Txn> beforeWrite = txn -> {};
@@ -20,7 +20,7 @@ final class CutStore extends ForwardingStore {
         super(store);
     }
 
-    /** From now on the server lives for so many writes. */
+    /** Crashes the server after this many more writes. */
     CutStore cutAfter(int writes) {
         left.set(writes);
         return this;

@@ -30,7 +30,7 @@ import java.util.Random;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Servers h1 and h2 of one store, each with its own disk, and what they do about Secrets. */
+/** Servers h1 and h2 with secrets encryption, a shared store and separate disks. */
 final class EncryptedCluster implements AutoCloseable {
     static final Instant NOW = Instant.parse("2026-03-01T12:00:00Z");
     private static final String PASSWORD = "secret";
@@ -40,7 +40,7 @@ final class EncryptedCluster implements AutoCloseable {
     final EmbeddedStore store;
     private final List<ClusterMember> members = new ArrayList<>();
 
-    /** One process of a server. */
+    /** A running server process. */
     record RunningServer(
             String name,
             Path folder,
@@ -96,7 +96,7 @@ final class EncryptedCluster implements AutoCloseable {
         store.txn(new Operation.Txn(List.of(), List.of(new Operation.Put(key, value)), List.of()));
     }
 
-    /** As a server starts on the disk that it has. */
+    /** Starts a server on its existing disk. */
     RunningServer start(String name) {
         return start(name, Integer.MAX_VALUE, Optional.empty());
     }
@@ -125,7 +125,7 @@ final class EncryptedCluster implements AutoCloseable {
         return Bytes.utf8("{\"kind\":\"Secret\",\"metadata\":{\"name\":\"%s\"}}".formatted(secret));
     }
 
-    /** As the registry writes it. */
+    /** Writes a Secret as the registry does. */
     static boolean written(RunningServer by, String secret) {
         return written(by, secret, by.secrets().seal(key(secret), content(secret)));
     }
@@ -145,13 +145,13 @@ final class EncryptedCluster implements AutoCloseable {
                 .items();
     }
 
-    /** Whether everything stands there as this server would write it. */
+    /** Returns true if all Secrets are stored as this server would write them. */
     boolean isAllUpToDate(RunningServer by) {
         return stored().stream()
                 .allMatch(item -> by.secrets().state().configuration().isUpToDate(item.value()));
     }
 
-    /** Of everything that stands there, as this server reads it. */
+    /** All stored Secrets, as this server reads them. */
     List<Bytes> readBy(RunningServer by) {
         return stored().stream().map(item -> by.secrets().open(item.value())).toList();
     }
@@ -164,7 +164,7 @@ final class EncryptedCluster implements AutoCloseable {
                 .modified();
     }
 
-    /** Of the bootstrap data in the store, which a snapshot takes along. */
+    /** The encryption configuration in the stored bootstrap data, which snapshots include. */
     String configInStore() {
         return BootstrapData.read(store, PASSWORD, Consistency.SERIALIZABLE)
                 .flatMap(BootstrapData::encryption)

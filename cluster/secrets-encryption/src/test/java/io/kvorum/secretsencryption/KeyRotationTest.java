@@ -59,9 +59,9 @@ class KeyRotationTest {
         return names(count).stream().map(EncryptedCluster::content).toList();
     }
 
-    /** While the other server looks, as it does twice a second. */
+    /** Runs the action while the other server polls, as it normally does twice a second. */
     private static void whileItLooks(RunningServer other, Runnable act) {
-        // it never rests: as virtual threads two of these would leave no processor to the third
+        // a busy loop: two such virtual threads would leave no CPU for a third
         var looking = Thread.ofPlatform().start(() -> {
             while (!Thread.currentThread().isInterrupted()) {
                 other.reports().look();
@@ -135,7 +135,7 @@ class KeyRotationTest {
     }
 
     @Test
-    void stepsInAnotherOrderAreRefusedInK3sWords() {
+    void stagesOutOfOrderAreRejectedWithK3sMessages() {
         begin("aescbc");
 
         assertThatThrownBy(() -> h1.changes().rotate(false))
@@ -147,7 +147,7 @@ class KeyRotationTest {
         assertThatThrownBy(h1.changes()::disable).hasMessageContaining("a key rotation is in progress (stage prepare)");
     }
 
-    /** After any write of the server that rotates, another process goes on from what is there. */
+    /** The rotating server crashes after any write, and another process resumes. */
     @Test
     void whereverARotationIsCutOffEverySecretCanBeReadAndItCanBeFinished() throws IOException {
         boolean isCut = true;
@@ -202,7 +202,7 @@ class KeyRotationTest {
     }
 
     @Test
-    void nobodyWritesByAKeyThatTheOthersHaveLeft() {
+    void noServerWritesWithARetiredKey() {
         begin("aescbc");
         createAll(1);
         Sealed stale = h2.secrets().seal(key("late"), content("late"));
@@ -219,7 +219,7 @@ class KeyRotationTest {
     }
 
     @Test
-    void aServerReadsWhatANewKeyWroteBeforeItHeardOfIt() {
+    void aServerDecryptsValuesOfANewKeyBeforeItsNextPoll() {
         begin("aescbc");
         h1.changes().prepare(true);
         h1.changes().rotate(true);
@@ -264,7 +264,7 @@ class KeyRotationTest {
     }
 
     @Test
-    void aSecretThatNobodyCanDecryptKeepsTheOldKey() {
+    void anUndecryptableSecretPreventsRemovalOfTheOldKey() {
         begin("aescbc");
         createAll(1);
         written(h1, "lost", new Sealed(Bytes.utf8("k8s:enc:kms:v2:vault:whatever"), List.of()));
@@ -291,7 +291,7 @@ class KeyRotationTest {
                 .isEqualTo("{\"stage\":\"start\",\"activekey\":\"\",\"enable\":false,\"hashmatch\":true,"
                         + "\"inactivekeys\":[\"AES-CBC aescbckey\"]}");
         assertThatThrownBy(h1.changes()::rotateKeys).hasMessageContaining("enable first");
-        h1.changes().reencrypt(true, true); // as K3s wants it
+        h1.changes().reencrypt(true, true); // as K3s requires
         awaitStage(h1, RotationStage.START);
         whileItLooks(h1, h2.changes()::enable);
         assertThat(cluster.isAllUpToDate(h1)).isTrue();
@@ -316,7 +316,7 @@ class KeyRotationTest {
     }
 
     @Test
-    void aRotationMovesToTheProviderThatTheServerIsToldOf() {
+    void aRotationSwitchesToTheConfiguredProvider() {
         begin("aescbc");
         createAll(2);
         RunningServer other =

@@ -43,7 +43,7 @@ class SecretsAtRestTest {
     }
 
     @Test
-    void aSecretStandsInTheStoreAsKubernetesProvidersWriteIt() {
+    void aSecretIsStoredInTheFormatOfKubernetesProviders() {
         for (EncryptionConfiguration.Provider provider : EncryptionConfiguration.Provider.values()) {
             EncryptionKeys keys = keys(EncryptionConfiguration.first(provider, new Random(2)));
 
@@ -72,7 +72,7 @@ class SecretsAtRestTest {
     }
 
     @Test
-    void theKeyIsMadeOnceAndFoundAgain() throws IOException {
+    void theKeyIsGeneratedOnceAndReused() throws IOException {
         Path file = folder.resolve("cred/encryption-config.json");
         Bytes stored = EncryptionKeys.of(open("secretbox", true)).seal(VALUE, new Random(3));
         String made = Files.readString(file);
@@ -152,7 +152,7 @@ class SecretsAtRestTest {
     }
 
     @Test
-    void theStatusIsToldInK3sWords() {
+    void theStatusUsesK3sWording() {
         try (var cluster = new EncryptedCluster(folder, "aescbc")) {
             var h1 = cluster.start("h1");
             assertThat(SecretsEncryptionClient.text(h1.endpoint().status()))
@@ -170,7 +170,7 @@ class SecretsAtRestTest {
     }
 
     @Test
-    void requestsThatMakeNoSenseAreRefused() throws IOException {
+    void invalidRequestsAreRejected() throws IOException {
         try (var cluster = new EncryptedCluster(folder, "aescbc")) {
             var h1 = cluster.start("h1");
             cluster.start("h2");

@@ -14,33 +14,33 @@ import java.time.ZoneId;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** Fetches the snapshot that somebody means from a bucket, for a restore. Used by one thread. */
+/** Resolves a snapshot name and downloads it from S3 for a restore. Not thread-safe. */
 public final class BucketDownload {
     private static final String SCHEME = "s3://";
 
     private final S3Options options;
     private final Consumer<String> notes;
 
-    /** @param notes hears which snapshot was meant, and where it is put */
+    /** @param notes receives the resolved snapshot name and the download path */
     public BucketDownload(S3Options options, Consumer<String> notes) {
         this.options = options;
         this.notes = notes;
     }
 
-    /** Whether this is an address such as {@code s3://bucket/folder/name}, which says all but the keys. */
+    /** Returns true for a URL such as {@code s3://bucket/folder/name}, which lacks only the credentials. */
     public static boolean isAddress(String text) {
         return text.startsWith(SCHEME);
     }
 
-    /** @param location in the bucket */
+    /** @param location its location in the bucket */
     public record Copy(Path file, String location) {}
 
     /**
-     * Fetches it.
+     * Downloads a snapshot.
      *
-     * @param text a name in the bucket, the beginning of one, or a date; or an address that ends in one of these
-     * @return what is in the folder then
-     * @throws SnapshotRefused when there is none, or the bucket does not give it
+     * @param text a name, a name prefix or a date, or a URL that ends in one of these
+     * @return the downloaded copy
+     * @throws SnapshotRefused if no snapshot matches, or the download fails
      */
     public Copy fetch(String text, Path folder) {
         try (var bucket = new S3Bucket(placed(text).settings())) {

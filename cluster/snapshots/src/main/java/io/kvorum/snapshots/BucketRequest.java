@@ -4,12 +4,12 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Whether a bucket is to be used beside the disk. A value.
+ * The S3 options of a snapshot request. Immutable.
  *
- * @param isWanted empty for what the server's settings say
- * @param options what differs from the server's
+ * @param isWanted true to use S3 as well as the disk; empty for the server's setting
+ * @param options overrides of the server's options
  */
 public record BucketRequest(Optional<Boolean> isWanted, S3Options options) {
-    /** As the server's settings say. */
+    /** Uses the server's settings. */
     public static final BucketRequest AS_SET = new BucketRequest(Optional.empty(), S3Options.of(Map.of()));
 }

@@ -27,8 +27,8 @@ import java.util.zip.ZipFile;
 import java.util.zip.ZipOutputStream;
 
 /**
- * All that a bare machine needs to become the cluster again, in one zip file: {@code snapshot.db} as etcd's tools read it,
- * and {@code sealed.json}, which holds {@link BundleContent}. Used by one thread.
+ * A zip file with everything needed to restore the cluster on a new host: {@code snapshot.db} in etcd's format, and {@code sealed.json},
+ * the encrypted {@link BundleContent}. Not thread-safe.
  */
 public final class Bundle {
     private static final String DATABASE = "snapshot.db";
@@ -49,7 +49,7 @@ public final class Bundle {
         this.file = file;
     }
 
-    /** Whether the file looks like one. */
+    /** Returns true if the file appears to be a bundle. */
     public boolean isOne() {
         try (var zip = new ZipFile(file.toFile())) {
             return zip.getEntry(DATABASE) != null && zip.getEntry(SEALED) != null;
@@ -59,10 +59,10 @@ public final class Bundle {
     }
 
     /**
-     * Writes it; the file is there only once it is whole and was read through again.
+     * Writes the bundle. The file appears only after it is complete and verified.
      *
-     * @param snapshot a file of the catalogue
-     * @param token of the cluster, in any form
+     * @param snapshot a saved snapshot
+     * @param token the cluster's token, in any format
      */
     public void write(Path snapshot, String token, BundleContent.Folders folders, Seal seal) {
         Path part = file.resolveSibling(file.getFileName() + ".part");
@@ -105,7 +105,7 @@ public final class Bundle {
         zip.closeEntry();
     }
 
-    /** A bundle that cannot be opened is worse than none. */
+    /** An unreadable bundle is worse than none. */
     private static void check(Path part, Seal seal) throws IOException {
         Path again = part.resolveSibling(part.getFileName() + ".db");
         try {
@@ -120,9 +120,9 @@ public final class Bundle {
     }
 
     /**
-     * What is sealed in it.
+     * Decrypts the content.
      *
-     * @throws SnapshotRefused when this does not open it
+     * @throws SnapshotRefused if decryption fails
      */
     public BundleContent content(Seal seal) {
         try (var zip = new ZipFile(file.toFile());
@@ -148,7 +148,7 @@ public final class Bundle {
                 .orElseThrow(() -> new SnapshotRefused("%s is not a bundle: it contains no %s".formatted(file, name)));
     }
 
-    /** Puts the database into a file, which is replaced if it is there; it appears only when it is whole. */
+    /** Extracts the database atomically, replacing an existing file. */
     public void extract(Path target) {
         Path part = target.resolveSibling(target.getFileName() + ".part");
         try (var zip = new ZipFile(file.toFile())) {
@@ -166,7 +166,7 @@ public final class Bundle {
         }
     }
 
-    /** An archive may promise less than it holds. */
+    /** An archive may contain more than its declared size. */
     private static void copy(InputStream in, OutputStream out, long size) throws IOException {
         byte[] buffer = new byte[BUFFER_BYTES];
         long done = 0;
@@ -179,7 +179,7 @@ public final class Bundle {
         }
     }
 
-    /** Secrets of the cluster are in it. */
+    /** The file contains the cluster's Secrets. */
     private static FileChannel ownersFile(Path file) throws IOException {
         return FileChannel.open(
                 file,
@@ -187,7 +187,7 @@ public final class Bundle {
                 PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
     }
 
-    /** Writes configuration and manifests of the bundle to this machine. */
+    /** Writes the bundle's configuration and manifests to this host. */
     public void putFiles(BundleContent content, BundleContent.Folders folders, Consumer<String> notes) {
         try {
             content.put(folders, notes);

@@ -20,16 +20,16 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * What a bundle keeps sealed beside the database: the cluster's token, the configuration and the manifests of a server.
- * Immutable; its text hides them.
+ * The encrypted part of a bundle: the cluster's token, and a server's configuration and manifests. Immutable; {@code toString} hides
+ * them.
  *
- * @param files texts by their names: {@code config/...} and {@code manifests/...}
+ * @param files the contents by name: {@code config/...} and {@code manifests/...}
  */
 public record BundleContent(String token, SortedMap<String, String> files) {
     private static final long MOST_BYTES = 16L << 20;
     private static final int MOST_FILES = 1000;
     private static final Pattern NAME = Pattern.compile("(config|manifests)(/[A-Za-z0-9_][A-Za-z0-9._ @+-]*)+");
-    /** What is another machine's. */
+    /** The host-specific settings. */
     private static final Set<String> OF_ONE_MACHINE =
             Set.of("server", "node-ip", "node-external-ip", "advertise-address", "bind-address", "cluster-init");
 
@@ -45,7 +45,7 @@ public record BundleContent(String token, SortedMap<String, String> files) {
         }
     }
 
-    /** Reads it from a server's disk. */
+    /** Reads the content from a server's disk. */
     static BundleContent of(String token, Folders folders) throws IOException {
         SortedMap<String, String> files = new TreeMap<>();
         for (String each : List.of("config.yaml", "registries.yaml")) {
@@ -103,8 +103,8 @@ public record BundleContent(String token, SortedMap<String, String> files) {
     }
 
     /**
-     * Writes configuration and manifests to this machine's disk. A file that is there and differs stays, and the bundle's
-     * is put beside it; settings of one machine become comments.
+     * Writes the configuration and manifests to disk. An existing file that differs is kept, and the bundle's version is written next to
+     * it. Host-specific settings are commented out.
      */
     void put(Folders folders, Consumer<String> notes) throws IOException {
         for (var entry : files.entrySet()) {
@@ -126,7 +126,7 @@ public record BundleContent(String token, SortedMap<String, String> files) {
         return name.startsWith("config/config.yaml");
     }
 
-    /** Addresses, and the server that was joined by, are those of the machine that was lost. */
+    /** The addresses and the server to join belong to the lost host. */
     static String forAnyMachine(String yaml) {
         var out = new StringBuilder();
         boolean isLeftOut = false;

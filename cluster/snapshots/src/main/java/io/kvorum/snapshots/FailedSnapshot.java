@@ -3,8 +3,8 @@ package io.kvorum.snapshots;
 import java.time.Instant;
 
 /**
- * What should have become a snapshot, or a copy of one in a bucket. A value.
+ * A failed snapshot or S3 upload. Immutable.
  *
- * @param name of the snapshot, which may not have come to be
+ * @param name the snapshot's name; the file may not exist
  */
 public record FailedSnapshot(String name, Instant at, String reason) {}

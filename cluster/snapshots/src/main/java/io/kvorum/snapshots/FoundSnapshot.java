@@ -4,10 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/**
- * A snapshot to look into: a file of this machine, or a copy of one in a bucket, which is deleted when this is closed. Used
- * by one thread.
- */
+/** A snapshot file to read: a local file, or a download from S3 that is deleted on close. Not thread-safe. */
 public final class FoundSnapshot implements AutoCloseable {
     private final Path file;
     private final String place;
@@ -24,10 +21,10 @@ public final class FoundSnapshot implements AutoCloseable {
     }
 
     /**
-     * Copies a snapshot out of a bucket.
+     * Downloads a snapshot from S3.
      *
-     * @param folder that the copy gets a folder in which nobody else may read
-     * @throws SnapshotRefused when there is none, or the bucket does not give it
+     * @param folder the parent of a new private directory for the copy
+     * @throws SnapshotRefused if no snapshot matches, or the download fails
      */
     public static FoundSnapshot inBucket(BucketDownload bucket, String text, Path folder) {
         try {
@@ -48,7 +45,7 @@ public final class FoundSnapshot implements AutoCloseable {
         return file;
     }
 
-    /** Its path, or its address in the bucket. */
+    /** Its path or S3 URL. */
     public String place() {
         return place;
     }

@@ -13,13 +13,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Does work of many seconds on a thread of its own to which the kernel prefers all others of the process. On a virtual
- * thread such work would keep one of two processors from every other request until it is done. When the others wait for
- * something that it holds, it has the processor again, so nothing is held up for good. Any thread.
+ * Runs long CPU-bound work on a dedicated thread with idle scheduling priority. On a virtual thread it would block one of only two CPUs
+ * for all other requests. It still runs when other threads wait for something that it holds, so it cannot block them indefinitely.
+ * Thread-safe.
  */
 final class IdlePriorityThread {
     private static final Logger LOG = LoggerFactory.getLogger(IdlePriorityThread.class);
-    /** Of Linux: runs when nobody else wants the processor, and whoever wakes up takes it over at once. */
+    /** The Linux policy that runs a thread only while the CPU is idle, and preempts it immediately. */
     static final int SCHED_IDLE = 5;
     /** On Linux this names the calling thread, not its process. */
     private static final int SELF = 0;

@@ -22,12 +22,12 @@ import java.util.zip.CRC32C;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Looks into the snapshots on this machine's disk, whether or not a server runs. Used by one thread. */
+/** Inspects the snapshots on this host's disk, with or without a running server. Not thread-safe. */
 public final class LocalSnapshots {
-    /** Two snapshots are compared in memory; a key takes about 200 bytes there. */
+    /** Snapshots are compared in memory, at about 200 bytes per key. */
     private static final int MOST_COMPARED_KEYS = 2_000_000;
 
-    /** How the text begins that says that a token does not fit. */
+    /** The start of the text that reports a token mismatch. */
     public static final String UNFIT = "does not fit";
 
     private static final int SHOWN_CANDIDATES = 10;
@@ -35,16 +35,16 @@ public final class LocalSnapshots {
     private final Path folder;
     private final Consumer<String> notes;
 
-    /** @param notes hears which snapshot was meant when that was not plain */
+    /** @param notes receives the resolved name, if the snapshot was not named exactly */
     public LocalSnapshots(Path folder, Consumer<String> notes) {
         this.folder = folder;
         this.notes = notes;
     }
 
     /**
-     * The file that somebody means: a path, a name in the folder, the beginning of one, or a date.
+     * Resolves a path, a name in the directory, a name prefix or a date.
      *
-     * @throws SnapshotRefused when there is none; says what there is
+     * @throws SnapshotRefused if no snapshot matches; the message lists the existing ones
      */
     public Path find(String text) {
         Path path = Path.of(text);
@@ -88,9 +88,9 @@ public final class LocalSnapshots {
     }
 
     /**
-     * Reads the snapshot through; what a restore of it would bring, as a document.
+     * Reads the whole snapshot, and describes what a restore would contain.
      *
-     * @param wanted the token that a restore would be given
+     * @param wanted the token that a restore would use
      */
     public ObjectNode inspect(Path file, WantedToken wanted) {
         return look(() -> {
@@ -157,10 +157,10 @@ public final class LocalSnapshots {
     }
 
     /**
-     * What differs between two snapshots.
+     * The difference between two snapshots.
      *
-     * @param added keys that only the later one has
-     * @param removed keys that only the earlier one has
+     * @param added keys only in the later one
+     * @param removed keys only in the earlier one
      */
     public record Difference(List<String> added, List<String> changed, List<String> removed) {
         public Difference {
@@ -186,7 +186,7 @@ public final class LocalSnapshots {
         return new Difference(added, changed, List.copyOf(before.keySet()));
     }
 
-    /** Living keys with a sum of their values. */
+    /** The existing keys, with checksums of their values. */
     private static SortedMap<String, Long> alive(Path file) {
         SortedMap<String, Long> alive = new TreeMap<>();
         try (PlainSnapshot plain = PlainSnapshot.of(file);

@@ -27,14 +27,14 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * Brings the objects of one namespace from a snapshot into the running cluster. What is there stays as it is; what
- * controllers make of other objects is left to them. Used by one thread; blocks.
+ * Restores the objects of one namespace from a snapshot into the running cluster. Skips existing objects and those that controllers
+ * create. Blocks; not thread-safe.
  */
 final class NamespaceRestore {
     private static final long MOST_BYTES = 256L << 20;
     private static final String BOOTSTRAP = "/bootstrap/";
     private static final Pattern NAME = Pattern.compile("[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?");
-    /** Others depend on these. */
+    /** Created first, because other objects depend on them. */
     private static final List<String> FIRST = List.of(
             "serviceaccounts",
             "secrets",
@@ -46,7 +46,7 @@ final class NamespaceRestore {
             "resourcequotas",
             "services");
 
-    /** What the cluster makes by itself, for every namespace or out of other objects. */
+    /** The resources that the cluster creates automatically, per namespace or from other objects. */
     private static final Set<String> MADE =
             Set.of("events", "endpoints", "endpointslices", "leases", "controllerrevisions", "bindings", "podmetrics");
 
@@ -54,7 +54,7 @@ final class NamespaceRestore {
     private final Supplier<String> password;
     private final Map<String, ResourceType> types = new TreeMap<>();
 
-    /** @param password of the server token, which opens the keys of Secrets in a snapshot */
+    /** @param password the server token's password, which decrypts the secrets encryption keys in a snapshot */
     NamespaceRestore(SnapshotApi cluster, Supplier<String> password, Catalogue catalogue) {
         this.cluster = cluster;
         this.password = password;
@@ -64,10 +64,10 @@ final class NamespaceRestore {
     }
 
     /**
-     * What came of it; objects as {@code <plural>/<name>}.
+     * The result, with objects as {@code <plural>/<name>}.
      *
-     * @param present were there already, and stay as they are
-     * @param failed with the reason
+     * @param present objects that already existed and are unchanged
+     * @param failed objects that failed, each with the reason
      */
     record Outcome(List<String> created, List<String> present, List<String> failed) {
         Outcome {
@@ -77,7 +77,7 @@ final class NamespaceRestore {
         }
     }
 
-    /** An object and where it is made. */
+    /** An object, and the collection to create it in. */
     private record Wanted(String collection, String plural, ObjectNode object) {
         String name() {
             return plural + "/" + object.path("metadata").path("name").asString("");
@@ -90,10 +90,10 @@ final class NamespaceRestore {
     }
 
     /**
-     * Restores it.
+     * Restores the namespace.
      *
-     * @param isDryRun only looks what would be created
-     * @throws SnapshotRefused when the snapshot has no such namespace
+     * @param isDryRun true to only report what would be created
+     * @throws SnapshotRefused if the snapshot has no such namespace
      */
     Outcome run(Path snapshot, String namespace, boolean isDryRun) {
         if (!NAME.matcher(namespace).matches()) {
@@ -125,7 +125,7 @@ final class NamespaceRestore {
         return new Outcome(created, present, failed);
     }
 
-    /** Without the bootstrap data, and with Secrets that can be read. */
+    /** Removes the bootstrap data and decrypts the Secrets. */
     private SortedMap<String, Bytes> opened(SortedMap<String, Bytes> stored, List<String> failed) {
         SortedMap<String, Bytes> bootstrap = stored.subMap(BOOTSTRAP, BOOTSTRAP + Character.MAX_VALUE);
         SnapshotSecrets secrets = SnapshotSecrets.of(bootstrap.values(), password.get());
@@ -142,7 +142,7 @@ final class NamespaceRestore {
         return opened;
     }
 
-    /** By their keys, as they were last; the cluster's bootstrap data as well. */
+    /** The latest value of each key in the namespace, and the bootstrap data. */
     private static SortedMap<String, Bytes> stored(Path snapshot, String namespace) {
         SortedMap<String, Bytes> alive = new TreeMap<>();
         long[] bytes = {0};
@@ -199,7 +199,7 @@ final class NamespaceRestore {
         return object.path("metadata").path("namespace").asString("").equals(namespace);
     }
 
-    /** A controller makes its own again, and every namespace gets these by itself. */
+    /** Controllers recreate the objects that they own, and every namespace gets its default objects. */
     private static boolean isWanted(ObjectNode object) {
         JsonNode metadata = object.path("metadata");
         for (JsonNode owner : metadata.path("ownerReferences")) {
@@ -216,7 +216,7 @@ final class NamespaceRestore {
         };
     }
 
-    /** Where it stands tells; a resource of others stands as {@code /registry/<group>/<plural>/}. */
+    /** Derived from the key. Custom resources are stored under {@code /registry/<group>/<plural>/}. */
     private String plural(String key, String namespace) {
         String prefix = key.substring(0, key.lastIndexOf("/" + namespace + "/") + 1);
         ResourceType type = types.get(prefix);
@@ -229,7 +229,7 @@ final class NamespaceRestore {
         return "%s/%s/namespaces/%s/%s".formatted(version.contains("/") ? "/apis" : "/api", version, namespace, plural);
     }
 
-    /** As somebody would write it who makes it for the first time. */
+    /** The object as a client would first create it. */
     private static ObjectNode anew(ObjectNode object) {
         object.remove("status");
         if (object.get("metadata") instanceof ObjectNode metadata) {
@@ -263,7 +263,7 @@ final class NamespaceRestore {
         return object;
     }
 
-    /** Its selector is made of the uid that it had. */
+    /** A Job's selector contains its old UID. */
     private static void job(ObjectNode job, ObjectNode spec) {
         if (!spec.path("manualSelector").asBoolean(false)) {
             spec.remove("selector");

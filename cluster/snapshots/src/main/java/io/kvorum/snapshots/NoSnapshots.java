@@ -8,9 +8,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Answers for snapshots where servers share a datastore that is not theirs.
+ * Rejects snapshot requests on servers that use an external datastore.
  *
- * @param instead how the data is saved there
+ * @param instead the advice on how to back up that datastore
  */
 public record NoSnapshots(String instead) implements ServerPart {
     private static final Logger LOG = LoggerFactory.getLogger(NoSnapshots.class);
@@ -28,7 +28,7 @@ public record NoSnapshots(String instead) implements ServerPart {
                 "snapshots are not supported with an external datastore: " + instead));
     }
 
-    /** Whoever relies on the schedule that other servers have is told in time. */
+    /** Warns users who expect scheduled snapshots. */
     @Override
     public void start() {
         LOG.atInfo().addKeyValue("instead", instead).log("snapshots are not supported with an external datastore");

@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import tools.jackson.databind.JsonNode;
 
-/** The Secret of kube-system that says which bucket is meant, with the fields that K3s gives it. Any thread; blocks. */
+/** Reads the S3 settings from a Secret in kube-system, with K3s's fields. Blocks; thread-safe. */
 public final class S3ConfigSecret {
     private static final String FIELD = "etcd-s3-";
     private static final String NAMESPACE = "/api/v1/namespaces/kube-system/";
@@ -18,7 +18,7 @@ public final class S3ConfigSecret {
         this.cluster = cluster;
     }
 
-    /** @throws SnapshotRefused when there is no such Secret, or the API does not give it */
+    /** @throws SnapshotRefused if the Secret does not exist or cannot be read */
     S3Options read(String name) {
         Map<String, String> given = new TreeMap<>();
         data(NAMESPACE + "secrets/" + name).properties().forEach(each -> {

@@ -4,13 +4,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * One setting of the bucket, as the server's flags, its configuration and {@code etcd-snapshot} all take it.
+ * An S3 option, shared by the server's flags, its configuration file and {@code etcd-snapshot}.
  *
  * @param name the flag without {@code --etcd-s3-}
- * @param variable of the environment that says it where no flag does
+ * @param variable the environment variable used when the flag is not set
  */
 public record S3Option(String name, Form form, String help, Optional<String> variable) {
-    /** What it holds. */
+    /** The type of an option's value. */
     public enum Form {
         TEXT,
         /** True when given without a value. */
@@ -19,7 +19,7 @@ public record S3Option(String name, Form form, String help, Optional<String> var
         SECRET
     }
 
-    /** All there are, in the order of the help. */
+    /** All options, in the order of the help. */
     public static final List<S3Option> ALL = List.of(
             of("endpoint", Form.TEXT, "S3 endpoint (default s3.amazonaws.com)"),
             of("endpoint-ca", Form.TEXT, "CA file used to verify the S3 endpoint's certificate"),

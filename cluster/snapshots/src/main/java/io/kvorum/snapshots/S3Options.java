@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** What the {@code --etcd-s3-...} flags say, by their names without that beginning; its text hides them. Immutable. */
+/** The values of the {@code --etcd-s3-...} flags, keyed by name without that prefix. Immutable; {@code toString} hides them. */
 public final class S3Options {
     private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
@@ -24,7 +24,7 @@ public final class S3Options {
         this.environment = Map.copyOf(environment);
     }
 
-    /** Takes what is understood, and leaves out what is empty. */
+    /** Keeps the known options that are not empty. */
     public static S3Options of(Map<String, String> given) {
         SortedMap<String, String> values = new TreeMap<>(given);
         values.keySet().retainAll(S3Option.ALL.stream().map(S3Option::name).toList());
@@ -32,12 +32,12 @@ public final class S3Options {
         return new S3Options(values, Map.of());
     }
 
-    /** These, on a machine whose variables name proxies. */
+    /** A copy that uses the proxies in these environment variables. */
     public S3Options in(Map<String, String> variables) {
         return new S3Options(values, variables);
     }
 
-    /** These, but for another place. */
+    /** A copy with another location. */
     public S3Options at(String bucket, String folder) {
         SortedMap<String, String> moved = new TreeMap<>(values);
         moved.put("bucket", bucket);
@@ -45,23 +45,23 @@ public final class S3Options {
         return new S3Options(moved, environment);
     }
 
-    /** These, but for what others say. */
+    /** A copy with these overrides. */
     public S3Options under(S3Options others) {
         SortedMap<String, String> both = new TreeMap<>(values);
         if (others.values.containsKey("access-key")) {
-            // keys belong together
+            // a session token is valid only with its own keys
             both.remove("session-token");
         }
         both.putAll(others.values);
         return new S3Options(both, others.environment.isEmpty() ? environment : others.environment);
     }
 
-    /** The Secret that says the rest; a bucket named by a flag means that the flags are to count alone. */
+    /** The Secret with the remaining settings. It is ignored if a flag sets the bucket. */
     public Optional<String> secret() {
         return values.containsKey("bucket") ? Optional.empty() : Optional.ofNullable(values.get("config-secret"));
     }
 
-    /** How many of a prefix are kept in the bucket; empty for as many as on the disk. */
+    /** The number of snapshots kept in S3 per prefix; empty for the same as on disk. */
     public Optional<Integer> retention() {
         return Optional.ofNullable(values.get("retention")).map(text -> {
             try {
@@ -73,7 +73,7 @@ public final class S3Options {
         });
     }
 
-    /** @throws IllegalArgumentException when they do not suffice, or one cannot be understood */
+    /** @throws IllegalArgumentException if an option is missing or invalid */
     public S3Settings settings() {
         retention();
         if (text("bucket").isEmpty()) {

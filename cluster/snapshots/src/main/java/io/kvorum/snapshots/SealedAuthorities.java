@@ -6,12 +6,12 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 
-/** A cluster's authorities as they are in a snapshot, sealed to its token. */
+/** The result of decrypting a snapshot's bootstrap data (the cluster's CAs and keys) with a token. */
 public sealed interface SealedAuthorities {
     /**
-     * The token fits.
+     * The token decrypts it.
      *
-     * @param document the files, as K3s keeps them
+     * @param document the files, in K3s's format
      */
     record Opened(String document) implements SealedAuthorities {
         @Override
@@ -20,17 +20,17 @@ public sealed interface SealedAuthorities {
         }
     }
 
-    /** There are none, such as in a snapshot of an etcd that no Kubernetes was on. */
+    /** The snapshot has no bootstrap data, for example because it is from an etcd without Kubernetes. */
     record Absent() implements SealedAuthorities {}
 
     /** No token is known. */
     record Closed() implements SealedAuthorities {}
 
     /**
-     * The token is another one.
+     * The token does not match.
      *
-     * @param present by which the tokens can be told that would fit
-     * @param tried by which the token can be told that was tried
+     * @param present the hashes of the tokens that would match
+     * @param tried the hash of the token that was tried
      */
     record Unfit(List<String> present, String tried) implements SealedAuthorities {
         public Unfit {

@@ -18,18 +18,18 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What a server does with its bucket; a bucket that fails never harms what is on the disk. Any thread; calls block. */
+/** A server's S3 operations. An S3 failure never affects the local snapshots. Blocks; thread-safe. */
 final class ServerBucket {
     private static final Logger LOG = LoggerFactory.getLogger(ServerBucket.class);
-    /** A request each. */
+    /** Each needs one request. */
     private static final int MOST_FETCHED = 20;
 
     private final SnapshotSettings settings;
     private final String node;
     private final S3ConfigSecret secret;
-    /** Held across a whole upload: one that begins deletes what it takes for the remains of one that was killed. */
+    /** Held for a whole upload, because a new upload deletes unfinished ones as leftovers of a killed process. */
     private final ReentrantLock uploading = new ReentrantLock();
-    /** By location. */
+    /** Keyed by location. */
     private final Map<String, String> tokenHashes = new ConcurrentHashMap<>();
 
     ServerBucket(SnapshotSettings settings, String node, S3ConfigSecret secret) {
@@ -39,10 +39,10 @@ final class ServerBucket {
     }
 
     /**
-     * What came of work with a bucket.
+     * The result of an S3 operation.
      *
-     * @param location of the bucket that was used; empty when none was wanted, or it could not be told
-     * @param failure why it did not succeed; empty when it did, or when no bucket was wanted
+     * @param location the bucket used; empty if S3 was not requested or the bucket is unknown
+     * @param failure the reason for a failure; empty on success or if S3 was not requested
      */
     record Result(List<BucketSnapshot> snapshots, Optional<String> location, Optional<String> failure) {
         static final Result NONE = new Result(List.of(), Optional.empty(), Optional.empty());
@@ -52,7 +52,7 @@ final class ServerBucket {
         }
     }
 
-    /** @return what was deleted there, beyond what is kept */
+    /** @return the snapshots deleted from S3 because they exceeded the retention */
     Result copy(
             SavedSnapshot saved,
             SnapshotRequest request,
@@ -90,7 +90,7 @@ final class ServerBucket {
         });
     }
 
-    /** A snapshot never changes, so that each is asked for once; the newest first, some at a time. */
+    /** Fetches each hash once, because snapshots are immutable: newest first, a few per call. */
     private void fetchTokenHashes(List<BucketSnapshot> found, S3Bucket bucket) {
         tokenHashes
                 .keySet()
@@ -142,7 +142,7 @@ final class ServerBucket {
         }
     }
 
-    /** The Secret is read each time: who changes it need not start the server again. */
+    /** Reads the Secret each time, so that changes need no restart. */
     private S3Options options(BucketRequest request) {
         S3Options given = settings.s3().under(request.options());
         return given.secret().map(name -> secret.read(name).under(given)).orElse(given);

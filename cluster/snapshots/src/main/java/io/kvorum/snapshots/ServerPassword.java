@@ -14,11 +14,11 @@ public final class ServerPassword {
     private ServerPassword() {}
 
     /**
-     * The one that fits the snapshot. The token in the server's folder counts where the given one does not fit, for settings may have
-     * one from before its rotation.
+     * The password that matches the snapshot. Falls back to the token in the server's directory, because the configured one may predate
+     * a rotation.
      *
-     * @return when neither fits, that of the token given, else of the other one; empty when there is none
-     * @throws SnapshotRefused when a token cannot be read
+     * @return if neither matches, the given token's password, or else the other's; empty if there is none
+     * @throws SnapshotRefused if a token cannot be read
      */
     public static Optional<String> fitting(Inspection snapshot, Path serverFolder, @Nullable String given) {
         Optional<String> wanted = of(serverFolder, given);
@@ -32,9 +32,9 @@ public final class ServerPassword {
     }
 
     /**
-     * That of the token given, else of the one in the server's folder; empty when there is neither.
+     * The password of the given token, or else of the one in the server's directory; empty if there is neither.
      *
-     * @throws SnapshotRefused when the token cannot be read
+     * @throws SnapshotRefused if the token cannot be read
      */
     static Optional<String> of(Path serverFolder, @Nullable String given) {
         Path file = serverFolder.resolve("token");

@@ -4,17 +4,17 @@ import java.io.IOException;
 import java.util.Optional;
 import tools.jackson.databind.node.ObjectNode;
 
-/** The cluster's objects, by their paths in the API. Any thread; calls block. */
+/** Blocking access to the Kubernetes API by path. Thread-safe. */
 public interface SnapshotApi {
-    /** @return empty when there is none of that path */
+    /** @return empty if the object does not exist */
     Optional<ObjectNode> find(String path) throws IOException;
 
-    /** @return false when there is such an object already */
+    /** @return false if the object already exists */
     boolean create(String collection, ObjectNode object) throws IOException;
 
-    /** @return false when the object is not there any more, or not as it was */
+    /** @return false if the object was concurrently changed or deleted */
     boolean replace(String path, ObjectNode object) throws IOException;
 
-    /** An object that is not there is no error. */
+    /** Succeeds if the object does not exist. */
     void delete(String path) throws IOException;
 }

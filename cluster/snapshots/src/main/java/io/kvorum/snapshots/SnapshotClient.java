@@ -26,10 +26,10 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Asks the server on this machine about its snapshots, with the server's token. Used by one thread. */
+/** A client for the local server's snapshot endpoint, authenticated with the server token. Not thread-safe. */
 public final class SnapshotClient {
     private static final Duration CONNECT_LIMIT = Duration.ofSeconds(10);
-    /** Each line of progress comes far sooner; a hundred gigabytes may take so long. */
+    /** Enough for a hundred gigabytes. Progress lines arrive much more often. */
     private static final Duration ANSWER_LIMIT = Duration.ofHours(2);
 
     private final URI server;
@@ -43,9 +43,9 @@ public final class SnapshotClient {
     }
 
     /**
-     * @param dataFolder of the server, such as {@code /var/lib/rancher/k3s}
-     * @param token of the cluster; null for the one in the data folder
-     * @throws SnapshotRefused when its authority or its token cannot be read
+     * @param dataFolder the server's data directory, such as {@code /var/lib/rancher/k3s}
+     * @param token the cluster's token; null for the one in the data directory
+     * @throws SnapshotRefused if the CA or the token cannot be read
      */
     public static SnapshotClient of(Path dataFolder, URI server, @Nullable String token) {
         Path authority = dataFolder.resolve("server/tls/server-ca.crt");
@@ -71,10 +71,10 @@ public final class SnapshotClient {
     }
 
     /**
-     * Blocks until the server has done what the request says.
+     * Blocks until the server has completed the request.
      *
-     * @param progress hears the name of a step and how many entries of it are done
-     * @throws SnapshotRefused when the server cannot be reached, or refuses
+     * @param progress receives the name of a step and its number of completed entries
+     * @throws SnapshotRefused if the server is unreachable or rejects the request
      */
     public JsonNode ask(ObjectNode request, BiConsumer<String, Long> progress) {
         try {
@@ -106,7 +106,7 @@ public final class SnapshotClient {
         connection.setRequestProperty("Accept", SnapshotEndpoint.LINES);
         connection.setRequestProperty("Authorization", credentials());
         connection.setDoOutput(true);
-        connection.setFixedLengthStreamingMode(request.length); // and so is never sent a second time
+        connection.setFixedLengthStreamingMode(request.length); // so that the request is never resent
         try (OutputStream out = connection.getOutputStream()) {
             out.write(request);
         }

@@ -24,15 +24,15 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * {@code POST /db/snapshot} of K3s's supervisor: {@code {"operation": "save"|"list"|"delete"|"prune", ...}}. Whoever
- * calls it has made sure that a server or an administrator asks. Any thread.
+ * {@code POST /db/snapshot} of K3s's supervisor: {@code {"operation": "save"|"list"|"delete"|"prune", ...}}. The caller must have
+ * authenticated the request as a server or an administrator. Thread-safe.
  */
 public final class SnapshotEndpoint implements Endpoint {
     public static final String PATH = "/db/snapshot";
-    /** Who asks for it is told how far the work is: a JSON document a line, the last one the answer. */
+    /** A client that accepts this type gets progress: one JSON document per line, the last of which is the result. */
     static final String LINES = "application/x-ndjson";
 
-    /** Field of an answer that says why a bucket did not take its part. */
+    /** The response field with the reason for an S3 failure. */
     public static final String BUCKET_FAILURE = "bucketFailure";
 
     private static final int MOST_BYTES = 1 << 16;
@@ -112,7 +112,7 @@ public final class SnapshotEndpoint implements Endpoint {
         return list;
     }
 
-    /** The bucket's part of a result is told beside the disk's. */
+    /** Adds the S3 result to the local one. */
     private static ObjectNode with(ObjectNode result, ServerBucket.Result bucket) {
         List<String> named = new ArrayList<>();
         result.path("deleted").forEach(each -> named.add(each.asString("")));
@@ -184,7 +184,7 @@ public final class SnapshotEndpoint implements Endpoint {
         return result;
     }
 
-    /** Once lines are sent the status cannot say any more what went wrong; the last line does. */
+    /** Once lines are sent, the status code cannot report a failure, so the last line does. */
     private void answerInLines(Exchange exchange, JsonNode request) throws IOException {
         exchange.responseHeaders().set("Content-Type", LINES);
         try (OutputStream out = exchange.respond(200)) {
@@ -204,7 +204,7 @@ public final class SnapshotEndpoint implements Endpoint {
         }
     }
 
-    /** A caller who left does not end the work. Used by one thread. */
+    /** Streams progress lines. The save continues if the client disconnects. Not thread-safe. */
     private static final class Lines implements SaveProgress {
         private final OutputStream out;
         private SaveProgress.Step step = Step.WRITING;

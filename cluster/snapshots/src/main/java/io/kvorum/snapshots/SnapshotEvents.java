@@ -9,7 +9,7 @@ import java.util.random.RandomGenerator;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Tells people by Events of the cluster what became of snapshots, in K3s's words. Used by one thread. */
+/** Records Events about snapshots, in K3s's wording. Not thread-safe. */
 public final class SnapshotEvents {
     private static final String EVENTS = "/api/v1/namespaces/default/events";
     private static final int MOST_MESSAGE = 1000;

@@ -7,7 +7,7 @@ import io.prometheus.metrics.core.metrics.Histogram;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.time.Duration;
 
-/** Snapshots as metrics, named as K3s names them. Any thread. */
+/** Snapshot metrics, with K3s's names. Thread-safe. */
 public final class SnapshotMetrics implements SnapshotObserver {
     private static final double[] SECONDS = {0.1, 0.5, 1, 2, 5, 10, 30, 60, 120, 300};
 

@@ -12,7 +12,7 @@ import java.util.zip.CRC32;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Snapshots as the objects of K3s's API: {@code ETCDSnapshotFile} of {@code k3s.cattle.io/v1}. Stateless. */
+/** Builds K3s's {@code ETCDSnapshotFile} objects ({@code k3s.cattle.io/v1}). Stateless. */
 public final class SnapshotObjects {
     private static final String VERSION = "k3s.cattle.io/v1";
     static final String TOKEN_HASH = "etcd.k3s.cattle.io/snapshot-token-hash";
@@ -33,7 +33,7 @@ public final class SnapshotObjects {
         return list;
     }
 
-    /** What should have been there, and why it is not. */
+    /** The object for a failed snapshot, with the reason. */
     static ObjectNode of(FailedSnapshot failed, String thisNode, String storage) {
         ObjectNode object = JsonMapper.shared().createObjectNode();
         object.put("apiVersion", VERSION).put("kind", "ETCDSnapshotFile");
@@ -49,7 +49,7 @@ public final class SnapshotObjects {
         return object;
     }
 
-    /** As in K3s, the node of what is in a bucket is called s3. */
+    /** As in K3s, the node name of an S3 snapshot is s3. */
     static ObjectNode of(BucketSnapshot copy) {
         String time = copy.createdAt().truncatedTo(ChronoUnit.SECONDS).toString();
         ObjectNode object = JsonMapper.shared().createObjectNode();
@@ -73,7 +73,7 @@ public final class SnapshotObjects {
         return object;
     }
 
-    /** As K3s, without what is empty or off. */
+    /** Omits empty and false fields, as K3s does. */
     private static ObjectNode place(S3Settings bucket) {
         ObjectNode place = JsonMapper.shared().createObjectNode();
         place.put("endpoint", bucket.connection().endpoint());
@@ -126,7 +126,7 @@ public final class SnapshotObjects {
         return snapshot.createdAt().truncatedTo(ChronoUnit.SECONDS).toString();
     }
 
-    /** As in K3s, where it is stored, what it is called, and a few digits that tell equal names apart. */
+    /** K3s's format: the storage, the name, and a few digits that distinguish equal names. */
     private static String objectName(String storage, String name, String location) {
         var sum = new CRC32();
         sum.update(location.getBytes(StandardCharsets.UTF_8));

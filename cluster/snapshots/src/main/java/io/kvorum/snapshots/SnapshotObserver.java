@@ -4,11 +4,10 @@ import io.kvorum.snapshot.catalogue.SavedSnapshot;
 import io.kvorum.snapshot.s3.BucketSnapshot;
 import java.time.Duration;
 
-/** Hears what became of snapshots; called by the thread that saves, and must neither fail nor wait. */
+/** Receives the results of snapshot operations. Called on the saving thread; must not throw or block. */
 public interface SnapshotObserver {
     void saved(SavedSnapshot snapshot, Duration took);
 
-    /** @param failed what should have become a snapshot */
     void failed(FailedSnapshot failed, Duration took);
 
     void uploaded(BucketSnapshot copy, Duration took);

@@ -5,7 +5,7 @@ import io.kvorum.snapshot.s3.BucketSnapshot;
 import java.time.Duration;
 import java.util.List;
 
-/** Several observers as one. Any thread. */
+/** Forwards to several observers. Thread-safe. */
 public record SnapshotObservers(List<SnapshotObserver> all) implements SnapshotObserver {
     public SnapshotObservers {
         all = List.copyOf(all);

@@ -22,13 +22,13 @@ import org.slf4j.LoggerFactory;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * Keeps the cluster's {@code ETCDSnapshotFile} objects and its Events as the snapshots are. Observed from any thread; one
- * thread of its own does the work, so that an API that is away never holds a save up.
+ * Keeps the {@code ETCDSnapshotFile} objects and Events in sync with the snapshots. Thread-safe. A dedicated thread does the work, so an
+ * unavailable API server never delays a save.
  */
 public final class SnapshotRecords implements SnapshotObserver, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotRecords.class);
     private static final String FILES = "/apis/k3s.cattle.io/v1/etcdsnapshotfiles";
-    /** Somebody may delete a file by hand. */
+    /** The resync interval, because users may delete files manually. */
     private static final Duration LOOK_AGAIN = Duration.ofMinutes(10);
 
     private static final Duration RETRY = Duration.ofSeconds(5);
@@ -37,22 +37,22 @@ public final class SnapshotRecords implements SnapshotObserver, AutoCloseable {
     private final SnapshotApi cluster;
     private final SnapshotEvents events;
     private final String node;
-    /** What happened; when it is full the oldest is dropped, for the objects are made from what is there. */
+    /** When it is full, the oldest item is dropped; the objects are derived from the existing snapshots anyway. */
     private final BlockingQueue<Happening> happenings = new ArrayBlockingQueue<>(64);
-    /** By storage and prefix; used by the own thread alone. */
+    /** Keyed by storage and prefix. Used only by the worker thread. */
     private final Map<String, ObjectNode> failures = new LinkedHashMap<>();
 
     private final List<Happening> untold = new ArrayList<>();
     private volatile Optional<Thread> thread = Optional.empty();
 
-    /** @param events tells people what happened */
+    /** @param events records the Events */
     public SnapshotRecords(SnapshotApi cluster, SnapshotEvents events, String node) {
         this.cluster = cluster;
         this.events = events;
         this.node = node;
     }
 
-    /** What happened to a snapshot. */
+    /** An item in the work queue. */
     sealed interface Happening {
         record Saved(ObjectNode file) implements Happening {}
 
@@ -60,14 +60,14 @@ public final class SnapshotRecords implements SnapshotObserver, AutoCloseable {
 
         record Deleted(ObjectNode file) implements Happening {}
 
-        /** Nothing, but somebody wants a look. */
+        /** A request to resync. */
         record Look() implements Happening {}
 
-        /** That was all. */
+        /** A request to stop. */
         record End() implements Happening {}
     }
 
-    /** From now on the objects follow what the service has. */
+    /** Starts syncing the objects with the service's snapshots. */
     public void start(SnapshotService service) {
         start(new Present(() -> service.list(Optional.empty()), () -> service.listBucket(BucketRequest.AS_SET)));
     }
@@ -77,7 +77,7 @@ public final class SnapshotRecords implements SnapshotObserver, AutoCloseable {
         tell(new Happening.Look());
     }
 
-    /** The snapshots that there are, on the disk and in the bucket. */
+    /** The existing snapshots, on disk and in S3. */
     record Present(Supplier<List<SavedSnapshot>> here, Supplier<ServerBucket.Result> there) {}
 
     private void tell(Happening happening) {
@@ -127,7 +127,7 @@ public final class SnapshotRecords implements SnapshotObserver, AutoCloseable {
         }
     }
 
-    /** @return false at the end */
+    /** @return false after a request to stop */
     private boolean note(@Nullable Happening first) {
         List<Happening> all = new ArrayList<>();
         if (first != null) {
@@ -158,7 +158,7 @@ public final class SnapshotRecords implements SnapshotObserver, AutoCloseable {
         return true;
     }
 
-    /** Where it is stored and what its name begins with, without the time. */
+    /** The storage and the name prefix, without the time. */
     private static String kind(ObjectNode file) {
         String storage = file.path("metadata")
                 .path("labels")
@@ -192,7 +192,7 @@ public final class SnapshotRecords implements SnapshotObserver, AutoCloseable {
         files.put(file.path("metadata").path("name").asString(""), file);
     }
 
-    /** Objects of a bucket that was not looked into, or of another one, stay as they are; so do others' failures. */
+    /** Objects of an unlisted or different bucket are unchanged, as are the failures of other servers. */
     private List<ObjectNode> inBucket(ServerBucket.Result there) throws IOException {
         String place = there.location().map(each -> each.replaceAll("/*$", "/")).orElse("");
         return files(SnapshotObjects.BUCKET).stream()
@@ -212,7 +212,7 @@ public final class SnapshotRecords implements SnapshotObserver, AutoCloseable {
         return found;
     }
 
-    /** Deletes what is not wanted, corrects what is otherwise, and takes what is there out of the wanted. */
+    /** Deletes unwanted objects, updates those that differ, and removes the existing ones from {@code wanted}. */
     private void align(Map<String, ObjectNode> wanted, List<ObjectNode> present) throws IOException {
         for (ObjectNode file : present) {
             String name = file.path("metadata").path("name").asString("");

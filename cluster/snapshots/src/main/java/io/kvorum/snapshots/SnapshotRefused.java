@@ -1,6 +1,6 @@
 package io.kvorum.snapshots;
 
-/** Something about snapshots cannot be done as asked; its message says why and what to do. Immutable. */
+/** Thrown when a snapshot operation fails. The message says why and what to do. */
 public final class SnapshotRefused extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

@@ -4,10 +4,10 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * What somebody asks for when a snapshot is to be saved; what is empty is as the server's settings say. A value.
+ * A request to save a snapshot. Empty fields default to the server's settings. Immutable.
  *
- * @param prefix first part of its name
- * @param retention how many of that prefix are kept afterwards
+ * @param prefix the first part of its name
+ * @param retention the number of snapshots with that prefix to keep
  */
 public record SnapshotRequest(
         String prefix,

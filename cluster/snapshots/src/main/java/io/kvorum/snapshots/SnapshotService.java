@@ -26,17 +26,17 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Saves, lists and deletes the snapshots of this server. Any thread; calls block. */
+/** Saves, lists and deletes the snapshots of this server. Thread-safe; calls block. */
 public final class SnapshotService implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotService.class);
 
-    /** What the prefix of snapshots is that somebody asked for. */
+    /** The default prefix of on-demand snapshots. */
     public static final String ON_DEMAND = "on-demand";
 
-    /** On-demand snapshots are bounded too: somebody may ask for one every five minutes. */
+    /** On-demand snapshots have a retention too, because a script may request one every five minutes. */
     private static final int LEAST_KEPT_ON_DEMAND = 10;
 
-    /** Room that a snapshot must leave on its disk, which is often the store's. */
+    /** The free space that a snapshot must leave on its disk, which often also holds the store. */
     private static final long SPARE_BYTES = 64L << 20;
 
     private final Supplier<FrozenContent> store;
@@ -50,23 +50,23 @@ public final class SnapshotService implements AutoCloseable {
     private final @Nullable SnapshotSchedule schedule;
 
     /**
-     * Whose snapshots these are.
+     * The origin of the snapshots.
      *
-     * @param tokenHash by which the cluster's token can be told
+     * @param tokenHash a hash that identifies the cluster's token
      */
     public record Naming(String node, String tokenHash) {}
 
     /**
-     * The cluster's objects, and who hears of snapshots.
+     * The cluster's API, and the observer of snapshots.
      *
-     * @param password of the server token, which opens the keys of Secrets in a snapshot
+     * @param password the server token's password, which decrypts the secrets encryption keys in a snapshot
      */
     public record Cluster(SnapshotApi objects, SnapshotObserver observer, Supplier<String> password) {}
 
     /**
-     * Starts the schedule, if there is to be one.
+     * Starts the schedule, if it is enabled.
      *
-     * @param store gives what it holds at the moment
+     * @param store supplies the store's current content
      */
     public SnapshotService(
             Supplier<FrozenContent> store,
@@ -109,10 +109,10 @@ public final class SnapshotService implements AutoCloseable {
     }
 
     /**
-     * What a save did.
+     * The result of a save.
      *
-     * @param deleted older ones of the prefix, beyond what is kept
-     * @param bucketFailure why the bucket has no copy, if it should have one
+     * @param deleted older snapshots with the same prefix that exceeded the retention
+     * @param bucketFailure the reason why a requested S3 upload failed
      */
     public record Saved(SavedSnapshot snapshot, List<SavedSnapshot> deleted, Optional<String> bucketFailure) {
         public Saved {
@@ -150,7 +150,7 @@ public final class SnapshotService implements AutoCloseable {
         }
     }
 
-    /** @return why the bucket has no copy, if it should have one */
+    /** @return the reason why a requested upload failed */
     private Optional<String> upload(SavedSnapshot saved, SnapshotRequest request, SaveProgress progress) {
         long from = System.nanoTime();
         ServerBucket.Result result =
@@ -214,12 +214,12 @@ public final class SnapshotService implements AutoCloseable {
         }
     }
 
-    /** By their time, the oldest first. */
+    /** Oldest first. */
     public List<SavedSnapshot> list(Optional<Path> folder) {
         return catalogueOf(folder).list();
     }
 
-    /** @return what was deleted; names that nothing is called by are left out */
+    /** @return the deleted snapshots; unknown names are ignored */
     public List<SavedSnapshot> delete(List<String> names, Optional<Path> folder) {
         SnapshotCatalogue target = catalogueOf(folder);
         List<SavedSnapshot> deleted = new ArrayList<>();
@@ -231,7 +231,7 @@ public final class SnapshotService implements AutoCloseable {
         return deleted;
     }
 
-    /** @return what was deleted */
+    /** @return the deleted snapshots */
     public List<SavedSnapshot> prune(String prefix, int keep, Optional<Path> folder) {
         return prune(catalogueOf(folder), new Retention(prefix, naming.node(), keep));
     }
@@ -242,7 +242,7 @@ public final class SnapshotService implements AutoCloseable {
         return deleted;
     }
 
-    /** Brings one namespace of a snapshot into the running cluster. */
+    /** Restores one namespace from a snapshot into the running cluster. */
     NamespaceRestore.Outcome restoreNamespace(Path file, String namespace, boolean isDryRun) {
         NamespaceRestore.Outcome outcome = namespaces.run(file, namespace, isDryRun);
         LOG.atInfo()

@@ -3,14 +3,14 @@ package io.kvorum.snapshots;
 import java.nio.file.Path;
 
 /**
- * When this server takes snapshots, and where it keeps them.
+ * The schedule and location of this server's snapshots.
  *
- * @param isScheduled whether it takes any by itself
- * @param prefix first part of the names of scheduled ones
- * @param cron five fields in the system's time zone
- * @param retention how many of one prefix are kept
- * @param isForS3 whether they are copied to a bucket too
- * @param isOwnFolder whether the folder is the server's own, which is made when it is missing
+ * @param isScheduled true if scheduled snapshots are enabled
+ * @param prefix the first part of the names of scheduled snapshots
+ * @param cron five fields, in the system's time zone
+ * @param retention the number of snapshots kept per prefix
+ * @param isForS3 true if they are also uploaded to S3
+ * @param isOwnFolder true for the default directory, which is created if it is missing
  */
 public record SnapshotSettings(
         boolean isScheduled,

@@ -15,18 +15,18 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import tools.jackson.databind.node.ObjectNode;
 
-/** The snapshots of one server: takes them, answers for them, and keeps the cluster's objects about them. */
+/** Wires one server's snapshots: the schedule, the HTTP endpoint and the ETCDSnapshotFile objects. */
 public final class Snapshots implements ServerPart {
     private final SnapshotRecords records;
     private final SnapshotService service;
     private final SnapshotEndpoint endpoint;
 
     /**
-     * Begins the schedule, if there is to be one.
+     * Starts the schedule, if it is enabled.
      *
-     * @param node the name of this server's
-     * @param password of the server token
-     * @param store gives what it holds at the moment
+     * @param node the name of this server's node
+     * @param password the server token's password
+     * @param store supplies the store's current content
      */
     public Snapshots(
             SnapshotSettings settings,
@@ -58,7 +58,7 @@ public final class Snapshots implements ServerPart {
         return List.of(Route.of(SnapshotEndpoint.PATH, List.of("POST"), Access.SERVERS_AND_ADMINISTRATORS, endpoint));
     }
 
-    /** From now on the cluster's objects follow what there is. */
+    /** Starts syncing the ETCDSnapshotFile objects. */
     @Override
     public void start() {
         records.start(service);
@@ -70,7 +70,7 @@ public final class Snapshots implements ServerPart {
         records.close();
     }
 
-    /** The supervisor's view of the cluster, as that of snapshots. */
+    /** Adapts the supervisor's API access to {@link SnapshotApi}. */
     private record Api(ClusterApi api) implements SnapshotApi {
         @Override
         public Optional<ObjectNode> find(String path) throws IOException {
@@ -93,7 +93,7 @@ public final class Snapshots implements ServerPart {
         }
     }
 
-    /** As K3s marks a snapshot with the token that it needs. */
+    /** The hash with which K3s marks the token that a snapshot needs. */
     static String tokenHash(String password) {
         return Sha256.hex(password).substring(0, 12);
     }

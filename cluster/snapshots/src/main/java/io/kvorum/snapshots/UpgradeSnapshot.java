@@ -23,9 +23,9 @@ public final class UpgradeSnapshot {
     private UpgradeSnapshot() {}
 
     /**
-     * Logs a failure instead of throwing it: a full disk must not keep the server from starting.
+     * Logs a failure instead of throwing it, so that a full disk does not prevent startup.
      *
-     * @param password of the server token
+     * @param password the server token's password
      */
     public static void save(
             SnapshotSettings settings, String node, String password, Supplier<FrozenContent> store, Instant now)

@@ -5,17 +5,17 @@ import java.nio.file.Path;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** The token by which somebody wants to open a snapshot. */
+/** Selects the token with which to decrypt a snapshot. */
 @FunctionalInterface
 public interface WantedToken {
     Optional<String> password(Inspection snapshot);
 
-    /** That one, though another would fit; without one that of the server's folder. */
+    /** Exactly this token, even if another would match; without one, the token in the server's directory. */
     static WantedToken exactly(Path serverFolder, @Nullable String token) {
         return snapshot -> ServerPassword.of(serverFolder, token);
     }
 
-    /** One that may be from before a rotation, as {@link ServerPassword#fitting}. */
+    /** A token that may predate a rotation; see {@link ServerPassword#fitting}. */
     static WantedToken ofSettings(Path serverFolder, @Nullable String token) {
         return snapshot -> ServerPassword.fitting(snapshot, serverFolder, token);
     }

@@ -1,4 +1,4 @@
-/** A server's snapshots: saved on demand and by schedule, on its disk and in a bucket. */
+/** On-demand and scheduled snapshots, on disk and in S3. */
 @NullMarked
 package io.kvorum.snapshots;
 

@@ -18,7 +18,7 @@ class BundleContentTest {
     private Path folder;
 
     @Test
-    void configurationAndManifestsComeToTheOtherMachineWithoutTheAddressesOfTheFirst() throws IOException {
+    void configurationAndManifestsAreRestoredWithoutTheOriginalHostsAddresses() throws IOException {
         BundleContent.Folders from = folders("from");
         write(
                 from.config().resolve("config.yaml"),
@@ -57,7 +57,7 @@ class BundleContentTest {
     }
 
     @Test
-    void aNameThatLeadsElsewhereIsLeftOut() {
+    void aPathOutsideTheDirectoryIsSkipped() {
         String evil =
                 "{\"token\":\"t\",\"files\":{\"config/../../x\":\"eA==\",\"/etc/x\":\"eA==\",\"config/y\":\"eA==\"}}";
 

@@ -35,7 +35,7 @@ class IdlePriorityThreadTest {
     }
 
     @Test
-    void whoIsInterruptedInterruptsTheWorkAndWaitsForItsEnd() throws InterruptedException {
+    void anInterruptedCallerInterruptsTheWorkAndWaitsForIt() throws InterruptedException {
         var began = new CountDownLatch(1);
         var outcome = new AtomicReference<String>();
         Thread caller = Thread.ofVirtual().start(() -> {
@@ -58,7 +58,7 @@ class IdlePriorityThreadTest {
         assertThat(outcome).hasValue("ended, interrupted: true");
     }
 
-    /** By which the kernel gives this thread the processor. */
+    /** The scheduling policy of this thread. */
     private static int policy() {
         try {
             String stat = Files.readString(Path.of("/proc/thread-self/stat"));

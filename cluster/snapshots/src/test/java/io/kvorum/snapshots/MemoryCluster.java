@@ -7,7 +7,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
-/** A cluster's objects in memory, by their paths; lists by one label. Any thread. */
+/** An in-memory API with objects by path, and lists by one label. Thread-safe. */
 final class MemoryCluster implements SnapshotApi {
     private static final String SELECTOR = "?labelSelector=";
 

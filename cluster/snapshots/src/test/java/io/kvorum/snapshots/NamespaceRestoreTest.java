@@ -56,7 +56,7 @@ class NamespaceRestoreTest {
     }
 
     @Test
-    void theNamespaceComesFirstAndWhatControllersMakeIsLeftToThem() {
+    void theNamespaceIsCreatedFirstAndControllerOwnedObjectsAreSkipped() {
         NamespaceRestore.Outcome outcome = restore.run(snapshot, "shop", false);
 
         assertThat(outcome.created())
@@ -88,7 +88,7 @@ class NamespaceRestoreTest {
     }
 
     @Test
-    void anEncryptedSecretComesBackByTheKeyOfItsTimeAndIsNamedWhenThereIsNone() {
+    void anEncryptedSecretIsRestoredWithTheSnapshotsKeyOrReported() {
         var encryption = """
                 {"resources":[{"resources":["secrets"],"providers":[{"secretbox":{"keys":[
                 {"name":"old","secret":"%s"}]}},{"identity":{}}]}]}
@@ -123,7 +123,7 @@ class NamespaceRestoreTest {
     }
 
     @Test
-    void aNamespaceThatIsNotInTheSnapshotIsRefused() {
+    void aNamespaceThatIsNotInTheSnapshotIsRejected() {
         assertThatThrownBy(() -> restore.run(snapshot, "nowhere", false)).isInstanceOf(SnapshotRefused.class);
         assertThatThrownBy(() -> restore.run(snapshot, ".*", false)).isInstanceOf(SnapshotRefused.class);
     }

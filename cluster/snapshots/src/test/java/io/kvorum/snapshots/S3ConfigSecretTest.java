@@ -47,7 +47,7 @@ class S3ConfigSecretTest {
     }
 
     @Test
-    void aBucketNamedByAFlagMeansThatTheSecretDoesNotCount() {
+    void theSecretIsIgnoredWhenAFlagSetsTheBucket() {
         assertThat(S3Options.of(Map.of("config-secret", "s3")).secret()).contains("s3");
         assertThat(S3Options.of(Map.of("config-secret", "s3", "bucket", "b")).secret())
                 .isEmpty();

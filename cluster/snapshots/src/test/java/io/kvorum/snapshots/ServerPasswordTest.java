@@ -23,7 +23,7 @@ class ServerPasswordTest {
         Files.writeString(folder.resolve("token"), "present\n");
     }
 
-    /** As with config.yaml left as it was. */
+    /** Simulates a config.yaml that was not updated. */
     @Test
     void aSnapshotSinceTheRotationOpensThoughTheSettingsHaveTheFormerToken() {
         assertThat(ServerPassword.fitting(sealedTo("present"), folder, "former"))

@@ -46,7 +46,7 @@ class SnapshotClientTest {
     }
 
     @Test
-    void aRefusalKeepsTheServersWords() {
+    void anErrorKeepsTheServersMessage() {
         answer(400, "{\"kind\":\"Status\",\"message\":\"there is no snapshot a\"}");
 
         assertThatThrownBy(this::ask).isInstanceOf(SnapshotRefused.class).hasMessage("there is no snapshot a");

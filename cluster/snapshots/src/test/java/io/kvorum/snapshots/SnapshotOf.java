@@ -12,7 +12,7 @@ import io.kvorum.snapshot.SnapshotContent;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** A snapshot's content made of keys and texts; used by one thread. */
+/** Snapshot content built from string keys and values. Not thread-safe. */
 final class SnapshotOf implements SnapshotContent {
     private final Map<Bytes, Bytes> records = new TreeMap<>();
 

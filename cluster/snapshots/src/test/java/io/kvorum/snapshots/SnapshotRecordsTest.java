@@ -53,7 +53,7 @@ class SnapshotRecordsTest {
     }
 
     @Test
-    void everySnapshotHasAnObjectWithItsPlaceAndSize() {
+    void everySnapshotHasAnObjectWithItsLocationAndSize() {
         SavedSnapshot snapshot = local("on-demand-h1-1770000000");
         here.add(snapshot);
         there.add(copy("on-demand-h1-1770000000"));
@@ -69,7 +69,7 @@ class SnapshotRecordsTest {
     }
 
     @Test
-    void aCopysObjectSaysWhichBucketItIsInAndWhichTokenOpensIt() {
+    void anS3SnapshotsObjectHasItsBucketAndTokenHash() {
         there.add(copy("on-demand-h1-1770000000"));
         records.uploaded(there.getFirst(), TOOK);
         await(() -> files().size() == 1);
@@ -123,7 +123,7 @@ class SnapshotRecordsTest {
     }
 
     @Test
-    void anApiThatIsAwayIsAskedAgain() {
+    void anUnavailableApiIsRetried() {
         cluster.isAway = true;
         here.add(local("etcd-snapshot-h1-1"));
         records.saved(here.getFirst(), TOOK);

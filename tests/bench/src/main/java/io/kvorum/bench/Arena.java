@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/** Two clusters of which one runs at a time; the other one is stopped by signal meanwhile. One thread. */
+/** Two clusters, of which one runs while the other is paused with SIGSTOP. Not thread-safe. */
 final class Arena {
     static final int LEADER = 0;
 
@@ -26,7 +26,7 @@ final class Arena {
         clusters.forEach(Cluster::pause);
     }
 
-    /** Both get the same: first the keys that are read later, then load until it is served at a steady pace. */
+    /** Prepares both clusters alike: preloads the keys, then warms up until the throughput is steady. */
     void prepare(Cluster cluster) {
         cluster.resume();
         try (Wires.Bundle bundle = wires.open(cluster.seat(LEADER), 8)) {
@@ -58,7 +58,7 @@ final class Arena {
         }
     }
 
-    /** Measures one cell on a cluster that runs and whose leader is known. */
+    /** Measures one scenario on a running cluster with a known leader. */
     static Measured load(Cluster cluster, Wires wires, Cell cell, Duration lead, Duration length) {
         try (Wires.Bundle bundle = wires.open(cluster.seat(cell.member()), cell.connections())) {
             ClosedLoop.Outcome<Meter> outcome = cell.run(bundle, lead, length, () -> Meter.of(cluster));
@@ -66,7 +66,7 @@ final class Arena {
         }
     }
 
-    /** @param firstError empty when there was none */
+    /** @param firstError empty if there was none */
     record Measured(Figures figures, String firstError) {
         String line(String title, Cluster cluster) {
             return "%-36s %-7s %8.0f/s  p50 %7.2f  p99 %7.1f ms  cpu %6.2f (compilers %5.2f)  load %5.2f  %5.0f B  errors %.0f %s"

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 
-/** A promise and whether the run kept it. */
+/** A performance target, and whether the run met it. */
 record Bar(String promise, String found, boolean isMet) {
     private static final int MANY = 64;
     private static final double MEGABYTE = 1 << 20;

@@ -12,24 +12,24 @@ import java.util.concurrent.Future;
 import java.util.random.RandomGenerator;
 import java.util.random.RandomGeneratorFactory;
 
-/** Clients in threads of their own that each write one thing after the other. One thread. */
+/** Clients that each write sequentially on a dedicated thread. Not thread-safe. */
 final class BlockingClients {
     private final ProcessFigures server;
     private final Write write;
 
-    /** @param server the process that does the work */
+    /** @param server the process under test */
     BlockingClients(ProcessFigures server, Write write) {
         this.server = server;
         this.write = write;
     }
 
-    /** Returns when it is written; any thread. */
+    /** A blocking write. Thread-safe. */
     @FunctionalInterface
     interface Write {
         void run(RandomGenerator random);
     }
 
-    /** @param bytes sent to the disk for a write, by the server's whole process */
+    /** @param bytes the bytes that the whole server process wrote to disk, per write */
     record Figures(double perSecond, double p50Millis, double p99Millis, double cpuMicros, double bytes) {
         @Override
         public String toString() {
@@ -51,7 +51,7 @@ final class BlockingClients {
         }
     }
 
-    /** @param pause from one write of a client to its next one; without any if it takes longer */
+    /** @param pause the interval between the writes of one client; there is no wait if a write takes longer */
     Figures measure(int clients, Duration lead, Duration length, Duration pause) {
         Window window = Window.in(lead, length);
         record Meter(double cpuSeconds, long writtenBytes) {}

@@ -2,20 +2,20 @@ package io.kvorum.bench;
 
 import io.grpc.stub.StreamObserver;
 
-/** One client of the load: has at most one request under way. Used by one thread at a time. */
+/** A load client with at most one request in flight. Not thread-safe. */
 @FunctionalInterface
 interface Caller {
-    /** Sends a request; the ending is told exactly once, from any thread. */
+    /** Sends a request. The callback is called exactly once, on any thread. */
     void call(Ending ending);
 
-    /** How a request ended. */
+    /** Receives the outcome of a request. */
     interface Ending {
         void succeeded();
 
         void failed(Throwable reason);
     }
 
-    /** The one answer to a request. */
+    /** Observes the single response to a request. */
     final class Reply<T> implements StreamObserver<T> {
         private final Ending ending;
 
@@ -25,7 +25,7 @@ interface Caller {
 
         @Override
         public void onNext(T answer) {
-            // The load does not look at it.
+            // The load ignores the response.
         }
 
         @Override

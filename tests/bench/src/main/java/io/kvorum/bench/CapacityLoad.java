@@ -45,7 +45,7 @@ public final class CapacityLoad {
     private static final String WIDGETS = "/apis/bench.example.com/v1";
     private static final String CORE = "/api/v1";
 
-    /** @param fields of the object besides its metadata */
+    /** @param fields the object's fields other than its metadata */
     private record Shape(String api, String resource, int weight, String fields) {}
 
     private static final Shape LARGE_SECRET = new Shape(CORE, "secrets", 1, secretData(500_000));

@@ -5,14 +5,14 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * One line of the table: a kind of load and how many clients make it.
+ * One row of the results: a workload and its number of clients.
  *
- * @param member whom the clients are connected to; the first one leads
+ * @param member the member that the clients connect to; the first is the leader
  */
 record Cell(String kind, int clients, int member, Load load) {
     private static final int MOST_CONNECTIONS = 8;
 
-    /** How a cell's load is made. */
+    /** The load generator of a row. */
     sealed interface Load {
         record Requests(Workload workload) implements Load {}
 
@@ -30,7 +30,7 @@ record Cell(String kind, int clients, int member, Load load) {
         };
     }
 
-    /** Before any warm-up, and once only. */
+    /** True for a scenario that runs once, before the warm-up. */
     boolean isCold() {
         return kind.equals(FIRST_PUTS);
     }

@@ -14,14 +14,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import javax.net.ssl.SSLException;
 
-/** One authority for a run, a certificate per member for its clients and peers, and one for the load. One thread. */
+/** The CA of a run, one certificate per member for clients and peers, and one for the load generator. Not thread-safe. */
 final class Certificates {
     private static final long MOST_SECONDS = 60;
 
     private final Path folder;
     private final Path maker;
 
-    /** @param maker the program of our member, which also makes certificates that etcd takes */
+    /** @param maker Kvorum's member program, which generates certificates that etcd also accepts */
     Certificates(Path folder, Path maker) {
         this.folder = folder;
         this.maker = maker;

@@ -12,7 +12,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
-/** Clients that each send a request as soon as the one before is answered. One thread starts it, once. */
+/** Clients that each send a request as soon as the previous one completes. Single-use. */
 final class ClosedLoop {
     private static final long RETRY_MILLIS = 20;
     private static final long LAST_ANSWERS_SECONDS = 10;
@@ -28,10 +28,10 @@ final class ClosedLoop {
         this.running = new CountDownLatch(clients);
     }
 
-    /** What the clients saw within the window, and what was counted around it. */
+    /** The clients' results within the window, and the counters before and after it. */
     record Outcome<T>(Latencies latencies, double seconds, long errors, String firstError, T before, T after) {}
 
-    /** @param meter read when the window begins and when it ends */
+    /** @param meter read at the start and at the end of the window */
     static <T> Outcome<T> run(
             Workload workload, int clients, Wires.Bundle wires, Duration lead, Duration length, Supplier<T> meter) {
         ClosedLoop loop = new ClosedLoop(Window.in(lead, length), clients);

@@ -17,7 +17,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
-/** Three members of one rival. One thread. */
+/** A three-member cluster of one system under test. Not thread-safe. */
 final class Cluster implements AutoCloseable {
     private static final Duration SETTLING = Duration.ofMinutes(2);
     private static final long CALL_MILLIS = 1500;
@@ -32,7 +32,7 @@ final class Cluster implements AutoCloseable {
         this(rival, new Quota.None(), seats, wires);
     }
 
-    /** @param quota what the members may take together; closed with the cluster */
+    /** @param quota the members' combined CPU limit; closed with the cluster */
     Cluster(Rival rival, Quota quota, List<Seat> seats, Wires wires) {
         this.rival = rival;
         this.quota = quota;
@@ -88,7 +88,7 @@ final class Cluster implements AutoCloseable {
         awaitLeader();
     }
 
-    /** The member that all agree on as their leader, once a write goes through it. */
+    /** Returns the leader, once all members agree on it and it accepts a write. */
     int awaitLeader() {
         return Patience.until(SETTLING, () -> rival.name() + " has no leader", () -> {
             Optional<Integer> leader = leader();
@@ -129,7 +129,7 @@ final class Cluster implements AutoCloseable {
         return KVGrpc.newBlockingStub(awake(member)).withDeadlineAfter(CALL_MILLIS, TimeUnit.MILLISECONDS);
     }
 
-    /** A channel that failed while its member was away does not wait before it tries again. */
+    /** Resets the backoff of a channel that failed while its member was down. */
     private ManagedChannel awake(int member) {
         ManagedChannel channel = channels.get(member);
         channel.resetConnectBackoff();
@@ -148,7 +148,7 @@ final class Cluster implements AutoCloseable {
         }
     }
 
-    /** Makes the member the leader, so that every measurement finds the same one leading. */
+    /** Transfers leadership to this member, so that every measurement has the same leader. */
     void lead(int wanted) {
         var _ = Patience.until(SETTLING, () -> rival.name() + " does not move its leader", () -> {
             int leader = awaitLeader();
@@ -166,11 +166,11 @@ final class Cluster implements AutoCloseable {
                     .moveLeader(
                             MoveLeaderRequest.newBuilder().setTargetID(target).build());
         } catch (StatusRuntimeException e) {
-            // It is looked at again, and tried again, until the time is up.
+            // Retried until the deadline.
         }
     }
 
-    /** Drops all history, as a Kubernetes API server has it done every five minutes. */
+    /** Compacts all history, as a Kubernetes API server does every five minutes. */
     void compact() {
         int leader = awaitLeader();
         long newest = status(leader).orElseThrow().getHeader().getRevision();
@@ -190,7 +190,7 @@ final class Cluster implements AutoCloseable {
         members.get(member).kill();
     }
 
-    /** Starts a killed member and waits until it has what the leader has. */
+    /** Starts a killed member and waits until it has caught up with the leader. */
     void restart(int member) {
         members.set(
                 member,
@@ -207,12 +207,12 @@ final class Cluster implements AutoCloseable {
                         .map(status -> member));
     }
 
-    /** Asks a member to end and waits until it did. */
+    /** Stops a member gracefully and waits for it to exit. */
     void end(int member, Duration patience) {
         members.get(member).end(patience);
     }
 
-    /** Ends all members; may be called again, and by the thread that runs when the process is asked to end. */
+    /** Stops all members. Idempotent, and may be called from a shutdown hook. */
     void stop() {
         channels.forEach(ManagedChannel::shutdownNow);
         members.forEach(MemberProcess::close);

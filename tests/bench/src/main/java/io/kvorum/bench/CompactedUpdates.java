@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Many updates a second for long, while all but the newest history is compacted again and again, as API servers do it: whether
- * the removal of compacted rows keeps up. One thread, once.
+ * Checks that the deletion of compacted rows keeps up with sustained updates and periodic compaction, as API servers cause them.
+ * Single-use.
  */
 final class CompactedUpdates {
     private static final int A_SECOND = 500;
@@ -29,8 +29,8 @@ final class CompactedUpdates {
     }
 
     /**
-     * @param removed how long it took after each compaction until its rows were gone
-     * @param lag compacted rows that were left at the end
+     * @param removed the time from each compaction until its rows were deleted
+     * @param lag the compacted rows that remained at the end
      */
     record Figures(
             BlockingClients.Figures updates, List<Duration> removed, long lag, long bytesBefore, long bytesAfter) {

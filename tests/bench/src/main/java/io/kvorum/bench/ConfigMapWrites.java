@@ -18,7 +18,7 @@ import java.util.random.RandomGenerator;
 import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLSocketFactory;
 
-/** Writes ConfigMaps of 1 KB through a server's API, each caller over a connection that is kept. Any thread. */
+/** Writes 1 KB ConfigMaps through a server's API, with one persistent connection per caller. Thread-safe. */
 final class ConfigMapWrites {
     private static final int BYTES = 1024;
     private static final int MILLIS = 30_000;
@@ -29,7 +29,7 @@ final class ConfigMapWrites {
 
     /**
      * @param server such as {@code https://10.96.0.11:6443}
-     * @param certificates the server's folder of them, with those of its admin
+     * @param certificates the server's certificate directory, with the admin's certificate
      */
     ConfigMapWrites(URI server, Path certificates) {
         var admin = new Identity(
@@ -46,7 +46,7 @@ final class ConfigMapWrites {
         send("POST", all, content(name, random));
     }
 
-    /** Any one of those that were created; it changes, or nothing would be written. */
+    /** Updates a random existing ConfigMap with new content, because an unchanged object is not written. */
     void update(RandomGenerator random) {
         String name = name(random.nextInt(created.get()));
         send("PUT", URI.create(all + "/" + name), content(name, random));
@@ -79,7 +79,7 @@ final class ConfigMapWrites {
             try (OutputStream out = connection.getOutputStream()) {
                 out.write(content);
             }
-            // a refusal is an exception; an answer that is read to its end leaves the connection to the next request
+            // an error status throws; reading the whole response lets the connection be reused
             try (InputStream answer = connection.getInputStream()) {
                 answer.readAllBytes();
             }

@@ -18,10 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/**
- * Measures the store of one server in databases that are running and hold no cluster, and writes a table.
- * {@code DatabaseServers RESULTS-FOLDER ENDPOINT...}
- */
+/** Benchmarks one server's store on running, empty databases, and writes a table. {@code DatabaseServers RESULTS-DIRECTORY ENDPOINT...} */
 public final class DatabaseServers {
     private static final int KEYS = 10_000;
     private static final List<Integer> CLIENTS = List.of(1, 64);
@@ -70,7 +67,7 @@ public final class DatabaseServers {
         return lines;
     }
 
-    /** Its API servers could not read what is put here. */
+    /** Rejects a database that holds a cluster, whose API servers could not read the benchmark's values. */
     private static void refuseCluster(SqlStore store) {
         var namespaces = new Operation.Range(KeyRange.prefix(Key.of("/registry/namespaces/")), Revision.ZERO, 1);
         if (!store.range(namespaces, Consistency.LINEARIZABLE).answer().items().isEmpty()) {

@@ -25,8 +25,8 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Measures the store of one server in SQLite beside the embedded etcd, both in this process and on the same disk, and writes a
- * table. {@code Datastores RESULTS-FOLDER [--quick]}.
+ * Compares one server's store on SQLite with embedded etcd, both in this process and on the same disk, and writes a table. {@code
+ * Datastores RESULTS-DIRECTORY [--quick]}.
  */
 public final class Datastores {
     static final int KEYS = 100_000;
@@ -87,12 +87,12 @@ public final class Datastores {
         return store;
     }
 
-    /** Windows in turn, whoever begins changing from round to round; the median of each. */
+    /** Measures both stores in alternating windows, in a different order each round, and reports the medians. */
     private List<String> puts(Store sqlite, Store etcd) {
         List<StorePuts> stores = List.of(new StorePuts(sqlite, KEYS), new StorePuts(etcd, KEYS));
         stores.forEach(StorePuts::fill);
         List<String> lines = new ArrayList<>();
-        // the first pass warms the compiler up
+        // the first pass warms up the JIT compiler
         for (int clients : CLIENTS) {
             stores.forEach(store -> store.measure(clients, LEAD, LENGTH, Duration.ZERO));
         }
@@ -115,7 +115,7 @@ public final class Datastores {
         return lines;
     }
 
-    /** API servers compact every five minutes; here it is more often, so that a run sees several. */
+    /** Compacts more often than an API server's five minutes, so that a run has several compactions. */
     private CompactedUpdates.Figures compaction(SqlStore sqlite) {
         return isQuick
                 ? new CompactedUpdates(sqlite, Duration.ofMinutes(1), Duration.ofSeconds(15)).run()

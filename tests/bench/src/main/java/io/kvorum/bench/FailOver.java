@@ -11,7 +11,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** Kills the leader and waits for the first write that is acknowledged. One thread. */
+/** Kills the leader and measures the time to the first acknowledged write. Not thread-safe. */
 final class FailOver {
     private static final long ATTEMPT_MILLIS = 250;
     private static final Duration LIMIT = Duration.ofSeconds(30);
@@ -26,7 +26,7 @@ final class FailOver {
         this.cluster = cluster;
     }
 
-    /** One writer per member tries again and again; the killed member is back and caught up when this returns. */
+    /** One writer per member retries continuously. The killed member has restarted and caught up when this returns. */
     Duration round() {
         int leader = cluster.awaitLeader();
         for (int member = 0; member < cluster.size(); member++) {

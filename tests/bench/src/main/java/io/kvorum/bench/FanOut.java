@@ -18,10 +18,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
-/**
- * Many watchers of one prefix, some on each stream: a key is put, and when all have been told of it, the next one. One
- * thread runs it, once.
- */
+/** Many watchers of one prefix, several per stream. Puts the next key when all have received the previous one. Single-use. */
 final class FanOut {
     private static final long PATIENCE_SECONDS = 30;
     private static final ByteString PREFIX = ByteString.copyFromUtf8("/bench/fan/");
@@ -40,7 +37,7 @@ final class FanOut {
         this.created = new CountDownLatch(watchers);
     }
 
-    /** One put and those who wait to hear of it. */
+    /** One put, and the watchers that have not received it yet. */
     private static final class Round {
         private final long sent = System.nanoTime();
         private final CountDownLatch deliveries;
@@ -113,7 +110,7 @@ final class FanOut {
                             .setValue(value)
                             .build());
         } catch (StatusRuntimeException e) {
-            // there was nothing to tell of
+            // the put failed, so there is no event
             lost.addAndGet(watchers);
             whyLost = "the put was rejected: " + e.getMessage();
             return;
@@ -123,7 +120,7 @@ final class FanOut {
         }
     }
 
-    /** What comes in on one stream. */
+    /** Receives the responses of one stream. */
     private final class Stream implements StreamObserver<WatchResponse> {
         private final Latencies latencies = new Latencies();
 
@@ -143,12 +140,12 @@ final class FanOut {
 
         @Override
         public void onError(Throwable reason) {
-            // The end of the measurement breaks the stream off; before it, deliveries are missing and counted as lost.
+            // The stream is cancelled after the measurement. An earlier failure shows as lost deliveries.
         }
 
         @Override
         public void onCompleted() {
-            // As above.
+            // Handled like an error.
         }
     }
 }

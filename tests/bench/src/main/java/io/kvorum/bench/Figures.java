@@ -5,14 +5,14 @@ import java.util.List;
 import java.util.function.ToDoubleFunction;
 
 /**
- * What was measured in one cell.
+ * The measurements of one scenario.
  *
- * @param cpuSeconds of all three members, per 10,000 operations
- * @param compilerSeconds the part of it that the members' JVMs spent on compiling
- * @param loadCpuSeconds of the load's own process, per 10,000 operations
- * @param writtenBytes by all three members, per operation
- * @param leaderBytes resident
- * @param followerBytes resident, the larger of the two
+ * @param cpuSeconds CPU time of all three members, per 10,000 operations
+ * @param compilerSeconds the part of it spent on JIT compilation
+ * @param loadCpuSeconds CPU time of the load generator, per 10,000 operations
+ * @param writtenBytes bytes written by all three members, per operation
+ * @param leaderBytes the leader's resident memory
+ * @param followerBytes the resident memory of the larger follower
  */
 record Figures(
         double perSecond,
@@ -25,7 +25,7 @@ record Figures(
         double leaderBytes,
         double followerBytes,
         double errors) {
-    /** Of each figure the median of the rounds; errors are added up. */
+    /** The median of each figure over the rounds. Errors are summed. */
     static Figures median(List<Figures> rounds) {
         return new Figures(
                 median(rounds, Figures::perSecond),

@@ -3,7 +3,7 @@ package io.kvorum.bench;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What a cluster does from its first second on, as Markdown. Stateless; any thread. */
+/** The cold start results as Markdown. Stateless. */
 final class FreshReport {
     private FreshReport() {}
 

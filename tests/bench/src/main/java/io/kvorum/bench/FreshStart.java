@@ -5,10 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/**
- * Loads a cluster from its first second on, without any warm-up, as users have it after a start or an update; then leaves
- * it alone. One thread.
- */
+/** Loads a cluster from its first second, without a warm-up, as after a start or an upgrade, then measures it idle. Not thread-safe. */
 final class FreshStart {
     private static final String FIRST = "put, first 10 s";
     private static final String MINUTE = "put, after a minute";
@@ -17,7 +14,7 @@ final class FreshStart {
     private static final Duration REST = Duration.ofSeconds(10);
     private static final Duration LOAD_WARM_UP = Duration.ofSeconds(15);
 
-    /** A load without a pause before it. */
+    /** A load that follows the previous one without a pause. */
     record Stage(Cell cell, Duration length) {
         static Stage puts(String kind, int clients, Duration length) {
             return new Stage(new Cell(kind, clients, Arena.LEADER, new Cell.Load.Requests(Workloads::puts)), length);
@@ -32,7 +29,7 @@ final class FreshStart {
         this.stages = List.copyOf(stages);
     }
 
-    /** @param isQuick only the first minute and what follows it */
+    /** @param isQuick true for only the first minute and the stage after it */
     static List<Stage> stages(boolean isQuick) {
         List<Stage> stages = new ArrayList<>();
         stages.add(Stage.puts(FIRST, 64, EACH));
@@ -45,13 +42,13 @@ final class FreshStart {
         return stages;
     }
 
-    /** Puts at a cluster that is not measured. */
+    /** Warms up the load generator with puts to a cluster that is not measured. */
     static void warmUpLoad(Cluster cluster, Wires wires) {
         Stage stage = Stage.puts("put", 64, LOAD_WARM_UP);
         var _ = Arena.load(cluster, wires, stage.cell(), Duration.ZERO, stage.length());
     }
 
-    /** Starts the cluster, fills one side of the results and ends the cluster. */
+    /** Starts the cluster, records its results, and stops it. */
     void measure(Results.Side side, Cluster cluster) {
         cluster.start();
         cluster.lead(Arena.LEADER);

@@ -5,11 +5,11 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * What a cluster takes while nobody asks it anything.
+ * The resource usage of an idle cluster.
  *
- * @param leaderPercent of one core
- * @param followerPercent of one core, the mean of the two
- * @param memberBytes resident, of the largest member
+ * @param leaderPercent percent of one core
+ * @param followerPercent percent of one core, the mean of both followers
+ * @param memberBytes the resident memory of the largest member
  */
 record Idle(double leaderPercent, double followerPercent, double memberBytes) {
     static List<Idle> of(List<Cluster> clusters, Duration length) {

@@ -4,7 +4,7 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** The results as JSON, every round of them. Stateless; any thread. */
+/** The results of all rounds as JSON. Stateless. */
 final class JsonReport {
     private static final JsonMapper MAPPER = JsonMapper.builder().build();
 

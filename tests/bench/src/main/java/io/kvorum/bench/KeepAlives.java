@@ -8,7 +8,7 @@ import io.etcd.jetcd.api.LeaseKeepAliveResponse;
 import io.grpc.stub.StreamObserver;
 import org.jspecify.annotations.Nullable;
 
-/** Keeps one lease alive over one stream; the first call grants the lease. Used by one thread at a time. */
+/** Keeps one lease alive over one stream; the first call grants the lease. Not thread-safe. */
 final class KeepAlives implements Caller {
     private final LeaseGrpc.LeaseStub leases;
     private long lease;

@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import java.util.Locale;
 import java.util.random.RandomGenerator;
 
-/** The keys and the values of the load. Stateless; any thread. */
+/** Generates the keys and values of the load. Stateless. */
 final class Keys {
     static final int VALUE_BYTES = 256;
     static final int SPACE = 100_000;

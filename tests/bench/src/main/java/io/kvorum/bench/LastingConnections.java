@@ -15,9 +15,9 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * A program: callers of an ingress who keep their connections while its routes change, and send nothing a second time. It ends with
- * its standard input, and prints what they met as rows of Markdown. Arguments: the ingress's address, and the port where this
- * program is the other end of upgraded connections, as a server of WebSockets is. Needs the JDK alone, so that it runs from its source.
+ * A program that keeps connections to an ingress open while its routes change, and never retries. It exits when standard input closes,
+ * and prints its results as Markdown rows. Arguments: the ingress address, and the port on which this program serves upgraded
+ * (WebSocket) connections. Depends only on the JDK, so that it runs from source.
  */
 public final class LastingConnections {
     private static final int CALLERS_OF_EACH_PAUSE = 8;
@@ -52,7 +52,7 @@ public final class LastingConnections {
             }
             threads.execute(() -> callers.upgrade(threads));
             while (System.in.read() >= 0) {
-                // it says nothing
+                // no data has arrived
             }
             callers.isOpen = false;
         }
@@ -98,7 +98,7 @@ public final class LastingConnections {
         }
     }
 
-    /** As each client looks before it sends something. */
+    /** Checks the connection before sending, as HTTP clients do. */
     private static boolean isStillThere(Socket socket, InputStream in) throws IOException {
         socket.setSoTimeout(1);
         try {
@@ -110,7 +110,7 @@ public final class LastingConnections {
         }
     }
 
-    /** @return whether the connection may be used again */
+    /** @return true if the connection can be reused */
     private boolean ask(Socket socket, InputStream in) throws IOException {
         socket.getOutputStream()
                 .write("GET / HTTP/1.1\r\nHost: web.example\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
@@ -126,7 +126,7 @@ public final class LastingConnections {
         return !head.contains("\r\nconnection: close\r\n");
     }
 
-    /** In small letters; empty at the end of the stream. */
+    /** In lower case; empty at the end of the stream. */
     private static String head(InputStream in) throws IOException {
         var head = new StringBuilder();
         while (head.indexOf("\r\n\r\n") < 0) {
@@ -139,7 +139,7 @@ public final class LastingConnections {
         return head.toString().toLowerCase(Locale.ROOT);
     }
 
-    /** One more each second, so that many changes find a new one. */
+    /** Opens one connection per second, so that many route changes affect a new one. */
     private void upgrade(ExecutorService threads) {
         for (int i = 0; i < MOST_UPGRADED && isOpen; i++) {
             threads.execute(this::speak);
@@ -194,7 +194,7 @@ public final class LastingConnections {
                 in.transferTo(socket.getOutputStream());
             }
         } catch (IOException ended) {
-            // its caller counts that
+            // the client counts the failure
         }
     }
 }

@@ -3,7 +3,7 @@ package io.kvorum.bench;
 import java.util.Arrays;
 import java.util.List;
 
-/** Times in nanoseconds, every one of them kept. Filled by one thread at a time. */
+/** All latency samples, in nanoseconds. Not thread-safe. */
 final class Latencies {
     private long[] values = new long[1024];
     private int size;
@@ -32,7 +32,7 @@ final class Latencies {
         return whole;
     }
 
-    /** Of a merged one: the time that the given share stays at or below; NaN when there are none. */
+    /** The percentile of merged samples; NaN if there are none. */
     double millisAt(double share) {
         if (size == 0) {
             return Double.NaN;

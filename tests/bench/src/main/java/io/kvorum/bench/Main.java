@@ -15,9 +15,9 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Runs the comparison with etcd and writes its tables, or trains our members' JVM before. {@code Main MEMBER-PROGRAM
- * RESULTS-FOLDER [--case=start|weak|steady|sustained] [--runs=N] [--cores=N] [--quick] [--plain] [--only=KIND] [--keep]} or {@code Main
- * MEMBER-PROGRAM CACHE --train}. The variable {@code ETCD} names the other program.
+ * Runs the comparison with etcd and writes its tables, or trains the members' AOT cache. {@code Main MEMBER-PROGRAM RESULTS-DIRECTORY
+ * [--case=start|weak|steady|sustained] [--runs=N] [--cores=N] [--quick] [--plain] [--only=KIND] [--keep]} or {@code Main MEMBER-PROGRAM
+ * CACHE --train}. The variable {@code ETCD} names the etcd binary.
  */
 public final class Main {
     private static final Path ETCD = Path.of(System.getenv().getOrDefault("ETCD", "/usr/bin/etcd"));
@@ -31,7 +31,7 @@ public final class Main {
     private final Settings settings;
     private final String only;
     private final String which;
-    /** What the three members have together on a weak box: half a slow core each is left beside Kubernetes. */
+    /** The combined CPU limit of the three members on a slow host, where Kubernetes leaves each about half a core. */
     private final double cores;
 
     private final int runs;
@@ -122,7 +122,7 @@ public final class Main {
                 InstantSource.system().instant(), ETCD, isSecured, quota, isQuick() ? "--quick" : "full");
     }
 
-    /** One rival after the other, each from its first second on. */
+    /** Measures the cold start of each system in turn. */
     private void runFresh(String name, double quota) {
         say(name + ": kvorum, then etcd, from their first second on");
         Surroundings surroundings = surroundings(quota);
@@ -163,7 +163,7 @@ public final class Main {
         }
     }
 
-    /** The load's own JVM is slow at first too, which whoever is measured first would pay for. */
+    /** Warms up the load generator's JVM, which would otherwise penalize the first system measured. */
     private void warmUpLoad(Wires wires, List<Seat> seats) {
         say("warm-up of the load");
         try (Cluster cluster = new Cluster(new Rival.Etcd(ETCD), seats, wires)) {
@@ -191,7 +191,7 @@ public final class Main {
         }
     }
 
-    /** A run that is broken off leaves no process behind. */
+    /** A shutdown hook, so that an interrupted run leaves no process behind. */
     private Thread endingOf(List<Cluster> clusters) {
         Thread ending = Thread.ofPlatform().unstarted(() -> {
             clusters.forEach(Cluster::stop);

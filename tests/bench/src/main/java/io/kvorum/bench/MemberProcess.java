@@ -8,7 +8,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** One running member and what the kernel tells about it. One thread. */
+/** A running member and its process statistics. Not thread-safe. */
 final class MemberProcess implements AutoCloseable {
     private static final Duration STOP = Duration.ofSeconds(10);
 
@@ -69,7 +69,7 @@ final class MemberProcess implements AutoCloseable {
         }
     }
 
-    /** As {@code kill -9}. */
+    /** Sends SIGKILL. */
     void kill() {
         process.destroyForcibly();
         awaitEnd();

@@ -11,8 +11,7 @@ import io.etcd.jetcd.api.TxnResponse;
 import io.grpc.stub.StreamObserver;
 
 /**
- * Updates one object as a Kubernetes API server does: written if its revision is still the known one, else read to
- * learn the newer one. Used by one thread at a time.
+ * Updates one object as a Kubernetes API server does: writes if its revision is unchanged, otherwise reads the new one. Not thread-safe.
  */
 final class ObjectUpdates implements Caller {
     private final ByteString key;

@@ -5,13 +5,13 @@ import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 
-/** Waits for what cannot be subscribed to. Any thread. */
+/** Polls for conditions that have no notification. Thread-safe. */
 final class Patience {
     private static final Duration PAUSE = Duration.ofMillis(50);
 
     private Patience() {}
 
-    /** @throws IllegalStateException with the complaint when the time is up */
+    /** @throws IllegalStateException with the given message at the deadline */
     static <T> T until(Duration limit, Supplier<String> complaint, Supplier<Optional<T>> question) {
         long end = System.nanoTime() + limit.toNanos();
         while (System.nanoTime() < end) {

@@ -15,7 +15,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.IntFunction;
 import java.util.random.RandomGenerator;
 
-/** Writes the keys that reads find later. One thread, once. */
+/** Writes the keys that the read workloads use. Single-use. */
 final class Preload {
     private static final int AT_ONCE = 200;
     private static final Duration LIMIT = Duration.ofSeconds(60);
@@ -43,7 +43,7 @@ final class Preload {
         }
     }
 
-    /** All of them, or the caller tries all of them again. */
+    /** Returns true if all keys were written; otherwise the caller retries them all. */
     private boolean written(int from, int to, IntFunction<ByteString> key) {
         List<ListenableFuture<PutResponse>> batch = new ArrayList<>();
         for (int i = from; i < to; i++) {

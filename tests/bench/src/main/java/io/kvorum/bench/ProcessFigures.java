@@ -6,9 +6,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
 
-/** What {@code /proc} tells about one process. Any thread. */
+/** Reads the statistics of one process from {@code /proc}. Thread-safe. */
 record ProcessFigures(Path folder) {
-    /** The kernel tells times to user space in hundredths, whatever it counts in. */
+    /** The kernel always reports times to user space in hundredths of a second. */
     private static final double TICKS_A_SECOND = 100;
 
     static ProcessFigures own() {
@@ -20,7 +20,7 @@ record ProcessFigures(Path folder) {
         return cpuSeconds(read("stat"));
     }
 
-    /** User and system time of the threads that compile, where the process is a JVM. */
+    /** User and system time of a JVM's JIT compiler threads. */
     double compilerSeconds() {
         try (Stream<Path> threads = Files.list(folder.resolve("task"))) {
             return threads.map(thread -> readIfThere(thread.resolve("stat")))
@@ -32,7 +32,7 @@ record ProcessFigures(Path folder) {
         }
     }
 
-    /** Empty when the thread has ended meanwhile. */
+    /** Empty if the thread has exited. */
     private static String readIfThere(Path file) {
         try {
             return Files.readString(file);
@@ -50,7 +50,7 @@ record ProcessFigures(Path folder) {
         return valueOf(read("status"), "VmRSS:") * 1024;
     }
 
-    /** Bytes sent towards the disk, also those still in the kernel's cache. */
+    /** Bytes written to disk, including those still in the page cache. */
     long writtenBytes() {
         return valueOf(read("io"), "write_bytes:");
     }

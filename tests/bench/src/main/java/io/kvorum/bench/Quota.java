@@ -8,17 +8,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/**
- * Lets the members of one cluster have no more than some cores together, as a weak box would: a control group of their
- * own, in the kernel's first or second version of them. Any thread.
- */
+/** Limits the combined CPU time of a cluster's members with a cgroup (v1 or v2), to simulate a slow host. Thread-safe. */
 sealed interface Quota extends AutoCloseable {
-    /** Short, so that what the quota takes away is spread evenly rather than in stops of a tenth of a second. */
+    /** Short, so that throttling is spread evenly instead of causing 100 ms pauses. */
     long PERIOD_MICROS = 10_000;
 
     Path GROUPS = Path.of("/sys/fs/cgroup");
 
-    /** The command so that it, and what it starts, is bound by the quota. */
+    /** Wraps the command so that the quota applies to it and its children. */
     List<String> bind(List<String> command);
 
     @Override
@@ -34,7 +31,7 @@ sealed interface Quota extends AutoCloseable {
         public void close() {}
     }
 
-    /** @param folder the control group's; its members must have ended before it is closed */
+    /** @param folder the cgroup's directory; its processes must exit before it is closed */
     record Group(Path folder) implements Quota {
         @Override
         public List<String> bind(List<String> command) {
@@ -57,7 +54,7 @@ sealed interface Quota extends AutoCloseable {
         }
     }
 
-    /** @param cores how many the group may keep busy; 0 for no quota */
+    /** @param cores the CPU limit of the group; 0 for none */
     static Quota of(String name, double cores) {
         if (cores == 0) {
             return new None();

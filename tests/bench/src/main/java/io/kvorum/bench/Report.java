@@ -6,7 +6,7 @@ import java.util.Locale;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Stream;
 
-/** The results as Markdown. Stateless; any thread. */
+/** The results as Markdown. Stateless. */
 final class Report {
     private static final double MEGABYTE = 1 << 20;
 

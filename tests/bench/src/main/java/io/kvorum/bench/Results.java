@@ -6,16 +6,16 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * All that a run measured; filled by one thread. Of two rivals the first one is ours.
+ * All measurements of a run. The first system is Kvorum. Not thread-safe.
  *
- * @param cells in the table's order
+ * @param cells in the order of the table
  */
 record Results(List<Cell> cells, Side ours, Side theirs) {
     static Results of(List<Cell> cells) {
         return new Results(cells, new Side(), new Side());
     }
 
-    /** What was measured of one rival. */
+    /** The measurements of one system under test. */
     static final class Side {
         private final Map<String, List<Figures>> rounds = new LinkedHashMap<>();
         private final List<String> errors = new ArrayList<>();

@@ -5,16 +5,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** Who is measured: how one of its members is started. Values; any thread. */
+/** A system under test: the command that starts one of its members. Immutable. */
 sealed interface Rival {
     String TOKEN = "bench";
 
     String name();
 
-    /** @param all the members of its cluster, the seat's own among them */
+    /** @param all the members of its cluster, including this one */
     List<String> command(Seat seat, List<Seat> all);
 
-    /** An etcd with its default settings, but for room enough for a whole run. */
+    /** etcd with default settings, except for a quota large enough for a whole run. */
     record Etcd(Path program) implements Rival {
         @Override
         public String name() {
@@ -30,7 +30,7 @@ sealed interface Rival {
         }
     }
 
-    /** Our store as a process of its own, with the JVM options of the product. */
+    /** Kvorum's store as a standalone process, with the product's JVM options. */
     record Ours(Path program) implements Rival {
         @Override
         public String name() {
@@ -46,9 +46,9 @@ sealed interface Rival {
     }
 
     /**
-     * Ours in training: the first member's JVM keeps what it learned, the others leave it the processors.
+     * Kvorum during AOT training. The first member records the cache; the others leave the CPUs to it.
      *
-     * @param cache what the JVM writes when the member ends
+     * @param cache the file that the JVM writes when the member exits
      */
     record Trainees(Path program, Path cache) implements Rival {
         /** As in dist/train: a method that C2 compiles here later skips the profiling tier. */

@@ -3,11 +3,11 @@ package io.kvorum.bench;
 import java.nio.file.Path;
 
 /**
- * Where one member lives.
+ * The address and directories of one member.
  *
- * @param host a loopback address of its own, so that all members use etcd's ports
- * @param folder holds its data and its log
- * @param certificates holds the run's certificates
+ * @param host a separate loopback address, so that all members can use etcd's ports
+ * @param folder the directory with its data and log
+ * @param certificates the directory with the run's certificates
  */
 record Seat(String name, String host, Path folder, Path certificates, boolean isSecured) {
     static final int CLIENT_PORT = 2379;

@@ -13,25 +13,25 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Measures what clients of servers' APIs get that write objects. {@code ServerWrites SECONDS} reads what to do, line by line, and
- * answers each with {@code done}; at the end it prints a table of medians.
+ * Benchmarks object writes through API servers. {@code ServerWrites SECONDS} reads one command per line, responds to each with {@code
+ * done}, and finally prints a table of medians.
  *
  * <ul>
- *   <li>{@code DATASTORE ADDRESS PID CERTIFICATES} measures a server that has just started
- *   <li>{@code warm-up} loads all that were named
- *   <li>{@code measure} measures all of them, in another order each time
- *   <li>{@code forget} leaves out what was done so far, which has warmed up this program
+ * <li>{@code DATASTORE ADDRESS PID CERTIFICATES} measures a server that has just started
+ * <li>{@code warm-up} loads all named servers
+ * <li>{@code measure} measures all of them, in a different order each time
+ * <li>{@code forget} discards the results so far, which served to warm up this program
  * </ul>
  */
 public final class ServerWrites {
     private static final int MANY = 64;
     private static final int WARMING_ROUNDS = 2;
-    /** For the clients to connect. */
+    /** The time for the clients to connect. */
     private static final Duration LEAD = Duration.ofSeconds(1);
 
     private final Duration length;
     private List<Server> servers = new ArrayList<>();
-    /** By what was measured, then by datastore, in the order of the run. */
+    /** Keyed by scenario, then by datastore, in the order of the run. */
     private final Map<String, Map<String, List<BlockingClients.Figures>>> found = new LinkedHashMap<>();
 
     private ServerWrites(Duration length) {
@@ -39,7 +39,7 @@ public final class ServerWrites {
     }
 
     public static void main(String[] arguments) throws IOException {
-        // else Java keeps five connections, for five seconds
+        // otherwise Java keeps only five connections, for five seconds
         System.setProperty("http.maxConnections", String.valueOf(MANY));
         System.setProperty("http.keepAlive.time.server", "300");
         var writes = new ServerWrites(Duration.ofSeconds(Integer.parseInt(arguments[0])));

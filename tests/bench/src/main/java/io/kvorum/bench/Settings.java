@@ -3,13 +3,13 @@ package io.kvorum.bench;
 import java.time.Duration;
 
 /**
- * How long a run takes.
+ * The durations of a run.
  *
- * @param turn of the warm-up, for each member leading in turn
- * @param stretch of the warm-up's passes, each of several loads
- * @param mostPasses of the warm-up, should it not become steady
- * @param cold measured first of all
- * @param lead of each cell, unmeasured
+ * @param turn the warm-up time with each member as the leader
+ * @param stretch the time of each load in a warm-up pass
+ * @param mostPasses the maximum number of warm-up passes
+ * @param cold the time measured before the warm-up
+ * @param lead the unmeasured time before each scenario
  */
 record Settings(
         int rounds,

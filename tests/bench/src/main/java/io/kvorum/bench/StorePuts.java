@@ -8,7 +8,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Clients in the store's own process that put one value after the other. One thread. */
+/** In-process clients that put values sequentially. Not thread-safe. */
 final class StorePuts {
     private static final Bytes VALUE = Bytes.utf8("x".repeat(256));
     private static final int FILLERS = 64;
@@ -16,13 +16,13 @@ final class StorePuts {
     private final Store store;
     private final int keys;
 
-    /** @param keys how many are written, again and again */
+    /** @param keys the number of keys, which are overwritten repeatedly */
     StorePuts(Store store, int keys) {
         this.store = store;
         this.keys = keys;
     }
 
-    /** Makes every key once. */
+    /** Writes every key once. */
     void fill() {
         AtomicInteger next = new AtomicInteger();
         BlockingClients.together(FILLERS, random -> {
@@ -33,7 +33,7 @@ final class StorePuts {
         });
     }
 
-    /** @param pause from one put of a client to its next one; without any if it takes longer */
+    /** @param pause the interval between the puts of one client; there is no wait if a put takes longer */
     BlockingClients.Figures measure(int clients, Duration lead, Duration length, Duration pause) {
         return new BlockingClients(ProcessFigures.own(), random -> put(random.nextInt(keys)))
                 .measure(clients, lead, length, pause);

@@ -13,7 +13,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/** Where and of what a measurement was taken; its order is the one it is shown in. */
+/** The host and software of a measurement, in display order. */
 record Surroundings(Map<String, String> facts) {
     static Surroundings here(Instant now, Path etcd, boolean isSecured, double quota, String settings) {
         Map<String, String> facts = new LinkedHashMap<>();
@@ -26,7 +26,7 @@ record Surroundings(Map<String, String> facts) {
         return new Surroundings(facts);
     }
 
-    /** Without another program to compare with. */
+    /** For a benchmark without a second system. */
     static Surroundings here(Instant now, String settings) {
         Map<String, String> facts = new LinkedHashMap<>();
         facts.put("date", now.truncatedTo(ChronoUnit.MINUTES).toString());

@@ -13,7 +13,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** Measures the longest time that each follower serves no linearizable read while the leader is under full load. One thread. */
+/** Measures the longest time that each follower serves no linearizable read while the leader is under full load. Not thread-safe. */
 final class SustainedLoad {
     private static final int MINUTES = 10;
     private static final int CLIENTS = 64;

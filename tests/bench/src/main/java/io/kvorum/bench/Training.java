@@ -3,18 +3,18 @@ package io.kvorum.bench;
 import java.time.Duration;
 
 /**
- * Loads three of our members so that the JVM of the first one keeps what it learned as a leader and as a follower.
- * Counted in operations, so that a busy machine teaches the same. One thread.
+ * Loads three members so that the first one's JVM records an AOT cache as both leader and follower. The load is counted in operations,
+ * so that a busy host produces the same cache. Not thread-safe.
  */
 final class Training {
-    /** Enough for the first compiler to have taken what a put runs. */
+    /** Enough for C1 to compile the code path of a put. */
     private static final int PUTS = 6_000;
 
     private static final int SOME = 3_000;
     private static final Duration STRETCH = Duration.ofSeconds(5);
-    /** On a machine that is too busy the cache learns less rather than never. */
+    /** On a very busy host, training stops early with a smaller cache instead of failing. */
     private static final Duration MOST = Duration.ofMinutes(4);
-    /** The JVM writes its cache after it ended, by a second JVM. */
+    /** When the JVM exits, it starts a second JVM that writes the cache. */
     private static final Duration WRITING = Duration.ofMinutes(3);
 
     private final Cluster cluster;

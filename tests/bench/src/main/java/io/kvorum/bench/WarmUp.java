@@ -7,18 +7,16 @@ import java.util.Locale;
 import java.util.stream.IntStream;
 
 /**
- * Loads a cluster until it gets no faster and compiles no more: a JVM is slow until it has compiled what it runs. The same for
- * every rival.
- * One thread.
+ * Loads a cluster until its throughput is steady and JIT compilation has stopped. The same for every system under test. Not thread-safe.
  */
 final class WarmUp {
-    /** A pass that is less than this much faster than the one before changed nothing. */
+    /** A pass that is faster than the previous one by less than this factor is steady. */
     private static final double STEADY = 1.1;
 
-    /** So many passes in a row must have changed nothing, since a single one may have been hindered. */
+    /** The number of consecutive passes without a gain; a single pass may have been disturbed. */
     private static final int STEADY_PASSES = 2;
 
-    /** Of the members' processor time in a pass; while compilers take more, the next pass will be faster. */
+    /** A share of the members' CPU time in a pass. While JIT compilation uses more, the next pass will be faster. */
     private static final double COMPILING = 0.05;
 
     private final Cluster cluster;
@@ -31,7 +29,7 @@ final class WarmUp {
         this.settings = settings;
     }
 
-    /** One load of a pass; all of them take the same time. */
+    /** One load of a pass. All have the same duration. */
     private record Stretch(Workload workload, int clients, int member) {}
 
     private static List<Stretch> stretches() {
@@ -43,7 +41,7 @@ final class WarmUp {
                 new Stretch(Workloads::everything, 64, Arena.LEADER));
     }
 
-    /** The keys that are read later must be there. */
+    /** The keys for the read workloads must already exist. */
     void untilSteady() {
         turns();
         List<List<Double>> passes = new ArrayList<>();
@@ -96,7 +94,7 @@ final class WarmUp {
                 .allMatch(i -> gain(passes.get(i - 1), passes.get(i)) < STEADY);
     }
 
-    /** The geometric mean of the loads' gains, so that each counts the same. */
+    /** The geometric mean of the loads' gains, so that each has the same weight. */
     private static double gain(List<Double> before, List<Double> after) {
         double logarithms = IntStream.range(0, before.size())
                 .mapToDouble(i -> Math.log(Math.max(1, after.get(i)) / Math.max(1, before.get(i))))

@@ -2,7 +2,7 @@ package io.kvorum.bench;
 
 import java.time.Duration;
 
-/** The stretch of time that is measured, in {@link System#nanoTime()}; before it the load runs unmeasured. */
+/** The measured interval, in {@link System#nanoTime()}. The load runs unmeasured before it. */
 record Window(long from, long until) {
     static Window in(Duration lead, Duration length) {
         long from = System.nanoTime() + lead.toNanos();

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/** Opens connections to members, all on two network threads that also run what answers set off. Any thread. */
+/** Opens gRPC channels to members, on two network threads that also run the response callbacks. Thread-safe. */
 final class Wires implements AutoCloseable {
     private static final int MOST_MESSAGE_BYTES = 64 << 20;
 

@@ -10,7 +10,7 @@ import io.grpc.Channel;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
-/** The kinds of load. Stateless; any thread. */
+/** The workloads. Stateless. */
 final class Workloads {
     /** Longer than any run, so that no expiry falls into a measurement. */
     static final long LEASE_SECONDS = 7200;
@@ -46,7 +46,7 @@ final class Workloads {
                 new Caller.Reply<>(ending));
     }
 
-    /** Four linearizable gets to a put. */
+    /** Four linearizable gets per put. */
     static Caller mixed(int number, Channel channel, RandomGenerator random) {
         Caller gets = gets(number, channel, random);
         Caller puts = puts(number, channel, random);
@@ -77,7 +77,7 @@ final class Workloads {
         return new KeepAlives(LeaseGrpc.newStub(channel));
     }
 
-    /** Everything in turn, so that nothing is measured cold. */
+    /** Cycles through all request types, so that none is measured cold. */
     static Caller everything(int number, Channel channel, RandomGenerator random) {
         List<Caller> all = List.of(
                 puts(number, channel, random),

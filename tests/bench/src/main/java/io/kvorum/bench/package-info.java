@@ -1,4 +1,4 @@
-/** Measures three members of the store against three of Debian's etcd, in alternation on the same machine. */
+/** Benchmark programs, including the comparison of three Kvorum members with three etcd members on the same host. */
 @NullMarked
 package io.kvorum.bench;
 

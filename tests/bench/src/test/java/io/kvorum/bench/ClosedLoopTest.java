@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 class ClosedLoopTest {
     @Test
-    void aClientHasOneRequestUnderWayAtMost() {
+    void aClientHasAtMostOneRequestInFlight() {
         AtomicInteger underWay = new AtomicInteger();
         AtomicInteger most = new AtomicInteger();
         try (ExecutorService server = Executors.newSingleThreadExecutor()) {
@@ -33,7 +33,7 @@ class ClosedLoopTest {
     }
 
     @Test
-    void anErrorIsCountedAndTheClientGoesOn() {
+    void anErrorIsCountedAndTheClientContinues() {
         AtomicInteger calls = new AtomicInteger();
         try (ExecutorService server = Executors.newSingleThreadExecutor()) {
             Caller caller = ending -> server.execute(() -> {

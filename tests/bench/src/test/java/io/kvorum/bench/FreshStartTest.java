@@ -10,7 +10,7 @@ class FreshStartTest {
     private static final List<FreshStart.Stage> STAGES = FreshStart.stages(true);
 
     @Test
-    void theFirstMinuteBeginsWithoutAWarmUp() {
+    void theFirstMinuteStartsWithoutAWarmUp() {
         assertThat(STAGES.getFirst().length()).isEqualTo(Duration.ofSeconds(10));
         assertThat(STAGES.getFirst().length().plus(STAGES.get(1).length())).isEqualTo(Duration.ofMinutes(1));
     }

@@ -23,7 +23,7 @@ class LatenciesTest {
     }
 
     @Test
-    void withoutAnyAnswerThereIsNoTime() {
+    void noSamplesYieldNoLatency() {
         assertThat(Latencies.merged(List.of()).millisAt(0.5)).isNaN();
     }
 }

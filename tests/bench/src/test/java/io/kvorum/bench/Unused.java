@@ -6,7 +6,7 @@ import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
 import java.util.concurrent.TimeUnit;
 
-/** A connection that nobody uses. */
+/** A channel that is never used. */
 final class Unused extends ManagedChannel {
     @Override
     public ManagedChannel shutdown() {

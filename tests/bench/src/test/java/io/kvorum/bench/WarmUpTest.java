@@ -17,12 +17,12 @@ class WarmUpTest {
     }
 
     @Test
-    void aHinderedPassDoesNotEndTheWarmUp() {
+    void oneSlowPassDoesNotFinishTheWarmUp() {
         assertThat(WarmUp.isSteady(passes(100, 150, 90, 200))).isFalse();
     }
 
     @Test
-    void everyLoadCountsTheSame() {
+    void everyLoadHasTheSameWeight() {
         List<List<Double>> slowOneGains =
                 List.of(List.of(10_000.0, 100.0), List.of(10_000.0, 100.0), List.of(10_000.0, 150.0));
 

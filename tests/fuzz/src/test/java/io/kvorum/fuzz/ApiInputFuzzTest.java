@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Whatever a client sends is accepted or gets a 4xx Status. */
+/** Any client input is either accepted or rejected with a 4xx Status. */
 class ApiInputFuzzTest {
     private static final Kinds KINDS = BuiltInKinds.load();
     private static final ResourceType PODS =

@@ -34,7 +34,7 @@ public final class Fuzzer {
     private final List<byte[]> samples;
     private final List<String> tokens;
 
-    /** @param tokens of the parser's syntax, which are inserted */
+    /** @param tokens syntax tokens to insert */
     public Fuzzer(List<byte[]> samples, String... tokens) {
         this.samples = samples;
         this.tokens = List.of(tokens);
@@ -106,7 +106,7 @@ public final class Fuzzer {
         return Arrays.copyOfRange(source, from, from + random.nextInt(Math.min(source.length - from, maxBytes) + 1));
     }
 
-    /** Now and then often enough for deep nesting and long lists. */
+    /** Occasionally repeats the piece often enough for deep nesting and long lists. */
     private byte[] repeated(byte[] piece) {
         int times = 2 + random.nextInt(random.nextInt(50) == 0 ? 30_000 : 8);
         var out = new ByteArrayOutputStream();

@@ -20,9 +20,9 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 
-/** The steps of upkeep, members and users; used by one thread. */
+/** The maintenance, membership and user steps. Not thread-safe. */
 final class Administration {
-    /** From then on records hold the numbers of leases, which differ. */
+    /** Later records contain lease IDs, which differ between clusters. */
     private static final long BEFORE_LEASES = 18;
 
     private final Client client;
@@ -55,7 +55,7 @@ final class Administration {
             seen.step("defragment", maintenance.defragmentMember(endpoint), answer -> "done");
         }
         seen.note("leaders", new HashSet<>(leaders).size());
-        // The same history has the same hash, whoever keeps it.
+        // The same history has the same hash in both implementations.
         seen.note("hashes", new HashSet<>(hashes));
         seen.step(
                 "alarms", maintenance.listAlarms(), answer -> answer.getAlarms().size());
@@ -87,7 +87,7 @@ final class Administration {
                 answer -> answer.getMember().isLearner() + " "
                         + answer.getMembers().size());
         long id = Objects.requireNonNull(added).getMember().getId();
-        // With just the same addresses etcd answers otherwise within the same second than later.
+        // With identical addresses, etcd's error depends on whether it is still the same second.
         List<URI> overlapping = List.of(URI.create("http://127.0.0.1:3"), learner);
         seen.step(
                 "same address",

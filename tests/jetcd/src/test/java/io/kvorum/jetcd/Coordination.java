@@ -22,7 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
-/** The steps of watches, locks and elections; used by one thread. */
+/** The watch, lock and election steps. Not thread-safe. */
 final class Coordination {
     private final Client client;
     private final Transcript seen;

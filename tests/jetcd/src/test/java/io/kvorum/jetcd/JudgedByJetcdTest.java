@@ -11,7 +11,7 @@ import java.util.function.BiFunction;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The whole API by jetcd, on a real etcd and on ours: it must see the same. */
+/** Runs the whole API through jetcd against etcd and Kvorum, and expects the same results. */
 class JudgedByJetcdTest {
     @TempDir
     private Path folder;

@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
-/** One or more members on loopback ports, each a process, ours or Debian's; used by one thread. */
+/** One or more member processes on loopback, either Kvorum or Debian's etcd. Not thread-safe. */
 final class Members implements AutoCloseable {
     private static final Path ETCD = Path.of("/usr/bin/etcd");
     private static final Path MEMBER = Path.of("../member/target");
@@ -88,7 +88,7 @@ final class Members implements AutoCloseable {
         for (int i = 0; i < clientPorts.size(); i++) {
             List<String> command = new ArrayList<>(program);
             command.add("--name=m" + i);
-            // a busy machine must not move the lead in the middle of the session
+            // prevent leader changes on a busy host
             command.add("--heartbeat-interval=300");
             command.add("--election-timeout=3000");
             command.add("--data-dir=" + folder.resolve("m" + i));
@@ -144,7 +144,7 @@ final class Members implements AutoCloseable {
         }
     }
 
-    /** Where clients reach them. */
+    /** The client URLs. */
     List<String> endpoints() {
         return clientPorts.stream().map(Members::url).toList();
     }

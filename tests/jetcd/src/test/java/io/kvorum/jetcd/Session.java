@@ -25,7 +25,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
-/** The steps of keys, transactions and leases; used by one thread. */
+/** The key, transaction and lease steps. Not thread-safe. */
 final class Session {
     private final Client client;
     private final Transcript seen;
@@ -185,7 +185,7 @@ final class Session {
                         .formatted(
                                 answer.getTTL() / 10,
                                 answer.getGrantedTTL(),
-                                // etcd keeps them in no order
+                                // etcd returns them unordered
                                 answer.getKeys().stream()
                                         .map(Transcript::text)
                                         .sorted()

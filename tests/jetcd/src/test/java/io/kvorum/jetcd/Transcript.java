@@ -14,7 +14,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** What a client saw, a line a step, without what must differ between clusters; used by one thread. */
+/** The results that a client saw, one line per step, without values that differ between clusters. Not thread-safe. */
 final class Transcript {
     private static final long SECONDS = 20;
 
@@ -28,7 +28,7 @@ final class Transcript {
         lines.add(step + ": " + seen);
     }
 
-    /** Waits for the answer, notes what is to be seen of it, or how it was refused; null then. */
+    /** Waits for the response and records it. For an error, records that and returns null. */
     <T> @Nullable T step(String step, CompletableFuture<T> call, Function<T, Object> shown) {
         try {
             T answer = call.get(SECONDS, TimeUnit.SECONDS);
@@ -45,7 +45,7 @@ final class Transcript {
         return null;
     }
 
-    /** The client wraps what the server said, more or less deep. */
+    /** The client wraps the server's error in a varying number of exceptions. */
     static String refusal(Throwable failure) {
         Throwable cause = failure;
         while (cause.getCause() != null && !isStatus(cause)) {

@@ -1,4 +1,4 @@
-/** etcd's own Java client against our members and real ones. */
+/** Runs etcd's Java client against Kvorum and etcd. */
 @NullMarked
 package io.kvorum.jetcd;
 

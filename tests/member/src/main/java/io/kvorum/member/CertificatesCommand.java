@@ -15,8 +15,8 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /**
- * {@code certs}: makes an authority and the certificates of members and one client in a folder: {@code ca.crt},
- * {@code NAME.crt}/{@code .key} for both doors of a member, {@code client.crt}/{@code .key}. May be repeated for more.
+ * {@code certs}: generates a CA and certificates in a directory: {@code ca.crt}, {@code NAME.crt}/{@code .key} for both listeners of
+ * each member, and {@code client.crt}/{@code .key}. Run it again to add members.
  */
 @Command(name = "certs", description = "Generates certificates for the members of --initial-cluster, and for a client.")
 final class CertificatesCommand implements Callable<Integer> {

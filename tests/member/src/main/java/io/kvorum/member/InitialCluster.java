@@ -9,12 +9,9 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/**
- * The members that a cluster begins with. As in etcd, all members are given the same list and work out the same ids from
- * it, so that nobody needs to tell them.
- */
+/** The initial members of a cluster. As in etcd, all members get the same list and derive the same IDs from it. */
 record InitialCluster(List<Seat> seats, String token) {
-    /** A member by name, and where its peers reach it. */
+    /** A member's name and peer URL. */
     record Seat(String name, URI peerUrl) {
         InetSocketAddress address() {
             return addressOf(peerUrl);
@@ -25,7 +22,7 @@ record InitialCluster(List<Seat> seats, String token) {
         seats = List.copyOf(seats);
     }
 
-    /** @param members {@code NAME=URL} each */
+    /** @param members each in the form {@code NAME=URL} */
     static InitialCluster parse(List<String> members, String token) {
         List<Seat> seats = new ArrayList<>();
         for (String member : members) {
@@ -58,7 +55,7 @@ record InitialCluster(List<Seat> seats, String token) {
                 .toList();
     }
 
-    /** Of the token alone: whoever is added later is given the same token, and not the list the cluster began with. */
+    /** Derived from the token only, because members added later get the same token but not the initial member list. */
     long clusterId() {
         return firstBytes(token) & Long.MAX_VALUE;
     }

@@ -54,7 +54,7 @@ public final class Main implements Callable<Integer> {
         }
         var asked = new CountDownLatch(1);
         var closed = new CountDownLatch(1);
-        // SIGTERM runs this hook; the process ends when it returns
+        // SIGTERM runs this hook; the process exits when it returns
         Runtime.getRuntime().addShutdownHook(Thread.ofPlatform().name("stop").unstarted(() -> {
             asked.countDown();
             try {

@@ -8,7 +8,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The flags, with etcd's names and defaults; filled by the command line before anything reads them. */
+/** The flags, with etcd's names and defaults. Set by the parser before they are read. */
 final class MemberFlags {
     @Option(names = "--name", defaultValue = "default", description = "This member's name.")
     private String name = "";
@@ -165,7 +165,7 @@ final class MemberFlags {
         return isVerbose;
     }
 
-    /** What the store itself is told, by the names of etcd's flags. */
+    /** The store's own settings, keyed by etcd's flag names. */
     Map<String, String> storeArguments() {
         Map<String, String> arguments = new TreeMap<>();
         put(arguments, "heartbeat-interval", heartbeatInterval);

@@ -29,7 +29,7 @@ import java.time.InstantSource;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The parts of a running member, from the log up; closed in reverse, once. */
+/** The components of a running member, starting with the log. Closed once, in reverse order. */
 final class RunningMember implements AutoCloseable {
     private final DataFolderLock lock;
     private final EmbeddedStore store;
@@ -75,7 +75,7 @@ final class RunningMember implements AutoCloseable {
                 Limits.DEFAULT);
     }
 
-    /** A member keeps the id it was first started with, whatever the flags say later. */
+    /** A member keeps the ID from its first start, regardless of later flags. */
     private static MemberId identify(MemberFlags flags, InitialCluster cluster) {
         Path file = flags.dataDir().resolve("member-id");
         try {

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** The files of one door's TLS; without certificate and key the door is plain, which only a loopback address allows. */
+/** The TLS files of one listener. Without a certificate and key it uses plain text, which is allowed only on loopback. */
 record TlsFiles(
         @Nullable Path certificate,
         @Nullable Path key,

@@ -1,4 +1,4 @@
-/** One member of the store as a process of its own, with etcd's flags and nothing of Kubernetes. */
+/** One store member as a standalone process, with etcd's flags and without Kubernetes. */
 @NullMarked
 package io.kvorum.member;
 

@@ -19,7 +19,7 @@ class InitialClusterTest {
     }
 
     @Test
-    void anotherTokenMakesAnotherCluster() {
+    void aDifferentTokenYieldsADifferentCluster() {
         var one = InitialCluster.parse(List.of("a=http://127.0.0.1:1"), "t");
         var other = InitialCluster.parse(List.of("a=http://127.0.0.1:1"), "u");
 
@@ -29,7 +29,7 @@ class InitialClusterTest {
     }
 
     @Test
-    void aMemberWithoutANameIsRefusedWithAnExample() {
+    void aMemberWithoutANameIsRejectedWithAnExample() {
         assertThatThrownBy(() -> InitialCluster.parse(List.of("http://127.0.0.1:1"), "t"))
                 .hasMessageContaining("NAME=URL");
     }

@@ -10,7 +10,7 @@ import java.util.Base64;
 import java.util.Locale;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** An HTTP proxy before one server that lets nobody through without user and password; threads of its own. */
+/** An HTTP proxy to one server that requires a user name and password. Runs on dedicated threads. */
 final class AuthenticatingProxy implements AutoCloseable {
     private static final String REFUSAL = """
             HTTP/1.1 407 Proxy Authentication Required\r
@@ -33,7 +33,7 @@ final class AuthenticatingProxy implements AutoCloseable {
         this.listener = new LocalListener(this::serve);
     }
 
-    /** As the given user. */
+    /** The proxy URL with these credentials. */
     String address(String login) {
         return "http://" + login + "@127.0.0.1:" + listener.port();
     }
@@ -42,7 +42,7 @@ final class AuthenticatingProxy implements AutoCloseable {
         return passed.get();
     }
 
-    /** How often somebody gave another user or password. */
+    /** The number of requests with wrong credentials. */
     int wrong() {
         return wrong.get();
     }

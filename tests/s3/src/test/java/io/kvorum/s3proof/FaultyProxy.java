@@ -6,7 +6,7 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** An HTTP proxy before a server that answers its first requests itself, with 503; threads of its own. */
+/** An HTTP proxy that responds to its first requests with 503. Runs on dedicated threads. */
 final class FaultyProxy implements AutoCloseable {
     private final int target;
     private final AtomicInteger failures;

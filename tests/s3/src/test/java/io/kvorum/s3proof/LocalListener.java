@@ -7,7 +7,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 
-/** A free port of this machine, each of whose connections is served on a thread of its own. */
+/** Listens on a free local port, and serves each connection on a dedicated thread. */
 final class LocalListener implements AutoCloseable {
     /** Serves a connection, which is closed when it returns. */
     interface Service {
@@ -39,13 +39,13 @@ final class LocalListener implements AutoCloseable {
         try (client) {
             service.serve(client);
         } catch (IOException e) {
-            // either side left
+            // one side closed the connection
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
     }
 
-    /** Carries what either says to the other until both have left. */
+    /** Relays data in both directions until both sides have closed. */
     static void join(Socket client, Socket server) throws InterruptedException {
         Thread back = Thread.ofVirtual().start(() -> copy(server, client));
         copy(client, server);
@@ -59,7 +59,7 @@ final class LocalListener implements AutoCloseable {
             in.transferTo(out);
             to.shutdownOutput();
         } catch (IOException e) {
-            // either side left
+            // one side closed the connection
         }
     }
 

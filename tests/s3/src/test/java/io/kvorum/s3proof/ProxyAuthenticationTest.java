@@ -17,7 +17,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Buckets behind a proxy that wants to know who uses it. */
+/** S3 through a proxy that requires authentication. */
 class ProxyAuthenticationTest {
     @TempDir
     static Path folder;
@@ -35,7 +35,7 @@ class ProxyAuthenticationTest {
     }
 
     @Test
-    void aProxyIsToldItsUserAndPassword() throws IOException {
+    void credentialsAreSentToTheProxy() throws IOException {
         try (var proxy = new AuthenticatingProxy(server.port(), "shop", "pass:word");
                 var bucket = new S3Bucket(
                         server.settings(S3Server.KEYS, proxy.address("shop:pass%3Aword"), Duration.ofSeconds(20)))) {
@@ -44,9 +44,9 @@ class ProxyAuthenticationTest {
         }
     }
 
-    /** In a process that has the product's JVM options, since Java by itself tells a tunnel's proxy no password. */
+    /** Runs in a process with the product's JVM options, because by default Java sends no Basic credentials for a tunnel. */
     @Test
-    void aProxyIsToldThemBeforeATunnelToo() throws Exception {
+    void credentialsAreSentToTheProxyForATunnel() throws Exception {
         try (var proxy = new AuthenticatingProxy(server.securePort(), "shop", "word")) {
             assertThat(listed(proxy.address("shop:word"))).contains("listed 0");
             assertThat(proxy.passed()).isPositive();
@@ -57,7 +57,7 @@ class ProxyAuthenticationTest {
                     .contains("407")
                     .contains("through the proxy 127.0.0.1:")
                     .doesNotContain("shop:other");
-            // as often as any request that fails is tried
+            // once per attempt, as for any failed request
             assertThat(proxy.wrong()).isBetween(1, 5);
         }
     }
@@ -85,7 +85,7 @@ class ProxyAuthenticationTest {
         return Files.readString(said, StandardCharsets.UTF_8);
     }
 
-    /** Looks into the bucket once. */
+    /** Lists the bucket once. */
     public static void main(String[] arguments) {
         var settings = S3Server.secureSettings(
                 Integer.parseInt(arguments[0]), arguments[1], false, new ProxyRules(arguments[2], Map.of()));

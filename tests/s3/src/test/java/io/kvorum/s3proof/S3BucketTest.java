@@ -28,7 +28,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Snapshots in a bucket of a real S3 server. */
+/** Snapshot operations against a real S3 server. */
 class S3BucketTest {
     @TempDir
     static Path folder;
@@ -54,7 +54,7 @@ class S3BucketTest {
     }
 
     @Test
-    void aSnapshotComesBackAsItWasForItsOwnerAlone() throws IOException {
+    void aDownloadedSnapshotIsIdenticalAndReadableOnlyByItsOwner() throws IOException {
         SavedSnapshot saved = snapshot("on-demand-h1-1770000000", 100_000);
 
         BucketSnapshot uploaded = bucket.upload(saved, done -> {});
@@ -83,7 +83,7 @@ class S3BucketTest {
     }
 
     @Test
-    void aWrongSecretIsRefusedAndNeverTold() throws IOException {
+    void aWrongSecretKeyIsRejectedAndNeverShown() throws IOException {
         var wrong = new S3Settings.Credentials("AKIDTEST", "another-secret-key", "");
         SavedSnapshot saved = snapshot("on-demand-h1-1770000002", 10);
         try (var other = new S3Bucket(server.settings(wrong, "", Duration.ofSeconds(20)))) {
@@ -121,7 +121,7 @@ class S3BucketTest {
     }
 
     @Test
-    void whatK3sPutBesideASnapshotGoesWithIt() throws IOException {
+    void k3sMetadataIsDeletedWithItsSnapshot() throws IOException {
         bucket.upload(snapshot("etcd-snapshot-h1-100", 10), done -> {});
         Path beside = server.bucket().resolve("edge/site-01/.metadata/etcd-snapshot-h1-100");
         Files.createDirectories(beside.getParent());
@@ -134,7 +134,7 @@ class S3BucketTest {
     }
 
     @Test
-    void deletingWhatIsNotThereSaysSo() throws IOException {
+    void deletingAMissingSnapshotIsReported() throws IOException {
         bucket.upload(snapshot("on-demand-h1-7", 10), done -> {});
 
         assertThat(bucket.delete(new SnapshotName("on-demand-h1-7"))).isTrue();
@@ -142,7 +142,7 @@ class S3BucketTest {
     }
 
     @Test
-    void aServerThatIsBusyIsAskedAgain() throws IOException {
+    void aBusyServerIsRetried() throws IOException {
         SavedSnapshot saved = snapshot("on-demand-h1-1770000003", 1000);
         try (var proxy = new FaultyProxy(server.port(), 2);
                 var slow = new S3Bucket(server.settings(S3Server.KEYS, proxy.address(), Duration.ofSeconds(60)))) {
@@ -154,7 +154,7 @@ class S3BucketTest {
     }
 
     @Test
-    void aServerThatNeverAnswersIsGivenUpAtTheDeadline() throws IOException {
+    void anUnresponsiveServerTimesOutAtTheDeadline() throws IOException {
         SavedSnapshot saved = snapshot("on-demand-h1-1770000004", 1000);
         try (var silent = new ServerSocket(0, 16, InetAddress.getLoopbackAddress());
                 var dead = new S3Bucket(server.settings(
@@ -168,7 +168,7 @@ class S3BucketTest {
     }
 
     @Test
-    void whatWasChangedInTheBucketIsNotTakenForTheSnapshot() throws IOException {
+    void aSnapshotModifiedInTheBucketIsRejected() throws IOException {
         SavedSnapshot saved = snapshot("on-demand-h1-1770000005", 1000);
         bucket.upload(saved, done -> {});
         Path stored = server.bucket().resolve("edge/site-01/on-demand-h1-1770000005");
@@ -182,7 +182,7 @@ class S3BucketTest {
     }
 
     @Test
-    void aServerIsTrustedByItsAuthorityOrWhenNoneIsAskedFor() throws IOException {
+    void aServerIsTrustedByItsCaOrWhenVerificationIsSkipped() throws IOException {
         SavedSnapshot saved = snapshot("on-demand-h1-1770000006", 1000);
         bucket.upload(saved, done -> {});
         try (var strict = new S3Bucket(server.secureSettings("", false));

@@ -16,7 +16,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
-/** S3Proxy with a folder for its buckets, in a process of its own; it refuses every signature that is not right. */
+/** An S3Proxy process that stores its buckets in a directory and rejects invalid signatures. */
 final class S3Server implements AutoCloseable {
     static final S3Settings.Credentials KEYS = new S3Settings.Credentials("AKIDTEST", "a-secret-key-for-tests", "");
     private static final String KEYSTORE_PASSWORD = "for-tests";
@@ -70,7 +70,7 @@ final class S3Server implements AutoCloseable {
         return server;
     }
 
-    /** A certificate that signs itself, and its PEM form beside it. */
+    /** Generates a self-signed certificate, and a PEM copy of it. */
     private static void makeCertificate(Path folder) throws IOException, InterruptedException {
         List<String> store =
                 List.of("-keystore", folder.resolve("keys.p12").toString(), "-storepass", KEYSTORE_PASSWORD);
@@ -166,7 +166,7 @@ final class S3Server implements AutoCloseable {
         return securePort;
     }
 
-    /** Where the server keeps what is in its bucket. */
+    /** The directory with the bucket's objects. */
     Path bucket() {
         return folder.resolve("data/backups");
     }

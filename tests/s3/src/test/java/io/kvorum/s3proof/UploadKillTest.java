@@ -27,7 +27,7 @@ import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.S3Client;
 
-/** A process that uploads is killed: the bucket shows the old snapshot or the new one, and the next upload tidies up. */
+/** Kills an uploading process. The bucket must contain the old or the new snapshot, and the next upload must clean up. */
 class UploadKillTest {
     private static final String NAME = "on-demand-h1-1770000000";
     private static final String OF_ANOTHER_NODE = "on-demand-h2-1770000000";
@@ -64,7 +64,7 @@ class UploadKillTest {
         }
     }
 
-    /** The server may still put together what it was asked for before the kill, and shows that file too. */
+    /** The server may still be assembling an upload that was completed before the kill, and lists that file too. */
     private static void awaitOneSnapshot(S3Bucket bucket) {
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
         while (bucket.list().size() != 1) {
@@ -78,7 +78,7 @@ class UploadKillTest {
         return Files.write(folder.resolve(name), content);
     }
 
-    /** Which uploads have begun and not ended, as the server tells anybody. */
+    /** The unfinished multipart uploads, as listed by the server. */
     private static List<String> unfinished(S3Server server) {
         var keys = AwsBasicCredentials.create(S3Server.KEYS.accessKey(), S3Server.KEYS.secretKey());
         try (S3Client client = S3Client.builder()

@@ -1,4 +1,4 @@
-/** Snapshots in buckets, judged by an S3 server of other people. */
+/** Tests of S3 snapshots against a third-party S3 server. */
 @NullMarked
 package io.kvorum.s3proof;
 

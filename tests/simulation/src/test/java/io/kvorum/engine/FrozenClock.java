@@ -5,14 +5,13 @@ import java.time.InstantSource;
 import java.util.function.Consumer;
 
 /**
- * Opens a store whose own clock for leases stands still and whose changes are written to the file when the caller says so:
- * both go by real time on threads of their own, which no seed can repeat, so the simulation does it by virtual time in
- * their stead.
+ * Opens a store whose lease clock is stopped and that flushes only on request. Both normally run in real time on their own threads,
+ * which a seed cannot reproduce, so the simulation drives them in virtual time.
  */
 public final class FrozenClock {
     private FrozenClock() {}
 
-    /** @param flushes is handed a flush that is to be run once; closing the store is a crash, which writes nothing */
+    /** @param flushes receives each flush, to be run once; closing the store simulates a crash and writes nothing */
     public static EmbeddedStore open(
             EngineConfig config, ReplicatedLog log, InstantSource clock, Consumer<Runnable> flushes) {
         return EmbeddedStore.open(config, log, clock, () -> 0L, new Handed(flushes));
@@ -31,7 +30,7 @@ public final class FrozenClock {
 
         @Override
         public void swept(Runnable flush) {
-            // By a thread that is not held still; the next flush takes it along.
+            // Caused by a thread that the simulation does not control; the next flush includes it.
         }
 
         @Override

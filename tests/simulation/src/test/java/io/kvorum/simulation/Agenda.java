@@ -6,7 +6,7 @@ import java.util.Comparator;
 import java.util.PriorityQueue;
 import java.util.random.RandomGenerator;
 
-/** What happens when, in virtual time; the only source of chance. One thread runs it. */
+/** The event queue in virtual time, and the only source of randomness. Not thread-safe. */
 final class Agenda implements InstantSource {
     private static final Instant DAWN = Instant.ofEpochSecond(1_800_000_000L);
 
@@ -28,7 +28,7 @@ final class Agenda implements InstantSource {
         items.add(new Item(nowMicros + Math.max(0, micros), ++lastNumber, what, act));
     }
 
-    /** Runs the next item; false when it lies behind the given time or there is none. */
+    /** Runs the next event; false if there is none up to the given time. */
     boolean runNext(long untilMicros) {
         Item next = items.peek();
         if (next == null || next.atMicros() > untilMicros) {
@@ -43,7 +43,7 @@ final class Agenda implements InstantSource {
         return true;
     }
 
-    /** Whatever is noted must be the same in every run of the seed. */
+    /** Records a trace line, which must be the same in every run of the seed. */
     void note(String what) {
         trace = trace * 31 + what.hashCode();
         trace = trace * 31 + nowMicros;
@@ -53,7 +53,7 @@ final class Agenda implements InstantSource {
         return trace;
     }
 
-    /** Counts what has happened: a clock in which no two happenings are at the same time. */
+    /** A logical clock in which no two events are simultaneous. */
     long step() {
         return ++steps;
     }
@@ -79,7 +79,7 @@ final class Agenda implements InstantSource {
         return random.nextDouble() < probability;
     }
 
-    /** Between the two, both inclusive. */
+    /** A random number in this inclusive range. */
     long between(long least, long most) {
         return least + random.nextLong(most - least + 1);
     }

@@ -6,7 +6,9 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** One blocking call of the store, on a thread of its own; the simulation waits wherever it could not know what is next. */
+/**
+ * One blocking store call on a dedicated thread. The simulation waits for it wherever the next step would otherwise be nondeterministic.
+ */
 final class Call<T> {
     private final Supplier<T> act;
     private final Consumer<Outcome<T>> then;
@@ -32,7 +34,7 @@ final class Call<T> {
         });
     }
 
-    /** Whether its thread waits for something that another one must do. */
+    /** Returns true if its thread is waiting for another thread. */
     boolean isParked() {
         Thread its = thread;
         return its != null

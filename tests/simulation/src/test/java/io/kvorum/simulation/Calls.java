@@ -13,8 +13,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The blocking calls under way at one running member. The store answers them on threads; here it is known at any time
- * which of them must end, and they are waited for, so that every run of a seed is the same. Used by one thread.
+ * The blocking calls in flight at one member. The store completes them on other threads; this class knows which must finish and waits
+ * for them, so every run of a seed is identical. Not thread-safe.
  */
 final class Calls {
     private final Doorbell bell;
@@ -25,7 +25,7 @@ final class Calls {
     private @Nullable Round round;
     private List<Call<?>> gathering = new ArrayList<>();
 
-    /** @param whenProposed hears the bytes of an entry that a call has brought forth, while {@link #write} is under way */
+    /** @param whenProposed receives the entry that a call proposes during {@link #write} */
     Calls(Doorbell bell, MemberLog log, Peer peer, Consumer<Bytes> whenProposed) {
         this.bell = bell;
         this.log = log;
@@ -45,7 +45,7 @@ final class Calls {
         }
     }
 
-    /** Begins a call that brings an entry into the log. Returns when it waits for the entry, or is over. */
+    /** Starts a call that proposes an entry. Returns when it waits for the entry, or has completed. */
     <T> void write(Supplier<T> act, Consumer<Outcome<T>> then) {
         Call<T> call = begin(act, then);
         bell.listenUntil("a write", () -> call.isOver() || log.hasProposed());
@@ -89,7 +89,7 @@ final class Calls {
         }
     }
 
-    /** Begins a read that needs a barrier. Returns when it waits for one, or is over. */
+    /** Starts a read that needs a barrier. Returns when it waits for one, or has completed. */
     <T> void read(Supplier<T> act, Consumer<Outcome<T>> then) {
         Call<T> call = begin(act, then);
         if (round != null) {
@@ -148,7 +148,7 @@ final class Calls {
         finished.readers.forEach(Call::deliver);
     }
 
-    /** Brings an entry into the log without the store; answered with true when it is applied here. */
+    /** Proposes an entry, bypassing the store. The outcome is true once this member has applied it. */
     void raw(Bytes entry, Consumer<Outcome<Boolean>> then) {
         Call<Boolean> call = begin(() -> true, then);
         boolean[] isRefused = {false};
@@ -175,13 +175,13 @@ final class Calls {
         return writes.containsKey(entry);
     }
 
-    /** The entries are applied: whoever waits for them is answered. */
+    /** Completes the calls that wait for these applied entries. */
     void applied(List<Bytes> entries) {
         entries.forEach(this::ended);
         pass();
     }
 
-    /** Before the store is closed: from here on the log gives nothing. */
+    /** Called before the store is closed. The log delivers nothing afterwards. */
     void closing() {
         log.closed();
         Round now = round;
@@ -190,7 +190,7 @@ final class Calls {
         }
     }
 
-    /** After the store was closed: whatever was under way is over, or nobody will hear of it. */
+    /** Called after the store is closed. Calls in flight have completed, or their outcome is lost. */
     void closed() {
         for (Call<?> write : List.copyOf(writes.values())) {
             bell.listenUntil("the end of a write at a member that closes", write::isOver);

@@ -3,7 +3,7 @@ package io.kvorum.simulation;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What goes wrong, and when. Used by one thread. */
+/** Schedules and injects faults. Not thread-safe. */
 final class Chaos {
     private final World world;
     private final Cluster cluster;
@@ -77,7 +77,7 @@ final class Chaos {
         });
     }
 
-    /** Some do not hear others, in one direction or both. */
+    /** Partitions the network, in one or both directions. */
     private void partition() {
         List<SimulatedMember> all = cluster.all();
         boolean isOneWay = world.agenda().chance(0.3);

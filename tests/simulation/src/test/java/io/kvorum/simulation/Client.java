@@ -23,7 +23,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** Asks one thing after the other, of whichever member comes along, and judges each answer. Used by one thread. */
+/** Sends sequential requests to random members and checks each response. Not thread-safe. */
 final class Client {
     private static final int REGISTERS = 4;
     private static final int SHARED = 3;
@@ -88,7 +88,7 @@ final class Client {
         }
     }
 
-    /** The way of an answer back to the client takes time, and sometimes it does not arrive. */
+    /** Delays the response to the client, and sometimes drops it. */
     private <T> Consumer<Outcome<T>> onTheWay(Consumer<Outcome<T>> then) {
         return outcome -> {
             if (outcome instanceof Outcome.Failed<T> failed) {
@@ -127,7 +127,7 @@ final class Client {
         return new Operation.Txn(List.of(), List.of(operation), List.of());
     }
 
-    /** Whether a write that failed so has surely not happened and never will. */
+    /** Returns true if a write with this outcome certainly has no effect, now or later. */
     static boolean isRefusal(Outcome<?> outcome) {
         return outcome instanceof Outcome.Failed<?> failed
                 && (failed.failure() instanceof StoreException.NoQuorum

@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The members, and what can be done to them. Used by one thread. */
+/** The members, and the operations on them. Not thread-safe. */
 final class Cluster {
     private static final Membership NOBODY = new Membership(List.of(), List.of());
 
@@ -48,7 +48,7 @@ final class Cluster {
         return up.isEmpty() ? null : up.get(world.agenda().random().nextInt(up.size()));
     }
 
-    /** The member that leads in the newest term. */
+    /** The leader with the highest term. */
     Optional<SimulatedMember> leader() {
         return up().stream()
                 .filter(member -> member.running().peer().isLeading())
@@ -86,7 +86,7 @@ final class Cluster {
         });
     }
 
-    /** Takes a member out for good, once its removal is committed. */
+    /** Removes a member permanently, once its removal is committed. */
     void remove() {
         leader().ifPresent(leader -> {
             Leader leading = leader.running().peer().leading();
@@ -104,7 +104,7 @@ final class Cluster {
         });
     }
 
-    /** A removal that a newer leader overwrites has not happened. */
+    /** A removal that a newer leader overwrites has no effect. */
     private void awaitRemoval(int id, long index, long term) {
         world.agenda().in(50_000, "removal", () -> {
             if (world.commits().count() < index) {
@@ -121,7 +121,7 @@ final class Cluster {
         });
     }
 
-    /** Whether everybody who belongs to the cluster has applied everything. */
+    /** Returns true if all members have applied all entries. */
     boolean isQuiet() {
         Optional<SimulatedMember> leader = leader();
         if (leader.isEmpty()) {
@@ -139,7 +139,7 @@ final class Cluster {
                 .orElse(false);
     }
 
-    /** A read at a removed member waits for entries that never come, until a deadline in real time that is not simulated. */
+    /** A read at a removed member waits for entries that never arrive, until a real-time deadline that is not simulated. */
     void stopRemoved() {
         up().stream().filter(member -> !belongs(member)).toList().forEach(SimulatedMember::crash);
     }

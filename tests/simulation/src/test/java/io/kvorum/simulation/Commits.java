@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** What was committed, as the first member to apply it saw it; and who was allowed to have it committed. One thread. */
+/** The committed entries, as first applied by any member, and the proposers allowed to commit them. Not thread-safe. */
 final class Commits {
     private final List<Committed> entries = new ArrayList<>();
     private final Map<Bytes, LogPosition> positions = new HashMap<>();
@@ -18,7 +18,7 @@ final class Commits {
     private final Map<Bytes, LeaseId> grants = new HashMap<>();
     private final Map<Bytes, LeaseId> ends = new HashMap<>();
 
-    /** Whether it is the first time that anybody applies it. */
+    /** Returns true if no member has applied this entry before. */
     boolean applied(Committed committed) {
         int place = (int) committed.position().index() - 1;
         if (place < entries.size()) {
@@ -41,12 +41,12 @@ final class Commits {
         fences.put(entry, term);
     }
 
-    /** The term an entry is fenced by; 0 when it is not. */
+    /** The entry's fence term; 0 if it has none. */
     long fence(Bytes entry) {
         return fences.getOrDefault(entry, 0L);
     }
 
-    /** The term an entry was committed in; 0 when it was not. */
+    /** The term in which the entry was committed; 0 if it was not. */
     long termOf(Bytes entry) {
         LogPosition position = positions.get(entry);
         return position == null ? 0 : position.term();
@@ -66,7 +66,7 @@ final class Commits {
         return grants.get(entry);
     }
 
-    /** The lease that a committed entry ends; null for all others, and when its fence forbids it. */
+    /** The lease that a committed entry revokes; null for other entries, and if its fence does not match. */
     @Nullable
     LeaseId ended(Bytes entry) {
         boolean isForbidden = fence(entry) != 0 && fence(entry) != termOf(entry);

@@ -6,20 +6,20 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
 /**
- * How the threads of calls tell the simulation's thread what they have come to. Bounded by the number of calls under
- * way. Any thread rings, the simulation's thread answers.
+ * Carries progress signals from the threads of calls to the simulation thread. Bounded by the number of calls in flight. Any thread may
+ * signal; only the simulation thread receives.
  */
 final class Doorbell {
     private static final long PATIENCE_SECONDS = 20;
 
     private final LinkedBlockingQueue<Runnable> rings = new LinkedBlockingQueue<>();
 
-    /** @param ring what the simulation's thread notes down */
+    /** @param ring runs on the simulation thread */
     void ring(Runnable ring) {
         rings.add(ring);
     }
 
-    /** Listens until something has come true that a call under way must bring about. */
+    /** Handles signals until the condition holds. A call in flight must cause that. */
     void listenUntil(String what, BooleanSupplier condition) {
         try {
             while (!condition.getAsBoolean()) {
@@ -35,7 +35,7 @@ final class Doorbell {
         }
     }
 
-    /** Listens, or looks again and again, until something has come true. */
+    /** Handles signals and polls until the condition holds. */
     void lookUntil(String what, BooleanSupplier condition) {
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
         while (!condition.getAsBoolean()) {

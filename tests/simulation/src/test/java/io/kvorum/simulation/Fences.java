@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The fences that leaders have held, and what was written under them. Used by one thread. */
+/** The fences that leaders have held, and the writes made under them. Not thread-safe. */
 final class Fences {
     static final Key KEY = Key.of("f");
 
@@ -26,7 +26,7 @@ final class Fences {
 
     private record Written(Bytes entry, Fence fence) {}
 
-    /** Of whoever leads now, or has led; null as long as nobody has. */
+    /** The fence of a current or former leader; null before the first. */
     @Nullable
     Fence pick() {
         for (SimulatedMember member : cluster.up()) {
@@ -47,7 +47,7 @@ final class Fences {
         writes.put(value, new Written(entry, fence));
     }
 
-    /** What stands in the history under a fence was committed in its term. */
+    /** Checks that every fenced write in the history was committed in the fence's term. */
     void check(History history) {
         for (long revision = 2; revision <= history.newest(); revision++) {
             for (Event event : history.events(revision)) {

@@ -16,16 +16,16 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** The one history: what the first member to reach a revision published there, and all others must. Used by one thread. */
+/** The reference history: the events that the first member published at each revision, which all others must match. Not thread-safe. */
 final class History {
     private final List<List<Event>> events = new ArrayList<>();
     private final List<SortedMap<Key, KeyValue>> states = new ArrayList<>();
 
-    /** Clients write no value twice to a key. */
+    /** Clients never write the same value to a key twice. */
     private final Set<String> written = new HashSet<>();
 
     History() {
-        // Revision 0 is never, revision 1 is the empty store.
+        // Revision 0 is unused, and revision 1 is the empty store.
         for (int revision = 0; revision <= 1; revision++) {
             events.add(List.of());
             states.add(Collections.emptySortedMap());
@@ -142,7 +142,7 @@ final class History {
         }
     }
 
-    /** Keys with a lease are deleted only by its end, which takes them all. */
+    /** Checks that keys with a lease are deleted only by its revocation, and all together. */
     private void checkLeases(long revision) {
         TreeSet<Long> ended = new TreeSet<>();
         for (Event event : events(revision)) {

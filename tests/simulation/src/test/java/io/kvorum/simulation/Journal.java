@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
-/** What one member's log has on disk; the end of it is lost in a crash unless it was synced. Used by one thread. */
+/** One member's simulated log on disk. A crash loses the unsynced tail. Not thread-safe. */
 final class Journal {
     private final List<LogEntry> entries = new ArrayList<>();
     private LogPosition base = LogPosition.START;
@@ -84,14 +84,14 @@ final class Journal {
         synced = lastIndex();
     }
 
-    /** Of what was not synced, some beginning may have reached the disk all the same. */
+    /** A prefix of the unsynced entries may have reached the disk. */
     void crash(RandomGenerator random) {
         long kept = synced + random.nextLong(lastIndex() - synced + 1);
         cutFrom(kept + 1);
         synced = kept;
     }
 
-    /** Loses synced entries too: a disk that lies. */
+    /** Loses synced entries too, like a disk that ignores fsync. */
     void crashOfALiar(long keepUpTo) {
         cutFrom(Math.max(base.index(), keepUpTo) + 1);
     }
@@ -127,7 +127,7 @@ final class Journal {
         return baseMembership;
     }
 
-    /** Index of the last change of the membership; the base when there is none behind it. */
+    /** The index of the last membership change; the base index if there is none after it. */
     long lastMembershipChange() {
         for (long at = lastIndex(); at >= firstIndex(); at--) {
             if (entry(at).membership() != null) {

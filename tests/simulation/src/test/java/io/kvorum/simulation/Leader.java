@@ -9,7 +9,7 @@ import java.util.TreeMap;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** What a peer does while it leads. Used by one thread. */
+/** The leader role of a peer. Not thread-safe. */
 final class Leader {
     private static final int MOST_ENTRIES_A_MESSAGE = 8;
     private static final long PATIENCE_MICROS = 400_000;
@@ -32,7 +32,7 @@ final class Leader {
         this.term = journal.term();
     }
 
-    /** How far another member is. */
+    /** The replication progress of a follower. */
     private static final class Progress {
         private long next;
         private long match;
@@ -40,7 +40,7 @@ final class Leader {
         private long heardAt;
     }
 
-    /** @param index negative while the leader does not know yet what is committed */
+    /** @param index negative until the leader knows the commit index */
     private record Barrier(long index, long round, LongConsumer then) {}
 
     void start() {
@@ -55,7 +55,7 @@ final class Leader {
         open.forEach(barrier -> barrier.then().accept(-1));
     }
 
-    /** Whether everything of earlier terms is applied. */
+    /** Returns true if all entries of earlier terms are applied. */
     boolean isReady(long applied) {
         return firstOwn > 0 && applied >= firstOwn;
     }
@@ -93,7 +93,7 @@ final class Leader {
         sendSoon();
     }
 
-    /** Whether the change was taken up: one at a time, and none before the leader knows what is committed. */
+    /** Returns true if the change was accepted: one at a time, and only after the leader knows the commit index. */
     boolean change(Membership membership) {
         if (firstCommitted == 0 || journal.lastMembershipChange() > peer.commit()) {
             return false;

@@ -12,7 +12,7 @@ import io.kvorum.store.StoreException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Takes leases, hangs keys on them, renews them for a while and lets them go. Used by one thread. */
+/** Grants leases, attaches keys, renews the leases for a while and then releases them. Not thread-safe. */
 final class LeaseClient {
     private final int id;
     private final World world;
@@ -64,7 +64,7 @@ final class LeaseClient {
                 }
             }
         } else if (world.agenda().chance(0.3)) {
-            // It is let run out.
+            // Let it expire.
             lease = null;
         }
     }

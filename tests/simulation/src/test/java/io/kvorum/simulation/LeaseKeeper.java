@@ -11,8 +11,8 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * A member's clock for leases, by virtual time: while it leads, it ends what has run out, under the fence of its term. A
- * new leader gives each lease its whole time and as much more as a leader can believe to lead that does not.
+ * A member's lease timer, in virtual time. The leader expires leases under the fence of its term. A new leader gives each lease its full
+ * TTL, plus the time for which a deposed leader may still act as leader.
  */
 final class LeaseKeeper {
     private static final long TICK_MICROS = 100_000;
@@ -60,7 +60,7 @@ final class LeaseKeeper {
         deadlines.put(lease.id.value(), world.agenda().nowMicros() + time + graceMicros);
     }
 
-    /** The member has applied it. */
+    /** The member has applied the grant. */
     void granted(LeaseId id) {
         if (fence != 0 && !world.leases().isOver(id)) {
             put(world.leases().of(id), 0);
@@ -71,7 +71,7 @@ final class LeaseKeeper {
         deadlines.remove(id.value());
     }
 
-    /** Whether the lease has its whole time again; not away from the leader, nor when it has run out. */
+    /** Returns true if the lease has its full TTL again; false on a follower, or if it has expired. */
     boolean renew(LeaseId id) {
         Long deadline = deadlines.get(id.value());
         if (fence == 0 || deadline == null || deadline <= world.agenda().nowMicros()) {
@@ -104,7 +104,7 @@ final class LeaseKeeper {
 
             @Override
             public void refused(Refusal refusal) {
-                // The next tick tries again.
+                // The next tick retries.
             }
         });
     }

@@ -6,11 +6,11 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 
-/** What clients were promised of their leases. Used by one thread. */
+/** The lease lifetimes guaranteed to clients. Not thread-safe. */
 final class LeaseLedger {
     private final Map<Long, Promise> promises = new TreeMap<>();
 
-    /** One lease. */
+    /** The guarantee for one lease. */
     static final class Promise {
         final LeaseId id;
         final long ttlMicros;
@@ -37,30 +37,30 @@ final class LeaseLedger {
         return Objects.requireNonNull(promise);
     }
 
-    /** Those that stand, in order. */
+    /** The live leases, in order. */
     List<Promise> standing() {
         return promises.values().stream()
                 .filter(each -> each.isGranted && !each.isOver)
                 .toList();
     }
 
-    /** The machine has granted it. */
+    /** The state machine has granted the lease. */
     void granted(LeaseId id) {
         of(id).isGranted = true;
     }
 
-    /** A client heard that a request it sent then has given the lease its whole time. */
+    /** A client learned that a request sent at this time renewed the lease. */
     void renewed(LeaseId id, long sentAtMicros) {
         Promise promise = of(id);
         promise.until = Math.max(promise.until, sentAtMicros + promise.ttlMicros);
     }
 
-    /** A client has asked for its end. */
+    /** A client has requested the lease's revocation. */
     void mayEnd(LeaseId id) {
         of(id).mayEnd = true;
     }
 
-    /** The machine was told to end it, for good. */
+    /** The state machine has revoked the lease. */
     void ended(LeaseId id, long nowMicros) {
         Promise promise = of(id);
         if (!promise.isOver) {

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** What clients asked and heard. Used by one thread. */
+/** The clients' requests and responses. Not thread-safe. */
 final class Ledger {
     private static final long MOST_STEPS = 400_000;
 
@@ -30,17 +30,17 @@ final class Ledger {
 
     private record Acknowledged(Key key, String value, long revision) {}
 
-    /** No answer that reached a client told of a newer revision. */
+    /** The highest revision in any response that reached a client. */
     long newest() {
         return newest;
     }
 
-    /** A client learnt that the store was at this revision. */
+    /** Records that a client saw this revision. */
     void heard(long revision) {
         newest = Math.max(newest, revision);
     }
 
-    /** A client learnt that its write was made. */
+    /** Records that a client's write was acknowledged. */
     void acknowledged(Key key, String value, long revision) {
         Acknowledged fresh = new Acknowledged(key, value, revision);
         acknowledged.add(fresh);

@@ -4,9 +4,9 @@ import io.kvorum.model.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An entry of the log.
+ * A log entry.
  *
- * @param payload empty for what only the log itself cares for
- * @param membership the membership from this entry on; null when it does not change
+ * @param payload empty for Raft-internal entries
+ * @param membership the membership from this entry on; null if it does not change
  */
 record LogEntry(long term, Bytes payload, @Nullable Membership membership) {}

@@ -20,8 +20,8 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The simulated log as the store of one member sees it, from a start to a crash. The store's threads call it; all it does
- * is to hand what they want over to the simulation's thread.
+ * The simulated log as one member's store sees it, from a start to a crash. It only passes the calls of the store's threads to the
+ * simulation thread.
  */
 final class MemberLog implements ReplicatedLog {
     private final MemberId self;
@@ -31,7 +31,7 @@ final class MemberLog implements ReplicatedLog {
     private volatile Leadership leadership = new Leadership(0, null, false);
     private volatile boolean isClosed;
 
-    /** Of the simulation's thread. */
+    /** Used only by the simulation thread. */
     private final Deque<Proposal> proposed = new ArrayDeque<>();
 
     private final Deque<CompletableFuture<Long>> barriers = new ArrayDeque<>();

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
-/** Who belongs to the cluster, by number. An immutable value. */
+/** The members of the cluster, by number. Immutable. */
 record Membership(List<Integer> voters, List<Integer> learners) {
     Membership {
         voters = voters.stream().sorted().toList();

@@ -5,7 +5,7 @@ import io.kvorum.raft.LogPosition;
 import java.nio.file.Path;
 import java.util.List;
 
-/** What members say to each other. */
+/** A message between members. */
 sealed interface Message {
     long term();
 
@@ -15,7 +15,7 @@ sealed interface Message {
 
     record Append(long term, LogPosition before, List<LogEntry> entries, long commit, long round) implements Message {}
 
-    /** @param match with success up to where the logs agree, else from where to try again */
+    /** @param match on success, the last matching index; otherwise the index to retry from */
     record Appended(long term, boolean succeeded, long match, long round) implements Message {}
 
     record SnapshotSent(long term, LogPosition position, Membership membership, Path folder, long round)
@@ -27,7 +27,7 @@ sealed interface Message {
 
     record BarrierAsked(long term, long number) implements Message {}
 
-    /** @param index negative when there is no barrier to be had */
+    /** @param index negative if no read barrier is available */
     record BarrierPassed(long term, long number, long index) implements Message {}
 
     record TakeOver(long term) implements Message {}

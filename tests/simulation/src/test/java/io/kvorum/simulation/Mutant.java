@@ -1,27 +1,27 @@
 package io.kvorum.simulation;
 
-/** A member that is broken on purpose, to prove that the invariants see it. */
+/** A deliberate bug in a member, to prove that the invariants detect it. */
 enum Mutant {
-    /** As it is. */
+    /** No bug. */
     NONE,
-    /** The log says that it synced and did not. */
+    /** The log reports a sync that it did not do. */
     DROPS_A_SYNC,
     /** The applied index survives a crash, the last changes do not. */
     FORGETS_WHAT_IT_APPLIED,
-    /** The log is cut off behind what is applied, though it is not on disk yet. */
+    /** The log is truncated up to the applied index, although the state is not on disk yet. */
     CUTS_THE_LOG_TOO_EARLY,
-    /** A committed entry happens twice. */
+    /** A committed entry is applied twice. */
     APPLIES_TWICE,
-    /** One member leaves a committed entry out. */
+    /** One member skips a committed entry. */
     SKIPS_AN_ENTRY,
-    /** Reads do not ask the leader how far they must have come. */
+    /** Reads skip the leader's read barrier. */
     READS_STALE,
-    /** The leader's clock for leases runs too fast. */
+    /** The leader's lease clock runs too fast. */
     EXPIRES_EARLY,
-    /** A watch leaves an event out. */
+    /** A watch drops an event. */
     LOSES_AN_EVENT,
-    /** A watch that is resumed begins one revision too late. */
+    /** A resumed watch starts one revision too late. */
     RESUMES_TOO_LATE,
-    /** Writes of a deposed leader go through. */
+    /** Writes of a deposed leader succeed. */
     IGNORES_THE_FENCE
 }

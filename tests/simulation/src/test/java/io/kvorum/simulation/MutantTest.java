@@ -8,11 +8,11 @@ import java.util.Optional;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Proof that the invariants see what they are there for. */
+/** Checks that the invariants detect each deliberate bug. */
 class MutantTest {
     private static final int MOST_SEEDS = 40;
 
-    /** By which rules each may be found: another would mean that the simulation itself is broken. */
+    /** The invariants that may detect each bug. Any other would indicate a bug in the simulation. */
     private static final Map<Mutant, List<String>> RULES = Map.of(
             Mutant.CUTS_THE_LOG_TOO_EARLY,
             List.of("the log reaches back to what is on disk"),

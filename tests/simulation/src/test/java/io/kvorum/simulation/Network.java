@@ -6,7 +6,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
 
-/** Carries messages late, twice, out of order or not at all. Used by one thread. */
+/** Delays, duplicates, reorders and drops messages. Not thread-safe. */
 final class Network {
     private final Agenda agenda;
     private final Map<Integer, BiConsumer<Integer, Message>> doors = new TreeMap<>();
@@ -33,7 +33,7 @@ final class Network {
         doors.remove(member);
     }
 
-    /** Messages of the first to the second get lost from here on. */
+    /** Drops all further messages from one member to the other. */
     void cut(int from, int to) {
         cut.add(from + ">" + to);
     }
@@ -47,7 +47,7 @@ final class Network {
             return;
         }
         deliverLater(from, to, message);
-        // A proposal rides on a connection that delivers at most once, as the product's does.
+        // Forwarded proposals are delivered at most once, as in the product.
         if (!(message instanceof Message.Forward) && agenda.chance(duplication)) {
             deliverLater(from, to, message);
         }

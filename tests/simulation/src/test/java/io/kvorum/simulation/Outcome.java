@@ -2,13 +2,13 @@ package io.kvorum.simulation;
 
 import org.jspecify.annotations.Nullable;
 
-/** How a call of a client ended. */
+/** The outcome of a client's call. */
 sealed interface Outcome<T> {
     record Answered<T>(T answer) implements Outcome<T> {}
 
     record Failed<T>(RuntimeException failure) implements Outcome<T> {}
 
-    /** The member went down, or the answer was lost on the way. */
+    /** The member crashed, or the response was lost. */
     record Silence<T>() implements Outcome<T> {}
 
     default @Nullable T answer() {

@@ -17,12 +17,12 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One member's part in the simulated log, from a start to the crash that ends it: Raft as its authors describe it,
- * without pre-vote, so that leaders change more often than they would. Used by one thread.
+ * One member's Raft implementation in the simulation, from a start to a crash. It omits pre-vote, so that leaders
+ * change more often. Not thread-safe.
  *
  * <pre>
- *   follower --hears nobody--> candidate --majority--> Leader
- *      ^-------- a newer term, or no majority in sight ----|
+ *   follower --election timeout--> candidate --majority--> Leader
+ *      ^----------- a newer term, or quorum lost -------------|
  * </pre>
  */
 final class Peer {
@@ -49,11 +49,11 @@ final class Peer {
     private int toldLeader = -1;
     private long toldTerm = -1;
 
-    /** What the log is built upon and what is built upon it. */
+    /** The environment below the log and the state machine above it. */
     interface Host {
         LogPosition applied();
 
-        /** Brings everything applied so far to disk. */
+        /** Persists everything applied so far. */
         void persist();
 
         void apply(List<StateMachine.Committed> batch);
@@ -193,7 +193,7 @@ final class Peer {
         return new Message.VoteGiven(journal.term(), isGranted);
     }
 
-    /** Follows nobody in that term, or the leader given. */
+    /** Becomes a follower in this term, of the given leader or of none. */
     void stepDown(long term, int votedFor, int itsLeader) {
         Leader before = leading;
         leading = null;
@@ -259,7 +259,7 @@ final class Peer {
         answer(from, append.round(), match, append.commit());
     }
 
-    /** Answers the leader once everything so far is synced. */
+    /** Responds to the leader once all entries so far are synced. */
     private void answer(int from, long round, long match, long itsCommit) {
         long term = journal.term();
         afterSync(match, () -> {
@@ -305,7 +305,7 @@ final class Peer {
         network.send(self, from, new Message.Appended(journal.term(), true, position.index(), snapshot.round()));
     }
 
-    /** By the leader in this member. */
+    /** Called by this member's leader role. */
     void commitUpTo(long index) {
         commit = Math.max(commit, index);
         applyLater();
@@ -362,7 +362,7 @@ final class Peer {
         }
     }
 
-    /** A client that waits no longer. */
+    /** Cancels the proposal of a client that has timed out. */
     void giveUp(Bytes payload) {
         refuse(payload, new Proposal.Refusal.Unknown("it took too long"));
     }
@@ -379,7 +379,7 @@ final class Peer {
         payloads.forEach(payload -> refuse(payload, new Proposal.Refusal.Unknown(reason)));
     }
 
-    /** @param then hears the index to wait for, or a negative one when there is none to be had */
+    /** @param then receives the index to wait for, or a negative value if no barrier is available */
     void barrier(LongConsumer then) {
         long number = ++lastAsked;
         asked.put(number, then);
@@ -414,7 +414,7 @@ final class Peer {
         }
     }
 
-    /** A copy of the state, so that the log before it can be cut off. */
+    /** A copy of the state, so that the earlier log can be truncated. */
     Message.SnapshotSent snapshot(long round) {
         Path folder = host.freshFolder();
         LogPosition position = host.save(folder);

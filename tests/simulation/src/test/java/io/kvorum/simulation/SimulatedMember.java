@@ -34,11 +34,11 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One member through all its starts and crashes: the real store on the simulated log. Looks at the store after whatever
- * the log does to it, and compares with what the others have. Used by one thread.
+ * One member across all its starts and crashes: the real store on the simulated log. After each log operation it compares the store with
+ * those of the other members. Not thread-safe.
  */
 final class SimulatedMember implements Peer.Host {
-    /** In real time, and never reached: what is late in virtual time is given up by the log. */
+    /** In real time, and never reached, because the log times calls out in virtual time. */
     private static final Duration REQUEST_DEADLINE = Duration.ofMinutes(2);
 
     final int id;
@@ -48,7 +48,7 @@ final class SimulatedMember implements Peer.Host {
     private final long historyBytes;
     private @Nullable Running running;
     private long seen = 1;
-    /** What a crash must leave: the last revision seen when everything was written to the file. */
+    /** The revision that must survive a crash: the last one seen at a flush. */
     private long flushed = 1;
 
     private long compacted;
@@ -133,7 +133,7 @@ final class SimulatedMember implements Peer.Host {
         keeper.start();
     }
 
-    /** The store tells of it from more than one thread, but only while the simulation's own waits for it or is itself. */
+    /** The store calls this from several threads, but only from the simulation thread or while that waits. */
     private void flushLater(Runnable flush, int itsStart) {
         long delay = world.agenda().chance(0.2)
                 ? world.agenda().between(100_000, 900_000)
@@ -199,7 +199,7 @@ final class SimulatedMember implements Peer.Host {
                 fresh.add(committed.entry());
             }
         }
-        // Before the machine does it: what it publishes is judged by what it was told.
+        // Recorded before the state machine applies them, because its events are checked against this.
         fresh.forEach(this::noteEndOfLease);
         running().machine().apply(mutated(batch));
         look();
@@ -274,10 +274,10 @@ final class SimulatedMember implements Peer.Host {
                 : new StateMachine.Committed(new LogPosition(fence, position.index()), committed.entry());
     }
 
-    /** Takes what the store has published, and compares the state. */
+    /** Collects the store's published events, and compares the state. */
     private void look() {
         while (takeNext()) {
-            // Until there is nothing more.
+            // Until no events are left.
         }
         Violation.unless(
                 revision() == seen, "every revision is published", "member %d is at %d, saw %d", id, revision(), seen);
@@ -336,7 +336,7 @@ final class SimulatedMember implements Peer.Host {
                 world.history().items(seen, KeyRange.all()));
     }
 
-    /** What was compacted here when somebody was told so. */
+    /** The compaction revision of this member. */
     long compacted() {
         return compacted;
     }
@@ -388,7 +388,7 @@ final class SimulatedMember implements Peer.Host {
         }
     }
 
-    /** A machine keeps the files that it loads, and here several load the same. */
+    /** A state machine keeps the files that it loads, and here several load the same snapshot. */
     private Path ownCopy(Path snapshot) {
         Path copy = freshFolder();
         try (Stream<Path> files = Files.list(snapshot)) {
@@ -401,7 +401,7 @@ final class SimulatedMember implements Peer.Host {
         }
     }
 
-    /** The entry that the call just begun brought forth; null when there was none. */
+    /** The entry that the call just started has proposed; null if none. */
     @Nullable
     Bytes takeProposing() {
         Bytes its = proposing;

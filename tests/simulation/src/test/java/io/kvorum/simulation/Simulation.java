@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
 
-/** One run: a cluster, its clients and their bad luck, all of it drawn from one seed. */
+/** One run: a cluster, its clients and its faults, all derived from one seed. */
 final class Simulation {
     private static final long TROUBLE_MICROS = 4_000_000;
     private static final long CALM_MICROS = 30_000_000;
@@ -63,7 +63,7 @@ final class Simulation {
                 KeyRange.between(Key.of("l").bytes(), Key.of("r2").bytes())));
     }
 
-    /** What happened in a run, so that one can see that something did. */
+    /** The statistics of a run, which show that it exercised something. */
     record Report(
             long seed,
             int members,
@@ -77,7 +77,7 @@ final class Simulation {
             long undecided,
             long trace) {}
 
-    /** @throws Violation with the seed in its text */
+    /** @throws Violation with the seed in its message */
     static Report run(long seed, Mutant mutant) {
         Path scratch = scratch();
         try {
@@ -103,7 +103,7 @@ final class Simulation {
         leaseClients.forEach(LeaseClient::start);
         watches.forEach(WatchClient::start);
         while (agenda.runNext(TROUBLE_MICROS)) {
-            // On with the next one.
+            // Continue with the next one.
         }
         chaos.stop();
         clients.forEach(Client::stop);
@@ -129,7 +129,7 @@ final class Simulation {
                 agenda.trace());
     }
 
-    /** With all links whole and all members up, everything comes to an end: calls, elections, leases. */
+    /** Heals all links and starts all members, so that all calls, elections and leases finish. */
     private void calmDown() {
         long until = agenda.nowMicros() + CALM_MICROS;
         while (!isCalm()) {
@@ -146,7 +146,7 @@ final class Simulation {
         }
     }
 
-    /** etcd's hash of the history, however far each member has come in removing what is compacted. */
+    /** Compares etcd's history hash, which must not depend on how many compacted rows each member has deleted. */
     private void checkHashes() {
         List<Upkeep.HistoryHash> hashes = cluster.up().stream()
                 .filter(cluster::belongs)
@@ -161,7 +161,7 @@ final class Simulation {
                 && cluster.isQuiet();
     }
 
-    /** A run that failed, and how to see it again. */
+    /** A failed run, with instructions to reproduce it. */
     static final class SeedFailed extends AssertionError {
         private static final long serialVersionUID = 1;
 

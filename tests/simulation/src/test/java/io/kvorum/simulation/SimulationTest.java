@@ -10,10 +10,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestReporter;
 
-/**
- * Runs many seeds. {@code -Dsimulation.seed=N} runs that one alone, {@code -Dsimulation.seeds=N} so many of the fixed
- * ones.
- */
+/** Runs many seeds. {@code -Dsimulation.seed=N} runs only that seed; {@code -Dsimulation.seeds=N} runs N of the fixed seeds. */
 class SimulationTest {
     private static final int FIXED_SEEDS = 50;
     private static final int FRESH_SEEDS = 3;

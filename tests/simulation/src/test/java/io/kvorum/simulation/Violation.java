@@ -1,6 +1,6 @@
 package io.kvorum.simulation;
 
-/** Something happened that must never happen. */
+/** An invariant violation. */
 final class Violation extends AssertionError {
     private static final long serialVersionUID = 1;
 

@@ -17,8 +17,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Follows a range through cuts, crashes and compactions, now at this member, now at that. Whatever it is handed must be
- * the very piece of history that comes next. Used by one thread.
+ * Watches a range on changing members through partitions, crashes and compactions. Each event must be exactly the next one in the
+ * history. Not thread-safe.
  */
 final class WatchClient {
     private final World world;
@@ -111,7 +111,7 @@ final class WatchClient {
         }
     }
 
-    /** What is compacted cannot be followed: the client reads everything and goes on from there. */
+    /** After a compaction, the client lists all keys and watches from that revision. */
     private void startAnew(SimulatedMember at, StoreException.Compacted e) {
         Violation.unless(next < e.compacted().value(), "compaction answers", "%d is refused with %s", next, e);
         stream = null;
@@ -119,7 +119,7 @@ final class WatchClient {
         next = Math.max(next, all.revision().value() + 1);
     }
 
-    /** Takes up to so many batches. */
+    /** Receives at most this many batches. */
     private void take(long most) {
         SimulatedMember at = member;
         WatchStream its = stream;
@@ -165,7 +165,7 @@ final class WatchClient {
         next = upTo + 1;
     }
 
-    /** With everything calm: whatever happened must arrive. */
+    /** After the faults stop, all events must arrive. */
     void finish() {
         for (int i = 0; i < 3 && !isConnected(); i++) {
             disconnect();

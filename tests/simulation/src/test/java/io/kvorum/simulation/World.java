@@ -3,9 +3,9 @@ package io.kvorum.simulation;
 import java.nio.file.Path;
 
 /**
- * What all parts of one run share.
+ * The state shared by all parts of one run.
  *
- * @param library a folder that all stores unpack their native library into
+ * @param library the directory into which all stores unpack their native library
  */
 record World(
         Agenda agenda,

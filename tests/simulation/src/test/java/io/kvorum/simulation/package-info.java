@@ -1,4 +1,4 @@
-/** Whole clusters of the store in one seeded run: everything above the log is real, the log and time are simulated. */
+/** Simulates whole store clusters from a seed. The log and time are simulated; everything above the log is real. */
 @NullMarked
 package io.kvorum.simulation;
 

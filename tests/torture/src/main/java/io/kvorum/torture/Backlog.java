@@ -10,7 +10,7 @@ import java.util.concurrent.TimeUnit;
 /**
  * Writes more than one follower's link carries, so that entries time out in the leader's send queue while the connection survives,
  * and then makes the leader fill its buffers with other entries. That takes the timeouts recommended for slow links and a cluster
- * without other load. Used once, by one thread.
+ * without other load. Single-use.
  */
 final class Backlog {
     private static final List<String> SLOW_LINK_FLAGS = List.of("--heartbeat-interval=300", "--election-timeout=3000");
@@ -64,7 +64,7 @@ final class Backlog {
         }
     }
 
-    /** While the other followers are paused, each write occupies a buffer of its own at the leader. */
+    /** While the other followers are paused, each write occupies a separate buffer at the leader. */
     private void burst(BulkWrites writes, List<Seat> others) throws InterruptedException {
         others.forEach(rack::pause);
         List<Thread> clients = new ArrayList<>();

@@ -3,7 +3,7 @@ package io.kvorum.torture;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Everything clients of one round asked and heard. Any thread. */
+/** All requests and responses of the clients in one round. Thread-safe. */
 final class Book {
     private final Verdict verdict;
     private final Chronicle chronicle;
@@ -18,10 +18,10 @@ final class Book {
     /**
      * A lease as its holder knows it.
      *
-     * @param key attached to it
-     * @param renewedAt when the last call was made that renewed it, or made it
-     * @param ttlSeconds promised from then on
-     * @param givenUpAt from when on the holder may have ended it itself; Long.MAX_VALUE for never
+     * @param key the attached key
+     * @param renewedAt the start of the last call that granted or renewed it
+     * @param ttlSeconds the lifetime guaranteed from that time
+     * @param givenUpAt the time from which the holder may have revoked it; Long.MAX_VALUE for never
      */
     record LeaseStory(long id, String key, long renewedAt, long ttlSeconds, long givenUpAt) {}
 

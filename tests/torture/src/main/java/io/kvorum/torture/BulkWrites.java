@@ -63,7 +63,7 @@ final class BulkWrites {
         await(start(32, 80, 16));
     }
 
-    /** Every write has a deadline, so the threads end. */
+    /** Every write has a deadline, so the threads finish. */
     static void await(List<Thread> threads) throws InterruptedException {
         for (Thread thread : threads) {
             thread.join();

@@ -27,7 +27,7 @@ import java.util.Optional;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
 
-/** Makes one client's calls, each once, at whichever member, and writes down what came of them. One thread. */
+/** Sends each of one client's calls once, to any member, and records the outcome. Not thread-safe. */
 final class Caller {
     private final int client;
     private final Rack rack;
@@ -52,7 +52,7 @@ final class Caller {
         return seats.get(random.nextInt(seats.size()));
     }
 
-    /** @return what was heard, or null when that is not known */
+    /** @return the response; null if the outcome is unknown */
     @Nullable
     Echo call(String group, Transactions.Input input) {
         return call(anySeat(), group, input, false);

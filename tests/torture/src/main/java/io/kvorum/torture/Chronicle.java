@@ -9,9 +9,7 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/**
- * What happened at each revision, as watchers of all keys were told; they must agree. Any thread.
- */
+/** The events of each revision, as received by the watchers of all keys, which must agree. Thread-safe. */
 final class Chronicle {
     private final Verdict verdict;
     private final NavigableMap<Long, Page> pages = new TreeMap<>();
@@ -21,16 +19,16 @@ final class Chronicle {
     }
 
     /**
-     * A key that was written or deleted.
+     * A put or delete of a key.
      *
-     * @param value empty when it was deleted
-     * @param previous what it held before; empty when it held nothing or that is compacted
+     * @param value empty for a delete
+     * @param previous the previous value; empty if there was none or it is compacted
      */
     record Event(String key, Optional<String> value, long modRevision, Optional<Versioned> previous) {}
 
     private record Page(List<Event> events, long heardAt) {}
 
-    /** @param heardAt when the watcher was told */
+    /** @param heardAt the time at which the watcher received the events */
     synchronized void told(String watcher, long revision, List<Event> events, long heardAt) {
         Page known = pages.putIfAbsent(revision, new Page(List.copyOf(events), heardAt));
         if (known != null && !same(known.events(), events)) {
@@ -41,7 +39,7 @@ final class Chronicle {
         }
     }
 
-    /** Previous values may be compacted for one and not yet for the other. */
+    /** Previous values may be compacted for one watcher but not yet for the other. */
     private static boolean same(List<Event> some, List<Event> others) {
         return keys(some).equals(keys(others));
     }
@@ -56,7 +54,7 @@ final class Chronicle {
         return pages.isEmpty() ? 0 : pages.lastKey();
     }
 
-    /** The revisions from the first known to the last that nobody was told of. */
+    /** The revisions between the first and the last known one that no watcher received. */
     synchronized List<Long> gaps() {
         List<Long> gaps = new ArrayList<>();
         long expected = pages.isEmpty() ? 0 : pages.firstKey();
@@ -69,7 +67,7 @@ final class Chronicle {
         return gaps;
     }
 
-    /** When each key that was deleted was first known to be deleted, and at which revision. */
+    /** The revision of each key's deletion, and the time at which it was first observed. */
     synchronized Map<String, Deletion> deletions() {
         Map<String, Deletion> result = new HashMap<>();
         pages.forEach((revision, page) -> page.events().stream()
@@ -105,7 +103,7 @@ final class Chronicle {
         return pages.size();
     }
 
-    /** For the evidence. */
+    /** The history as text, for the failure report. */
     synchronized List<String> lines() {
         return pages.entrySet().stream()
                 .map(entry -> entry.getKey() + " " + entry.getValue().events())

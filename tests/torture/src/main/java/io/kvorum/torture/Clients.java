@@ -14,10 +14,10 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** The clients of one round: each method is one client's life, on a thread of its own. */
+/** The clients of one round. Each method runs one client on a dedicated thread. */
 final class Clients {
     private static final int KEYS = 6;
-    /** A group of calls longer than this takes the checker too long when many of them have no answer. */
+    /** A longer history takes the checker too long if many calls have no response. */
     private static final int CALLS_PER_KEY = 250;
 
     private static final int ACCOUNTS = 5;
@@ -34,7 +34,7 @@ final class Clients {
         this.isOver = isOver;
     }
 
-    /** No two values are the same, so that a value tells which call wrote it. */
+    /** Values are unique, so each identifies the call that wrote it. */
     private String newValue() {
         return "v" + values.incrementAndGet();
     }
@@ -77,7 +77,7 @@ final class Clients {
         return new Input(Map.of(), Map.of(key, value), List.of());
     }
 
-    /** Moves amounts between accounts of the bank of the hour, reading them all before and after. */
+    /** Transfers amounts between the current bank's accounts, and reads them all before and after. */
     void transfers(Caller caller) throws InterruptedException {
         Random random = caller.random();
         List<Optional<String>> balances = List.of();
@@ -149,7 +149,7 @@ final class Clients {
         return ACCOUNTS * FIRST_BALANCE;
     }
 
-    /** Reads what one member has, for as long as it likes to stay there. */
+    /** Makes serializable reads from one member at a time. */
     void staleReads(Caller caller) throws InterruptedException {
         Random random = caller.random();
         while (!isOver.getAsBoolean()) {

@@ -6,12 +6,12 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One call of one client: what was asked, and what was heard, once. Times are of this process's monotonic clock.
+ * One call of one client, with its request and response. Times are from this process's monotonic clock.
  *
- * @param group calls on keys of different groups have nothing to do with each other
- * @param life the host asked and which life of its process it was; empty when the process changed meanwhile
- * @param isSerializable may be answered from what the member has, however old
- * @param echo null when it is not known whether it happened
+ * @param group calls on keys of different groups are independent
+ * @param life the host and process incarnation that was called; empty if the process restarted meanwhile
+ * @param isSerializable true if the member may respond with stale data
+ * @param echo the response; null if the outcome is unknown
  */
 record Deed(
         int client,
@@ -22,10 +22,10 @@ record Deed(
         long calledAt,
         @Nullable Echo echo,
         long answeredAt) {
-    /** A member's process from its start to its end. */
+    /** One incarnation of a member's process. */
     record Life(int host, int starts) {}
 
-    /** What came back. */
+    /** The response. */
     record Echo(long revision, boolean succeeded, List<Optional<Versioned>> values) {
         Echo {
             values = List.copyOf(values);

@@ -22,7 +22,7 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLException;
 
-/** A connection to whichever member listens on a host. Any thread. */
+/** A connection to the member that listens on a host. Thread-safe. */
 final class Door implements AutoCloseable {
     private static final int LARGEST_MESSAGE = 64 << 20;
 
@@ -34,7 +34,7 @@ final class Door implements AutoCloseable {
         this.channel = channel;
     }
 
-    /** @param certificates holds ca.crt, client.crt and client.key, if the site is secure */
+    /** @param certificates the directory with ca.crt, client.crt and client.key, if TLS is used */
     static Door to(Site site, int host, Path certificates) {
         var builder = NettyChannelBuilder.forAddress(new InetSocketAddress(site.address(host), site.clientPort(host)))
                 .keepAliveTime(5, TimeUnit.SECONDS)
@@ -90,7 +90,7 @@ final class Door implements AutoCloseable {
         return WatchGrpc.newStub(channel);
     }
 
-    /** A member that comes back is to be found at once, and not when patience has run out. */
+    /** Reconnects immediately after a member restarts, instead of waiting for the backoff. */
     void retryNow() {
         channel.resetConnectBackoff();
     }

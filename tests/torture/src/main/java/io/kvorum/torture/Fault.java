@@ -1,18 +1,18 @@
 package io.kvorum.torture;
 
-/** What can be done to a cluster. Places are numbers that are folded onto the members there are at the time. */
+/** A fault to inject. A {@code place} is a number that is mapped onto the current members. */
 sealed interface Fault {
-    /** What it is counted as. */
+    /** The fault's name in the statistics. */
     default String kind() {
         return getClass().getSimpleName();
     }
 
-    /** One member; the leader if {@code place} is negative. */
+    /** Kills one member; the leader if {@code place} is negative. */
     record Kill(int place) implements Fault {}
 
     record KillAll() implements Fault {}
 
-    /** All but one. */
+    /** Kills all members but one. */
     record KillMost(int spared) implements Fault {}
 
     record Stop(int place) implements Fault {}
@@ -25,10 +25,10 @@ sealed interface Fault {
     /** Two members cannot reach each other. */
     record CutPair(int place) implements Fault {}
 
-    /** What one member sends does not reach the others. */
+    /** The messages that one member sends are dropped. */
     record Mute(int place) implements Fault {}
 
-    /** What the others send does not reach one member. */
+    /** The messages to one member are dropped. */
     record Deafen(int place) implements Fault {}
 
     record Unplug(int place) implements Fault {}
@@ -65,7 +65,7 @@ sealed interface Fault {
     /** A damaged log of a stopped member, which is then replaced. */
     record FlipLog(int place, double where) implements Fault {}
 
-    /** A damaged database of a stopped member, which is replaced if it says so; else it must be as good as whole. */
+    /** A damaged database of a stopped member. The member is replaced if it reports the damage; otherwise it must serve correct data. */
     record FlipState(int place, double where) implements Fault {}
 
     record AddMember() implements Fault {}

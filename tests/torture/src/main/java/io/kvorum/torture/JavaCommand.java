@@ -8,9 +8,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * How further processes of this program's class path are started, with the product's JVM options.
+ * Builds the command that starts a process on this program's class path, with the product's JVM options.
  *
- * @param options the product's file of JVM options, or one as good
+ * @param options the product's JVM options file, or an equivalent
  */
 record JavaCommand(Path options) {
     /** Prefers the options of the distribution in KVORUM_LIB, which may be another release. */
@@ -30,7 +30,7 @@ record JavaCommand(Path options) {
         return new JavaCommand(folder.resolve("dist/launcher/jvm.options"));
     }
 
-    /** KVORUM_LIB is where the distribution's libraries are: with them processes start in a third of the time. */
+    /** KVORUM_LIB is the distribution's library directory, with which processes start in a third of the time. */
     List<String> command(Class<?> main) {
         List<String> command = new ArrayList<>(List.of("env", "MALLOC_ARENA_MAX=2"));
         String classPath = classPath(main);
@@ -45,7 +45,7 @@ record JavaCommand(Path options) {
         if (Files.exists(cache)) {
             command.addAll(List.of("-XX:AOTCache=" + cache, "-Xlog:aot=error", "-Xlog:cds=error"));
         }
-        // members are killed long before the second compiler's work would pay
+        // members are killed long before C2 compilation would pay off
         command.add("-XX:TieredStopAtLevel=1");
         command.addAll(List.of("@" + arguments(classPath), main.getName()));
         return command;
@@ -61,7 +61,7 @@ record JavaCommand(Path options) {
                         main.getProtectionDomain().getCodeSource().getLocation().getPath());
     }
 
-    /** A class path of a test is longer than one wants to see in a list of processes. */
+    /** Uses an argument file, because a test's class path is too long for a process list. */
     private static Path arguments(String classPath) {
         Path file = Path.of(
                 System.getProperty("java.io.tmpdir"),

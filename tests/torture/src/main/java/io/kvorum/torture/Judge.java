@@ -20,7 +20,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** Holds what clients heard against what was promised to them, when a round is over. One thread. */
+/** Checks the clients' history against the store's guarantees at the end of a round. Not thread-safe. */
 final class Judge {
     private static final long MOST_STEPS = 3_000_000;
 
@@ -62,7 +62,7 @@ final class Judge {
         return echo;
     }
 
-    /** What was read or written is what the history has at the revision that came with the answer. */
+    /** Checks that the values read or written match the history at the response's revision. */
     private void matchesHistory(Deed deed) {
         Echo echo = echo(deed);
         Transactions.Input input = deed.input();
@@ -121,7 +121,7 @@ final class Judge {
         }
     }
 
-    /** Real time: a call made after another was answered is of no earlier revision, and a write of a later one. */
+    /** Checks real-time order: a call made after another's response has no earlier revision, and a write has a later one. */
     private void nothingIsOlderThanWhatWasAnswered() {
         NavigableMap<Long, Deed> newestAnswered = new TreeMap<>();
         Deed newest = null;
@@ -150,7 +150,7 @@ final class Judge {
         }
     }
 
-    /** What one life of a member told one client does not go back. */
+    /** Checks that the revisions that one process incarnation returns to one client never decrease. */
     private void membersDoNotGoBack() {
         Map<String, Deed> latest = new HashMap<>();
         for (Deed deed : answered.stream()
@@ -218,8 +218,8 @@ final class Judge {
     }
 
     /**
-     * A write that nobody heard of and whose value nobody ever saw explains nothing: without it the search is much
-     * shorter. That is right because every call that fails for what a key holds reads that key too.
+     * Omits writes with an unknown outcome whose value was never observed, which shortens the search considerably. This is sound because
+     * every call that fails on a key's value also reads that key.
      */
     private static List<Call<Transactions.Input, Transactions.Output>> history(List<Deed> group) {
         Set<String> seen = new HashSet<>();

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Hosts of namespaces, made by tests/lab/lab, each with a small file system of its own. */
+/** Lab hosts in namespaces, created by tests/lab/lab, each with a small file system. */
 final class LabSite implements Site {
     private static final String DISK_SIZE = "size=768m";
 
@@ -27,7 +27,7 @@ final class LabSite implements Site {
         this.shell = new Shell(environment);
     }
 
-    /** Why this machine can have no such hosts; empty when it can. */
+    /** The reason why this host cannot run a lab; empty if it can. */
     static Optional<String> whyNot() {
         var outcome = new Shell(Map.of()).run(List.of(tool().toString(), "check"));
         return outcome.exitCode() == 0
@@ -36,9 +36,9 @@ final class LabSite implements Site {
     }
 
     /**
-     * LAB_NAME, LAB_SUBNET and LAB_DIR name the lab, if they are set.
+     * LAB_NAME, LAB_SUBNET and LAB_DIR select the lab, if they are set.
      *
-     * @param hasSmallDisks false puts the data on this machine's disk, which must not be filled
+     * @param hasSmallDisks false to keep the data on the real disk, which must not be filled
      */
     static LabSite up(Path folder, int hosts, boolean hasSmallDisks) {
         Map<String, String> own = System.getenv();
@@ -70,7 +70,7 @@ final class LabSite implements Site {
         return folder.resolve("tests/lab/lab");
     }
 
-    /** Before the hosts, which see what is mounted when they are switched on. */
+    /** Must run before the hosts start, because they see only the mounts that exist then. */
     private void makeDisks(boolean areSmall) {
         for (int host = 1; host <= hosts; host++) {
             try {
@@ -194,7 +194,7 @@ final class LabSite implements Site {
                 out.write(page);
             }
         } catch (IOException e) {
-            // no space is left, as it should be
+            // the disk is full, as intended
         }
     }
 

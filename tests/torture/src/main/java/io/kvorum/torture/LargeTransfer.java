@@ -8,7 +8,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Checks that writes at the healthy members continue while a follower receives a large state. Used once, by one thread. */
+/** Checks that writes at the healthy members continue while a follower receives a large state. Single-use. */
 final class LargeTransfer {
     private static final int VALUE_BYTES = 100_000;
     private static final int VALUES_PER_MEGABYTE = 1_000_000 / VALUE_BYTES;

@@ -7,7 +7,7 @@ import io.grpc.StatusRuntimeException;
 import java.time.Duration;
 import java.util.Random;
 
-/** Overwrites one key with large values, whose history the watchers compare, and deletes it. Used by one thread. */
+/** Overwrites one key with large values, whose history the watchers compare, and deletes it. Not thread-safe. */
 final class LargeValues {
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
     private static final int MAX_BYTES = 1_400_000;

@@ -16,7 +16,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 
-/** Takes leases, keeps some alive for a while, and lets all run out. One thread. */
+/** Grants leases, keeps some alive for a while, and lets all expire. Not thread-safe. */
 final class LeaseHolder {
     private final Rack rack;
     private final Random random;
@@ -87,7 +87,7 @@ final class LeaseHolder {
         }
     }
 
-    /** Whether the lease was there and is renewed. */
+    /** Returns true if the lease existed and was renewed. */
     private boolean renew(long id) throws InterruptedException {
         var answer = new CompletableFuture<Long>();
         StreamObserver<LeaseKeepAliveRequest> requests = anyDoor()

@@ -14,8 +14,8 @@ import java.util.Random;
 import java.util.stream.Stream;
 
 /**
- * Damages a stopped member's log. Records stand one behind the other, each a multiple of 8 long: payload length (4),
- * checksum (4), batch (8), index (8), term (8), place (4), kind (1), 3 bytes of nothing, payload.
+ * Damages a stopped member's log. Records are consecutive, each a multiple of 8 bytes: payload length (4), checksum (4), batch (8),
+ * index (8), term (8), position (4), kind (1), padding (3), payload.
  */
 final class LogDamage {
     private static final int SEGMENT_HEADER = 40;
@@ -29,7 +29,7 @@ final class LogDamage {
         }
     }
 
-    /** What a crash leaves of a write: the beginning of a record that was never acknowledged. False without a log. */
+    /** Appends a torn write: the start of a record that was never acknowledged. Returns false if there is no log. */
     static boolean tear(Path log, int bytes, Random random) {
         Optional<Path> segment = segments(log).max(Comparator.naturalOrder());
         if (segment.isEmpty()) {
@@ -57,10 +57,10 @@ final class LogDamage {
     }
 
     /**
-     * Flips a bit of a record that was synced before another was written, so that no crash explains it.
+     * Flips a bit in a record that was synced before another was written, so that no crash explains it.
      *
-     * @param where between 0 and 1: which record
-     * @return false when there are no two records like that
+     * @param where selects the record, between 0 and 1
+     * @return false if there are no two such records
      */
     static boolean flip(Path log, double where, Random random) {
         List<Path> segments = segments(log).sorted().toList();

@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** All members on the loopback: no faults of links and disks. */
+/** Runs all members on loopback, without network or disk faults. */
 final class LoopbackSite implements Site {
     private final Path folder;
     private final List<Integer> ports;

@@ -13,7 +13,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Tortures a cluster until told to stop. */
+/** Injects faults into a cluster until it is stopped. */
 @Command(
         name = "torture",
         description = "Injects faults into a cluster of real processes until an invariant is violated, the time is up, "
@@ -75,7 +75,7 @@ public final class Main implements Callable<Integer> {
         }
     }
 
-    /** Whoever interrupts it still hears how it went, and no hosts stay behind. */
+    /** A shutdown hook that prints the result of an interrupted run and removes its hosts. */
     private static Thread endingOf(Thread torturer, CountDownLatch over) {
         return new Thread(() -> {
             torturer.interrupt();

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/** A member's process on its host. One thread at a time. */
+/** A member's process on its host. Not thread-safe. */
 final class MemberProcess {
     private static final long EXIT_SECONDS = 20;
 
@@ -35,12 +35,12 @@ final class MemberProcess {
         return process.isAlive();
     }
 
-    /** Whether it was us who ended it. */
+    /** Returns true if the test stopped the process. */
     boolean wasEnded() {
         return wasEnded;
     }
 
-    /** kill -9, and it is gone when this returns. */
+    /** Sends SIGKILL and waits for the process to exit. */
     void kill() {
         wasEnded = true;
         signal("KILL");
@@ -48,7 +48,7 @@ final class MemberProcess {
         awaitExit();
     }
 
-    /** SIGTERM, and it is gone when this returns. */
+    /** Sends SIGTERM and waits for the process to exit. */
     void stop() {
         wasEnded = true;
         signal("TERM");
@@ -74,12 +74,12 @@ final class MemberProcess {
         signal("CONT");
     }
 
-    /** Has the member write into its log what each of its threads does. */
+    /** Makes the member write a thread dump into its log. */
     void writeThreads() {
         signal("QUIT");
     }
 
-    /** To the member itself: entering a host's process numbers takes a process in between. */
+    /** Signals the member itself, not the intermediate process that enters the host's PID namespace. */
     private void signal(String name) {
         ProcessHandle last = process.toHandle();
         for (Optional<ProcessHandle> child = child(last); child.isPresent(); child = child(last)) {

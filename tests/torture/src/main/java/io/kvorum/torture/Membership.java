@@ -18,8 +18,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
 /**
- * Adds and removes members, and makes the seats fit what the cluster says when it is not known how that went. Any
- * thread; one change at a time.
+ * Adds and removes members, and reconciles the slots with the member list when a change's outcome is unknown. Thread-safe; one change at
+ * a time.
  */
 final class Membership {
     private static final Duration PATIENCE = Duration.ofSeconds(4);
@@ -27,7 +27,7 @@ final class Membership {
 
     private final Rack rack;
     private final Tally tally;
-    /** Ids that have had data: one of them with an empty folder would have forgotten what it promised. */
+    /** The IDs that have had data. Restarting one with an empty directory would lose its votes and acknowledged entries. */
     private final Set<Long> everStarted = new HashSet<>();
 
     Membership(Rack rack, Tally tally) {
@@ -35,7 +35,7 @@ final class Membership {
         this.tally = tally;
     }
 
-    /** Where the leader sits, as far as anybody knows. */
+    /** The leader's slot, if any member knows it. */
     Optional<Seat> leader() {
         Seat found = null;
         long newestTerm = -1;
@@ -69,7 +69,7 @@ final class Membership {
         }
     }
 
-    /** The members by the word of one that has asked the others. */
+    /** The member list, from a linearizable read. */
     synchronized Optional<List<Member>> list() {
         for (Seat seat : rack.taken()) {
             if (seat.isRunning()) {
@@ -96,7 +96,7 @@ final class Membership {
                 .findFirst();
     }
 
-    /** Takes one more member in, if there is a free seat. */
+    /** Adds a member, if there is a free slot. */
     synchronized void add() throws InterruptedException {
         Optional<Seat> free =
                 rack.seats().stream().filter(seat -> !seat.isTaken()).findFirst();
@@ -144,7 +144,7 @@ final class Membership {
         }
     }
 
-    /** Takes a member out, and its data away when it is surely out. */
+    /** Removes a member, and deletes its data once the removal is certain. */
     synchronized void remove(Seat seat) {
         Optional<List<Member>> members = list();
         Optional<Member> member = members.flatMap(all -> memberOn(seat, all));
@@ -165,12 +165,12 @@ final class Membership {
         }
     }
 
-    /** Does something while nobody is added or removed; whether it did it. */
+    /** Runs the action while no membership change is in progress, and returns its result. */
     synchronized boolean undisturbed(BooleanSupplier act) {
         return act.getAsBoolean();
     }
 
-    /** Whether a majority would be left if any one of the members never came back. */
+    /** Returns true if the cluster would keep quorum after permanently losing any one member. */
     boolean canSpareOne() {
         return list().map(Membership::canSpareOne).orElse(false);
     }
@@ -179,12 +179,12 @@ final class Membership {
         return members.stream().filter(member -> !member.getIsLearner()).count() >= 3;
     }
 
-    /** Whether the others say that the member there is none any more. */
+    /** Returns true if the other members report that this one was removed. */
     synchronized boolean isOut(Seat seat) {
         return list().map(all -> memberOn(seat, all).isEmpty()).orElse(false);
     }
 
-    /** One step towards a cluster in which every seat that is taken is a voter that runs; true when that is so. */
+    /** Takes one step towards a running voter in every occupied slot, and returns true once that holds. */
     synchronized boolean reconcile(int fewest) throws InterruptedException {
         Optional<List<Member>> listed = list();
         if (listed.isEmpty()) {
@@ -220,7 +220,7 @@ final class Membership {
         return true;
     }
 
-    /** It was added, but nobody heard so. */
+    /** Starts a member that was added although the response was lost. */
     private void adopt(Seat seat, long id) throws InterruptedException {
         if (everStarted.contains(id)) {
             throw new IllegalStateException("member %x is listed, but its data is gone".formatted(id));

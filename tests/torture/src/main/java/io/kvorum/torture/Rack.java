@@ -17,7 +17,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 
-/** All seats: members' processes are started and ended here, and their data made and thrown away. Any thread. */
+/** All member slots. Starts and stops the members' processes, and creates and deletes their data. Thread-safe. */
 final class Rack implements AutoCloseable {
     private static final String TOKEN = "torture";
 
@@ -31,7 +31,7 @@ final class Rack implements AutoCloseable {
     private int named;
     private List<String> extraFlags = List.of();
 
-    /** Members sit on the first hosts; the others stay free for members added later. */
+    /** The initial members use the first hosts; the others stay free for members added later. */
     Rack(Site site, Path folder, JavaCommand java, int members, Tally tally) {
         this.site = site;
         this.folder = folder;
@@ -124,7 +124,7 @@ final class Rack implements AutoCloseable {
         startAll();
     }
 
-    /** Seats a member that the cluster has been told of, with nothing in its folder. */
+    /** Starts a newly added member with an empty data directory. */
     synchronized void startAdded(Seat seat, long id) {
         String name = nextName();
         String cluster = name + "=" + peerUrl(seat.host());
@@ -133,7 +133,7 @@ final class Rack implements AutoCloseable {
         restart(seat);
     }
 
-    /** Starts the member that sits there, if it does not run. */
+    /** Starts the slot's member, if it is not running. */
     synchronized void restart(Seat seat) {
         Sitter sitter = seat.sitter();
         if (sitter == null || seat.isRunning() || seat.isBroken()) {
@@ -207,7 +207,7 @@ final class Rack implements AutoCloseable {
         return folder.resolve("h%d-%s.log".formatted(seat.host(), sitter.name()));
     }
 
-    /** What the member on a seat has said, or as much of its end. */
+    /** The last characters of the member's log. */
     String logEnd(Seat seat, int characters) {
         Sitter sitter = seat.sitter();
         if (sitter == null) {
@@ -249,7 +249,7 @@ final class Rack implements AutoCloseable {
         }
     }
 
-    /** Into the member's log goes what each of its threads does. */
+    /** Writes a thread dump into the member's log. */
     synchronized void writeThreads(Seat seat) {
         MemberProcess process = seat.process();
         if (process != null && process.isRunning()) {
@@ -257,13 +257,13 @@ final class Rack implements AutoCloseable {
         }
     }
 
-    /** What is there is damaged, and the member must never run on it again. */
+    /** Marks the data as damaged, so that the member never runs on it again. */
     synchronized void breakData(Seat seat) {
         seat.breakData();
         kill(seat);
     }
 
-    /** Ends a member for good: it must not be a member of the cluster any more. */
+    /** Stops a member permanently. It must already be removed from the cluster. */
     synchronized void clear(Seat seat) {
         Sitter sitter = seat.sitter();
         kill(seat);

@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Ends all faults and sees that the cluster becomes whole again by itself, and that its members are the same. */
+/** Stops all faults, then checks that the cluster recovers automatically and that its members have the same data. */
 final class Recovery {
     private static final int FEWEST_MEMBERS = 3;
     private static final Duration LIMIT = Duration.ofSeconds(60);
@@ -31,7 +31,7 @@ final class Recovery {
         this(parts, LIMIT);
     }
 
-    /** @param limit how long it may take until the members are as they should be */
+    /** @param limit the time within which the members must recover */
     Recovery(Trouble.Parts parts, Duration limit) {
         this.limit = limit;
         this.site = parts.site();
@@ -41,7 +41,7 @@ final class Recovery {
         this.verdict = parts.verdict();
     }
 
-    /** @return whether it did recover */
+    /** @return true if the cluster recovered */
     boolean recover() throws InterruptedException {
         for (Seat seat : rack.seats()) {
             site.heal(seat.host());
@@ -63,7 +63,7 @@ final class Recovery {
                 return false;
             }
             silent = silent();
-            // what was asked for under faults, and answered by nobody, may be done as late as now
+            // a request that was sent during the faults and got no response may still take effect now
         } while (silent.isPresent() && membership.isOut(silent.get()));
         rack.takeUnplannedStops().forEach(evidence -> verdict.broken("no member needs a restart", evidence));
         silent.ifPresent(seat -> verdict.broken(
@@ -89,7 +89,7 @@ final class Recovery {
         return Optional.empty();
     }
 
-    /** Restarts a member that has stopped, so that the round can be judged. */
+    /** Restarts a stopped member, so that the round can be checked. */
     private void wake(Seat seat) {
         if (seat.isRunning() && hasStopped(rack.door(seat.host()))) {
             rack.stoppedByItself(seat);
@@ -128,7 +128,7 @@ final class Recovery {
         return text.toString();
     }
 
-    /** A member that answers late is looked into, since one that never does so by itself needs an administrator. */
+    /** Takes a thread dump of a member that responds late, because one that never recovers needs an administrator. */
     private boolean answers(Seat seat) throws InterruptedException {
         Door door = rack.door(seat.host());
         BooleanSupplier hasAnswered = () -> Trouble.revision(door, PATIENCE).isPresent();
@@ -159,7 +159,7 @@ final class Recovery {
         return true;
     }
 
-    /** The newest revision, by a read that all members agree on. */
+    /** The latest revision, from a linearizable read. */
     Optional<Long> revision() {
         return rack.doors().stream()
                 .map(door -> Trouble.revision(door, PATIENCE))
@@ -167,7 +167,7 @@ final class Recovery {
                 .findFirst();
     }
 
-    /** All members have the same history up to a revision. */
+    /** Checks that all members have the same history up to a revision. */
     void compareHashes(long revision) throws InterruptedException {
         Map<Integer, String> hashes = new TreeMap<>();
         for (Seat seat : rack.taken()) {

@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 
-/** Load and faults for a while, then a judgement; on a running cluster. Used once, by one thread. */
+/** Applies load and faults to a running cluster for a while, then checks the history. Single-use. */
 final class Round {
     private static final int REGISTER_CLIENTS = 6;
     private static final int TRANSFER_CLIENTS = 2;
@@ -50,7 +50,7 @@ final class Round {
         run(() -> makeTrouble(length));
     }
 
-    /** What is done to the cluster while clients are at work. */
+    /** The faults applied while the clients run. */
     interface Trial {
         void make() throws InterruptedException;
     }
@@ -166,12 +166,12 @@ final class Round {
         administrator.join();
     }
 
-    /** What every watcher was told of long ago. */
+    /** A revision that every watcher received long ago. */
     private long mayCompactTo() {
         return watchers.stream().mapToLong(Watching::next).min().orElse(0) - HISTORY_KEPT;
     }
 
-    /** Writes down everything that clients asked and heard. */
+    /** Writes all requests and responses of the clients. */
     void writeEvidence(Path folder) {
         try {
             Files.createDirectories(folder);

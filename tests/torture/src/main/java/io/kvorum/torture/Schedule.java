@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 
-/** What happens when in a round: a pure function of the seed. */
+/** The fault schedule of a round, a pure function of the seed. */
 record Schedule(List<Step> steps) {
     private static final int LEADER = -1;
 
@@ -14,13 +14,13 @@ record Schedule(List<Step> steps) {
     }
 
     /**
-     * @param afterMillis since the step before it was over
-     * @param onRecovered whether it waits, but not for ever, until writes are acknowledged again
-     * @param holdMillis how long the fault stays
+     * @param afterMillis the delay after the previous step
+     * @param onRecovered true to wait, with a timeout, until writes succeed again
+     * @param holdMillis the duration of the fault
      */
     record Step(long afterMillis, boolean onRecovered, long holdMillis, Fault fault) {}
 
-    /** Faults of processes, links and disks, one after the other. */
+    /** Process, network and disk faults, one at a time. */
     static Schedule faults(Random random, Duration length, boolean hasNetwork) {
         List<Step> steps = new ArrayList<>();
         long sum = 0;
@@ -36,7 +36,7 @@ record Schedule(List<Step> steps) {
         return new Schedule(steps);
     }
 
-    /** Faults with large values and limited bandwidth. They take long, so they have rounds of their own. */
+    /** Faults with large values and limited bandwidth. They are slow, so they have separate rounds. */
     static Schedule transfers(Random random, Duration length) {
         List<Step> steps = new ArrayList<>();
         Fault.Disturbance[] disturbances = Fault.Disturbance.values();
@@ -50,7 +50,7 @@ record Schedule(List<Step> steps) {
         return new Schedule(steps);
     }
 
-    /** Mostly short; now and then long enough for everything to give up that will. */
+    /** Mostly short, but occasionally long enough to exceed every timeout. */
     private static long hold(Random random) {
         return switch (random.nextInt(40)) {
             case 0 -> 30_000;
@@ -90,7 +90,7 @@ record Schedule(List<Step> steps) {
         };
     }
 
-    /** What an administrator does meanwhile. */
+    /** The concurrent actions of an administrator. */
     static Schedule upkeep(Random random, Duration length) {
         List<Step> steps = new ArrayList<>();
         long sum = 0;

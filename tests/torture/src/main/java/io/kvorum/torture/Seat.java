@@ -4,7 +4,7 @@ import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
-/** A host and the member that sits there, if any. Changed under the rack's lock; looked at by any thread. */
+/** A host and its member, if any. Modified under the lock of {@link Rack}; readable by any thread. */
 final class Seat {
     private final int host;
     private volatile @Nullable Sitter sitter;
@@ -18,10 +18,10 @@ final class Seat {
     }
 
     /**
-     * A member for its whole life, through all restarts.
+     * A member across all its restarts.
      *
-     * @param id 0 when the member works it out itself, as those do that the cluster begins with
-     * @param cluster the members it is told of at its first start
+     * @param id 0 for an initial member, which derives its own ID
+     * @param cluster the member list for its first start
      */
     record Sitter(String name, long id, Path data, String cluster) {}
 
@@ -38,7 +38,7 @@ final class Seat {
         return sitter != null;
     }
 
-    /** Its data is damaged: it must never run again, but leave the cluster. */
+    /** Marks the data as damaged. The member must never run again, and must be removed. */
     void breakData() {
         isBroken = true;
     }
@@ -47,7 +47,7 @@ final class Seat {
         return isBroken;
     }
 
-    /** A bit of its files was flipped, which it may or may not notice. */
+    /** Records that a bit in its files was flipped, which it may or may not detect. */
     void harm() {
         wasHarmed = true;
     }
@@ -77,7 +77,7 @@ final class Seat {
         process = fresh;
     }
 
-    /** Tells one life of the process from the next. */
+    /** Identifies the incarnation of the process. */
     int starts() {
         return starts.get();
     }

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/** Runs commands to their end. Any thread. */
+/** Runs commands to completion. Thread-safe. */
 final class Shell {
     private static final long LIMIT_SECONDS = 60;
 
@@ -23,7 +23,7 @@ final class Shell {
         return environment;
     }
 
-    /** @param text output and errors together */
+    /** @param text standard output and standard error combined */
     record Outcome(int exitCode, String text) {}
 
     Outcome run(List<String> command) {

@@ -3,46 +3,46 @@ package io.kvorum.torture;
 import java.nio.file.Path;
 import java.util.List;
 
-/** The hosts that members run on, numbered from 1, and the faults of their network and disks. One thread at a time. */
+/** The hosts that members run on, numbered from 1, and the faults of their network and disks. Not thread-safe. */
 interface Site extends AutoCloseable {
     int hosts();
 
-    /** @param host from 1; so for the others */
+    /** @param host numbered from 1, as in the other methods */
     String address(int host);
 
     int clientPort(int host);
 
     int peerPort(int host);
 
-    /** Whether members prove who they are; without it they are all on the loopback. */
+    /** Returns true if members use mutual TLS; otherwise they all run on loopback. */
     boolean isSecure();
 
-    /** What to put before a command to run it on a host as a child of this process; it dies with this process. */
+    /** The prefix that runs a command on a host as a child of this process, with which it terminates. */
     List<String> commandPrefix(int host);
 
-    /** A host's disk, seen from here and from the host under the same path. */
+    /** A host's disk, which has the same path here and on the host. */
     Path disk(int host);
 
-    /** Whether links and disks can be made to fail. */
+    /** Returns true if network and disk faults can be injected. */
     boolean hasFaults();
 
-    /** No traffic between the two. */
+    /** Blocks all traffic between the two hosts. */
     void cut(int host, int peer);
 
-    /** Nothing of what host sends reaches peer. */
+    /** Blocks traffic from the host to the peer. */
     void mute(int host, int peer);
 
-    /** No traffic at all. */
+    /** Blocks all traffic of the host. */
     void unplug(int host);
 
     void slow(int host, int delayMillis, int lossPercent);
 
     void throttle(int host, int kbitPerSecond);
 
-    /** Undoes all of these. */
+    /** Removes all network faults of the host. */
     void heal(int host);
 
-    /** Takes all space that is left. */
+    /** Uses up all free space. */
     void fillDisk(int host);
 
     void freeDisk(int host);

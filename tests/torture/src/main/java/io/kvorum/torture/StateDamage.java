@@ -7,14 +7,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Random;
 
-/** Damages a stopped member's database: a bit anywhere in it, in pages that count or in those that do not. */
+/** Flips a bit anywhere in a stopped member's database, in a used or an unused page. */
 final class StateDamage {
     private StateDamage() {}
 
     /**
-     * @param state the folder that holds the databases and says which of them counts
-     * @param where between 0 and 1: how far into the file
-     * @return false without a database
+     * @param state the directory with the databases and the marker of the current one
+     * @param where the position in the file, between 0 and 1
+     * @return false if there is no database
      */
     static boolean flip(Path state, double where, Random random) {
         try {

@@ -8,7 +8,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Counts of a whole run. Any thread. */
+/** The statistics of a whole run. Thread-safe. */
 final class Tally {
     private long answered;
     private long unanswered;
@@ -53,7 +53,7 @@ final class Tally {
         faults.merge(kind, 1, Integer::sum);
     }
 
-    /** Something worth knowing that breaks no promise. */
+    /** Records a notable event that violates no guarantee. */
     synchronized void note(String what) {
         notes.merge(what, 1, Integer::sum);
     }
@@ -62,7 +62,7 @@ final class Tally {
         leaderLostAt = System.nanoTime();
     }
 
-    /** Gaps between writes count only while clients are at work. */
+    /** Gaps between writes are measured only while the clients run. */
     synchronized void underFaults(boolean areClientsAtWork) {
         isUnderFaults = areClientsAtWork;
         lastWriteAt = 0;

@@ -18,16 +18,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** A cluster, tortured round after round until something breaks or time is up. Used once, by one thread. */
+/** Runs rounds of faults on a cluster until an invariant is violated or the time is up. Single-use. */
 public final class Torture {
     private static final int HOSTS = 4;
     private static final int MEMBERS = 3;
     private static final Duration ROUND = Duration.ofSeconds(60);
     private static final Duration PROGRESS = Duration.ofSeconds(10);
-    /** No promise: where others want the processor too, a member takes a minute to start. */
+    /** Not a guarantee under test: on a busy host, a member takes a minute to start. */
     private static final Duration START = Duration.ofMinutes(4);
 
-    /** The pause is generous, because a run may share the machine. */
+    /** The pause is generous, because a run may share the host. */
     private static final Plan.CatchUp OCCASIONAL_CATCH_UP = new Plan.CatchUp(150, 100_000, Duration.ofSeconds(3));
 
     private static final int ROUNDS_PER_CYCLE = 10;
@@ -39,7 +39,7 @@ public final class Torture {
     private final Tally tally = new Tally();
     private final Verdict verdict = new Verdict();
 
-    /** @param out is told how it goes, line by line */
+    /** @param out receives progress lines */
     public Torture(long seed, Consumer<String> out) {
         this(seed, new Plan.Everything(), out);
     }
@@ -51,18 +51,18 @@ public final class Torture {
         this.folder = Path.of(System.getProperty("java.io.tmpdir"), "kvorum-torture-" + seed);
     }
 
-    /** Why links and disks cannot be made to fail on this machine; empty when they can. */
+    /** The reason why this host cannot inject network and disk faults; empty if it can. */
     public static Optional<String> whyNoFaults() {
         return LabSite.whyNot();
     }
 
-    /** What was found wrong; empty when nothing was. Everything needed to look into it is kept then. */
+    /** Returns the violations. If there are any, the files needed to investigate them are kept. */
     public List<String> run(Duration length) throws InterruptedException {
         out.accept("seed %d; to replay: --seed %d".formatted(seed, seed));
         return run(length, null);
     }
 
-    /** Something else than the seed's schedule to do to a cluster. */
+    /** Custom faults that replace the seed's schedule. */
     interface Trial {
         void make(Parts parts) throws InterruptedException;
     }
@@ -91,7 +91,7 @@ public final class Torture {
                 out.accept("interrupted: the last round is not checked");
             } finally {
                 progress.interrupt();
-                // what was begun is cleared away in any case
+                // clean up even after an interrupt
                 boolean ignored = Thread.interrupted();
             }
             if (!verdict.isClean()) {
@@ -126,7 +126,7 @@ public final class Torture {
             keepEvidence(round);
             return;
         }
-        // from now on: on a slow machine the members' start could take all of it, and nothing would be judged
+        // measured from now, because on a slow host the members' startup could use all the time
         long end = System.nanoTime() + length.toNanos();
         boolean continues = true;
         for (int number = 0; continues && verdict.isClean() && System.nanoTime() < end; number++) {

@@ -19,7 +19,7 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Does to a cluster what a schedule says. One thread runs one schedule; two may run side by side. */
+/** Injects the faults of a schedule. One thread runs one schedule; two may run concurrently. */
 final class Trouble {
     private static final int FEWEST_MEMBERS = 3;
     private static final Duration REFUSAL = Duration.ofSeconds(20);
@@ -39,7 +39,7 @@ final class Trouble {
     private final LongSupplier mayCompactTo;
     private final Consumer<String> diary;
 
-    /** @param mayCompactTo up to which revision nobody needs the history any more */
+    /** @param mayCompactTo the revision up to which the history is no longer needed */
     Trouble(Parts parts, Random random, LongSupplier mayCompactTo) {
         this.site = parts.site();
         this.rack = parts.rack();
@@ -51,7 +51,7 @@ final class Trouble {
         this.mayCompactTo = mayCompactTo;
     }
 
-    /** @param diary is told of everything that is done */
+    /** @param diary receives a description of every action */
     record Parts(Site site, Rack rack, Membership membership, Tally tally, Verdict verdict, Consumer<String> diary) {}
 
     void run(Schedule schedule, BooleanSupplier isOver) throws InterruptedException {
@@ -270,7 +270,7 @@ final class Trouble {
         return () -> rack.restart(seat);
     }
 
-    /** It must refuse to start and say why; then a new member takes its place. */
+    /** The member must fail to start and log the reason; a new member then replaces it. */
     private Runnable flip(Seat seat, double where) throws InterruptedException {
         Seat.Sitter sitter = seat.sitter();
         if (sitter == null
@@ -281,7 +281,7 @@ final class Trouble {
         MemberProcess process = seat.process();
         awaitEnd(process);
         if (!sitter.equals(seat.sitter())) {
-            // the administrator removed the member meanwhile, and with it what it could have said
+            // the administrator removed the member in the meantime, and its log with it
             return Trouble::nothing;
         }
         boolean hasRefused = process == null || !process.isRunning();
@@ -295,7 +295,7 @@ final class Trouble {
         return () -> membership.remove(seat);
     }
 
-    /** Damages a member that is down, if the cluster can lose one for good; whether it did. */
+    /** Damages a stopped member if the cluster can lose one permanently, and returns true if it did. */
     private boolean harm(Seat seat, BooleanSupplier damage) {
         return membership.undisturbed(() -> {
             if (!allAnswer() || !membership.canSpareOne()) {
@@ -321,8 +321,8 @@ final class Trouble {
     }
 
     /**
-     * Either it refuses to start, saying why, and a new member takes its place; or what was damaged does not count, and
-     * then whatever it serves is judged as everybody's.
+     * Either the member fails to start, logs the reason and is replaced, or the damage is in an unused page and its responses are
+     * checked as usual.
      */
     private Runnable flipState(Seat seat, double where) throws InterruptedException {
         Seat.Sitter sitter = seat.sitter();
@@ -337,7 +337,7 @@ final class Trouble {
             return Trouble::nothing;
         }
         if (!sitter.equals(seat.sitter())) {
-            return Trouble::nothing; // removed meanwhile
+            return Trouble::nothing; // removed in the meantime
         }
         boolean hasRefused = hasEnded(process);
         if (hasRefused && !rack.logEnd(seat, 3000).contains("is damaged")) {
@@ -346,7 +346,7 @@ final class Trouble {
                     "h%d exited without reporting it; its log: %s".formatted(seat.host(), rack.logEnd(seat, 3000)));
         }
         if (!hasRefused) {
-            return Trouble::nothing; // without the others it cannot serve: whether it recovers is looked at later
+            return Trouble::nothing; // it cannot serve without the others; its recovery is checked later
         }
         tally.note("a damaged database was found");
         rack.breakData(seat);
@@ -425,7 +425,7 @@ final class Trouble {
         }
     }
 
-    /** The newest revision that one member and the others agree on, if there is one within the limit. */
+    /** The latest revision from a linearizable read at one member; empty after the timeout. */
     static Optional<Long> revision(Door door, Duration limit) {
         try {
             var request = RangeRequest.newBuilder()

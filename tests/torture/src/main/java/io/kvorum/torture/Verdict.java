@@ -3,13 +3,13 @@ package io.kvorum.torture;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** What was found wrong so far. Any thread. */
+/** The violations found so far. Thread-safe. */
 final class Verdict {
     private static final int MOST = 50;
 
     private final List<Violation> violations = new CopyOnWriteArrayList<>();
 
-    /** A promise that was broken, and by what. */
+    /** A violated guarantee and its evidence. */
     record Violation(String promise, String evidence) {
         @Override
         public String toString() {

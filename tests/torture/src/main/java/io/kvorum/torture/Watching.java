@@ -20,8 +20,8 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A watcher of all keys, which goes on at another member, after the last revision it was told of, whenever its stream
- * ends or it feels like it. Runs on a thread of its own; the stream calls it from others, one at a time.
+ * A watcher of all keys that resumes at another member after its last revision, when its stream closes and at random times. Runs on a
+ * dedicated thread; stream callbacks arrive on other threads, one at a time.
  */
 final class Watching implements Runnable {
     private static final ByteString ALL = ByteString.copyFrom(new byte[] {0});
@@ -45,7 +45,7 @@ final class Watching implements Runnable {
         this.isOver = isOver;
     }
 
-    /** The first revision it was not told of yet. */
+    /** The first revision that it has not received. */
     long next() {
         return next;
     }
@@ -86,7 +86,7 @@ final class Watching implements Runnable {
         }
     }
 
-    /** One stream to one member. Closed before the next is opened, so that a late response is not heard. */
+    /** One stream to one member. It is closed before the next is opened, so that late responses are ignored. */
     private final class Stream implements StreamObserver<WatchResponse> {
         private final int host;
         private final CountDownLatch ended = new CountDownLatch(1);

@@ -1,4 +1,4 @@
-/** Tortures clusters of real member processes and judges what their clients saw. */
+/** Injects faults into clusters of real member processes and checks the clients' histories. */
 @NullMarked
 package io.kvorum.torture;
 

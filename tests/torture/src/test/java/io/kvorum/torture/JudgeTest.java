@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** Histories as a store would make them pass, and each way to doctor them is found. */
+/** Valid histories pass, and each kind of corruption is detected. */
 class JudgeTest {
     private final Verdict verdict = new Verdict();
     private final Book book = new Book(verdict);
@@ -79,7 +79,7 @@ class JudgeTest {
     }
 
     @Test
-    void aRevisionThatNobodyWasToldOfIsFound() {
+    void aRevisionThatNoWatcherReceivedIsDetected() {
         happened(5, "a", "v1");
         happened(7, "a", "v2");
 
@@ -104,7 +104,7 @@ class JudgeTest {
     }
 
     @Test
-    void aMemberThatGoesBackIsFoundThoughItMayBeBehind() {
+    void aMemberMayLagButADecreasingRevisionIsDetected() {
         happened(5, "a", "v1");
         happened(6, "a", "v2");
         note("a", true, readOf("a"), new Echo(6, true, List.of(Optional.of(new Versioned("v2", 6)))));
@@ -114,7 +114,7 @@ class JudgeTest {
     }
 
     @Test
-    void aTransferSeenHalfWayIsFound() {
+    void aPartiallyVisibleTransferIsDetected() {
         happened(5, "r/bank1/0", "100-v1");
         var input = new Input(Map.of(), Map.of(), List.of("r/bank1/0", "r/bank1/1"));
         note(
@@ -127,7 +127,7 @@ class JudgeTest {
     }
 
     @Test
-    void aLeaseThatEndsEarlyIsFoundAndOneThatEndsLateIsNot() {
+    void anEarlyLeaseExpiryIsDetectedAndALateOneIsAllowed() {
         book.note(new LeaseStory(1, "early", 0, 2, Long.MAX_VALUE));
         book.note(new LeaseStory(2, "late", 0, 2, Long.MAX_VALUE));
         book.chronicle()

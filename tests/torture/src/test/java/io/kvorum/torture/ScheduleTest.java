@@ -10,7 +10,7 @@ class ScheduleTest {
     private static final Duration MINUTE = Duration.ofMinutes(1);
 
     @Test
-    void theSameSeedMakesTheSameScheduleAndAnotherAnother() {
+    void theSeedDeterminesTheSchedule() {
         assertThat(Schedule.faults(new Random(1), MINUTE, true))
                 .isEqualTo(Schedule.faults(new Random(1), MINUTE, true));
         assertThat(Schedule.upkeep(new Random(1), MINUTE)).isEqualTo(Schedule.upkeep(new Random(1), MINUTE));

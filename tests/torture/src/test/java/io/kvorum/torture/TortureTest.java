@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Real processes. {@code -Dtorture.seed=N} repeats a schedule of faults. */
+/** Runs real processes. {@code -Dtorture.seed=N} repeats a fault schedule. */
 class TortureTest {
     private static final Duration LENGTH = Duration.ofSeconds(40);
 
@@ -40,7 +40,7 @@ class TortureTest {
         assertThat(output).as("something was judged").anyMatch(line -> line.matches("operations: [1-9].* answered.*"));
     }
 
-    /** A majority whose data goes back to what it was is beyond what any store survives: it must not go unnoticed. */
+    /** No store survives a rollback of a majority's data, so the test must detect it. */
     @Test
     void aMajorityThatForgetsWhatItAcknowledgedIsReported() throws InterruptedException {
         List<String> output = new ArrayList<>();

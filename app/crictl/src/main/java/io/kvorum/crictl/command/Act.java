@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** One command: its flags are fields, its arguments are here, and it acts once. */
+/** The base class of commands. Flags are fields of the subclass; positional arguments are collected here. Each instance runs once. */
 abstract class Act {
     final Session session;
 
@@ -22,7 +22,7 @@ abstract class Act {
             usageHelp = true,
             description = "show help")
     void showHelp(boolean wanted) {
-        // the parser keeps that it was asked for
+        // the parser records the flag
     }
 
     @Parameters(hidden = true)
@@ -38,13 +38,13 @@ abstract class Act {
         return arguments == null ? List.of() : arguments;
     }
 
-    /** The ids given, of which there must be one at least. */
+    /** The IDs given; at least one is required. */
     final List<String> ids() {
         demand(!arguments().isEmpty(), "ID cannot be empty");
         return arguments();
     }
 
-    /** The ids given, else those that the flags choose. */
+    /** The IDs given, or else those that the flags select. */
     final List<String> argumentsOr(Supplier<List<String>> chosen) {
         if (!arguments().isEmpty()) {
             return arguments();
@@ -64,7 +64,7 @@ abstract class Act {
         }
     }
 
-    /** The server's own etcd, if this id means it; the first characters of an id do if they mean nothing else. */
+    /** The embedded etcd, if this is its ID or an unambiguous prefix of it. */
     final Optional<ServerEtcd> etcdNamed(String id) {
         Optional<ServerEtcd> etcd = session.etcd().filter(each -> each.isNamedBy(id));
         boolean clash = etcd.isPresent()
@@ -87,7 +87,7 @@ abstract class Act {
         return etcd;
     }
 
-    /** Does it for each, goes on after a failure, and fails in the end with all that failed. */
+    /** Runs the action for each ID, continues after failures, and then throws them together. */
     final void forEach(List<String> ids, OneAct act) throws InterruptedException {
         List<String> complaints = new ArrayList<>();
         for (String id : ids) {
@@ -102,7 +102,7 @@ abstract class Act {
         demand(complaints.isEmpty(), String.join("\n", complaints));
     }
 
-    /** What is done to one container, pod or image. */
+    /** An action on one container, pod or image. */
     interface OneAct {
         void on(String id) throws InterruptedException;
     }

@@ -12,7 +12,7 @@ import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** The command {@code attach}: joins a container's own process; ctrl-p ctrl-q leaves a terminal. */
+/** The command {@code attach}: attaches to a container's main process. With a terminal, ctrl-p ctrl-q detaches. */
 @Command(name = "attach", customSynopsis = "CONTAINER-ID", description = "Attach to a running container")
 final class AttachCommand extends Act {
     @Option(

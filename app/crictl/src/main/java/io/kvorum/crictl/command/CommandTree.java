@@ -14,7 +14,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
 
-/** All commands by name. A run builds only those whose names occur among its arguments: start-up time. */
+/** All commands by name. To start quickly, a run builds only the commands whose names occur in its arguments. */
 public final class CommandTree {
     static final String VERSION = Version.CURRENT.kubernetes();
 
@@ -77,7 +77,7 @@ public final class CommandTree {
                 .registerConverter(java.time.Duration.class, Durations::parse);
         CommandLine exec = line.getSubcommands().get("exec");
         if (exec != null) {
-            exec.setStopAtPositional(true); // what follows the container belongs to the command run in it
+            exec.setStopAtPositional(true); // arguments after the container belong to the command run in it
         }
         return line;
     }

@@ -9,7 +9,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
-/** The command {@code completion}: the script of a shell. The one for bash serves zsh too. */
+/** The command {@code completion}: prints a shell completion script. The bash script also works for zsh. */
 @Command(
         name = "completion",
         customSynopsis = "SHELL",

@@ -14,7 +14,7 @@ import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 
-/** Reads the descriptions of pods and containers that users write, in JSON or YAML. */
+/** Reads pod and container configuration files in JSON or YAML. */
 final class ConfigDocuments {
     private ConfigDocuments() {}
 

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Map;
 import picocli.CommandLine.Option;
 
-/** The flags that choose containers, the same for every command that takes them. */
+/** The shared flags that select containers. */
 final class ContainerFilters {
     @Option(names = "--name", paramLabel = "value", description = "Filter by container name regular expression pattern")
     private String name = "";

@@ -17,11 +17,11 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * Which containers are wanted; an empty text or map is no condition.
+ * A container filter. An empty string or map matches everything.
  *
- * @param name a regular expression, and {@code namespace} another
- * @param anyState instead of only the running ones, unless {@code state} names one
- * @param most how many, the youngest first
+ * @param name a regular expression, as is {@code namespace}
+ * @param anyState true to include containers that are not running, unless {@code state} is set
+ * @param most the maximum number of results, newest first
  */
 record ContainerQuery(
         String id,
@@ -44,7 +44,7 @@ record ContainerQuery(
         return new ContainerQuery(id, pod, name, wanted, image, state, labels, anyState, most);
     }
 
-    /** What the runtime has of them, and the server's own etcd. */
+    /** The matching containers of the runtime, and the embedded etcd. */
     List<Container> ask(Session session) {
         Pattern names = Patterns.of(name);
         Pattern namespaces = Patterns.of(namespace);
@@ -60,7 +60,7 @@ record ContainerQuery(
                 .toList();
     }
 
-    /** A server whose containerd is down still has its etcd, which may be what somebody needs to repair it. */
+    /** The embedded etcd is listed even if containerd is down, because a repair may need it. */
     private List<Container> fromRuntime(Session session) {
         Optional<String> obstacle = session.settings().runtime().obstacle();
         if (obstacle.isPresent() && session.etcd().isPresent()) {
@@ -101,7 +101,7 @@ record ContainerQuery(
         };
     }
 
-    /** What the runtime would do with the filter. */
+    /** Applies the filter as the runtime would. */
     private boolean meetsEtcd(ServerEtcd etcd) {
         Container container = etcd.container();
         return (id.isEmpty() || etcd.isNamedBy(id))

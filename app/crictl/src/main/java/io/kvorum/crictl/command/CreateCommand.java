@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** The command {@code create}: makes a container in a pod, without starting it. */
+/** The command {@code create}: creates a container in a pod, without starting it. */
 @Command(
         name = "create",
         customSynopsis = "POD container-config.[json|yaml] pod-config.[json|yaml]",

@@ -10,7 +10,7 @@ import java.util.Optional;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** The flags of what makes containers, and the making. */
+/** The shared flags and logic for creating containers. */
 final class CreateFlags {
     @Mixin
     private PullFlags pull = new PullFlags();
@@ -25,10 +25,10 @@ final class CreateFlags {
             names = {"-T", "--cancel-timeout"},
             description = "Accepted for compatibility: every call has its own timeout")
     void ignoreCancelTimeout(Duration given) {
-        // taken for compatibility
+        // accepted for compatibility
     }
 
-    /** Makes a container in that pod and gives its id. */
+    /** Creates a container in the pod and returns its ID. */
     String create(Session session, String podId, Path containerFile, PodSandboxConfig pod, boolean usuallyPulls) {
         Act.demand(!noPull || !withPull, "conflict: no-pull and with-pull are both set");
         ContainerConfig config = ConfigDocuments.container(containerFile);

@@ -4,7 +4,7 @@ import io.kvorum.model.GoDuration;
 import java.time.Duration;
 import picocli.CommandLine.TypeConversionException;
 
-/** Reads durations such as {@code 1m30s}; a bare number is seconds. */
+/** Parses durations such as {@code 1m30s}. A bare number means seconds. */
 final class Durations {
     private Durations() {}
 

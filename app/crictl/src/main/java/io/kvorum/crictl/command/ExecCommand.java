@@ -17,7 +17,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** The command {@code exec}: runs a command in a container and ends with its exit code. */
+/** The command {@code exec}: runs a command in a container and exits with its exit code. */
 @Command(
         name = "exec",
         customSynopsis = "[CONTAINER-ID] COMMAND [ARG...]",
@@ -27,7 +27,7 @@ import picocli.CommandLine.Option;
             "--image, --label, --last, --latest, --name, --pod, --state"
         })
 final class ExecCommand extends Act {
-    /** A synchronous command without a limit of its own. */
+    /** The timeout of a synchronous command that sets none. */
     private static final Duration LONGEST = Duration.ofHours(1);
 
     @Mixin
@@ -112,7 +112,7 @@ final class ExecCommand extends Act {
 
     private void endWith(int exitCode, String id) {
         if (exitCode != 0 && !ignoreErrors) {
-            boolean said = etcdNamed(id).isPresent(); // etcdctl has explained itself
+            boolean said = etcdNamed(id).isPresent(); // etcdctl has already printed the error
             throw new Failure(
                     exitCode,
                     said ? "" : "execing command in container: command terminated with exit code " + exitCode);

@@ -6,7 +6,7 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.UnmatchedArgumentException;
 
-/** What was wrong with the arguments. */
+/** Formats argument parsing errors. */
 final class FlagErrors {
     private FlagErrors() {}
 

@@ -11,7 +11,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
-/** A command's help, with the headings of crictl. */
+/** Formats a command's help with upstream crictl's headings. */
 final class HelpPage {
     private static final String INDENT = "   ";
 

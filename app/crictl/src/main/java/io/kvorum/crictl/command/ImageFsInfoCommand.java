@@ -12,7 +12,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** The command {@code imagefsinfo}: how much room images take. */
+/** The command {@code imagefsinfo}: shows the disk usage of images. */
 @Command(name = "imagefsinfo", description = "Return image filesystem info")
 final class ImageFsInfoCommand extends Act {
     @Option(

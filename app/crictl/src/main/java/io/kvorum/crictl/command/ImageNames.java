@@ -3,13 +3,13 @@ package io.kvorum.crictl.command;
 import io.kvorum.cri.runtime.Image;
 import java.util.List;
 
-/** The names of an image, taken apart. */
+/** The parsed tags and digests of an image. */
 record ImageNames(String repository, String digest, List<Tagged> tags) {
     private static final String NONE = "<none>";
 
     record Tagged(String repository, String tag) {}
 
-    /** An image that was pulled by digest has no tag, but a repository. */
+    /** An image pulled by digest has a repository but no tag. */
     static ImageNames of(Image image) {
         String first = image.getRepoDigestsCount() == 0 ? NONE + "@" + NONE : image.getRepoDigests(0);
         int at = first.indexOf('@');

@@ -8,7 +8,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/** Which images are wanted: of a name, and by {@code --filter} conditions applied one after the other. */
+/** An image filter: an optional name, and the {@code --filter} conditions applied in order. */
 record ImageQuery(String name, List<String> conditions) {
     static final String HELP = "Filter output based on provided conditions: dangling=(true|false),"
             + " reference=/regular expression/, before=(name|id|digest), since=(name|id|digest)";

@@ -7,7 +7,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** The command {@code info}: how the runtime is, and how it is configured. */
+/** The command {@code info}: shows the runtime's status and configuration. */
 @Command(name = "info", description = "Display information of the container runtime")
 final class InfoCommand extends Act {
     @Option(

@@ -14,7 +14,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import tools.jackson.databind.node.ObjectNode;
 
-/** The command {@code inspect}: shows all that is known of containers. */
+/** The command {@code inspect}: shows the status of containers. */
 @Command(
         name = "inspect",
         customSynopsis = "CONTAINER-ID [CONTAINER-ID...]",

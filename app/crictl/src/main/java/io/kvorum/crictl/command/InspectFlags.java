@@ -4,7 +4,7 @@ import io.kvorum.crictl.print.Output;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** How the inspecting commands show what they found, the same for all of them. */
+/** The shared output flags of the inspect commands. */
 final class InspectFlags {
     @Option(
             names = {"-o", "--output"},

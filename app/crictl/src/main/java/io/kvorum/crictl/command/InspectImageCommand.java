@@ -12,7 +12,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** The command {@code inspecti}: shows all that is known of images. */
+/** The command {@code inspecti}: shows the status of images. */
 @Command(
         name = "inspecti",
         customSynopsis = "IMAGE-ID [IMAGE-ID...]",

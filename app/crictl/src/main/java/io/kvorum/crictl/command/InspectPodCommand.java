@@ -11,7 +11,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import tools.jackson.databind.node.ObjectNode;
 
-/** The command {@code inspectp}: shows all that is known of pods. */
+/** The command {@code inspectp}: shows the status of pods. */
 @Command(
         name = "inspectp",
         customSynopsis = "POD-ID [POD-ID...]",

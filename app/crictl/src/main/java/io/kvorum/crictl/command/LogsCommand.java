@@ -20,7 +20,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.TypeConversionException;
 
-/** The command {@code logs}: prints what a container has written. */
+/** The command {@code logs}: prints a container's log. */
 @Command(name = "logs", customSynopsis = "CONTAINER-ID", description = "Fetch the logs of a container")
 final class LogsCommand extends Act {
     @Option(
@@ -134,7 +134,7 @@ final class LogsCommand extends Act {
         }
     }
 
-    /** A time without a zone is meant as this machine's. */
+    /** A time without a zone is in the host's time zone. */
     private Instant moment() {
         try {
             if (since.matches(".*(Z|[+-]\\d\\d:\\d\\d)")) {

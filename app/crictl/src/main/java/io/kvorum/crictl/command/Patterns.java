@@ -4,7 +4,7 @@ import io.kvorum.crictl.session.Failure;
 import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
 
-/** Regular expressions that users give. */
+/** Compiles user-supplied regular expressions. */
 final class Patterns {
     private Patterns() {}
 

@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import picocli.CommandLine.Option;
 
-/** The flags that choose pods, and what they choose. */
+/** The shared flags and logic for selecting pods. */
 final class PodFilters {
     @Option(names = "--name", description = "Filter by pod name regular expression pattern")
     private String name = "";

@@ -18,7 +18,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** The command {@code statsp}: what pods use. */
+/** The command {@code statsp}: shows the resource usage of pods. */
 @Command(name = "statsp", customSynopsis = "[ID]", description = "List pod resource usage statistics")
 final class PodStatsCommand extends Act {
     @Mixin

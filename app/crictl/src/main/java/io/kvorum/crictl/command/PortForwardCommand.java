@@ -8,7 +8,7 @@ import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** The command {@code port-forward}: brings ports of a pod to this machine's loopback. */
+/** The command {@code port-forward}: forwards local loopback ports to a pod. */
 @Command(
         name = "port-forward",
         customSynopsis = "POD-ID [LOCAL_PORT:]REMOTE_PORT [...]",

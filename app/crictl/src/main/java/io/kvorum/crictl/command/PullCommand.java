@@ -10,7 +10,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** The command {@code pull}: fetches an image. */
+/** The command {@code pull}: pulls an image. */
 @Command(name = "pull", customSynopsis = "NAME[:TAG|@DIGEST]", description = "Pull an image from a registry")
 final class PullCommand extends Act {
     @Mixin

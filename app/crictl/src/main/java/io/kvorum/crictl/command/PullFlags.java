@@ -12,9 +12,9 @@ import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.Option;
 
-/** The flags of everything that pulls images, and the pulling. */
+/** The shared flags and logic for pulling images. */
 final class PullFlags {
-    /** Without a limit of its own, a pull may take as long as the slowest line needs for the largest image. */
+    /** The timeout of a pull that sets none: enough for a very large image on a very slow link. */
     private static final Duration LONGEST = Duration.ofHours(24);
 
     @Option(names = "--creds", description = "Use USERNAME[:PASSWORD] for accessing the registry [$CRICTL_CREDS]")
@@ -36,7 +36,7 @@ final class PullFlags {
             description = "Maximum time to be used for pulling the image, disabled if set to 0s [$CRICTL_PULL_TIMEOUT]")
     private Duration timeout = Duration.ZERO;
 
-    /** Pulls it and gives the reference that the runtime knows it by. */
+    /** Pulls the image and returns the runtime's reference to it. */
     String pull(Session session, String image, Optional<PodSandboxConfig> pod, Map<String, String> annotations) {
         PullImageRequest.Builder request = PullImageRequest.newBuilder()
                 .setImage(ImageSpec.newBuilder().setImage(image).putAllAnnotations(annotations));

@@ -4,7 +4,7 @@ import io.kvorum.crictl.session.Settings;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** The command line's root: the flags that stand in front of a command. */
+/** The root command, with the global flags. */
 @Command(name = "crictl", description = "client for CRI")
 final class Root {
     @Option(
@@ -33,7 +33,7 @@ final class Root {
             paramLabel = "value",
             description = "Accepted for compatibility: every call has its own timeout")
     void ignoreTimeout(String given) {
-        // taken for compatibility
+        // accepted for compatibility
     }
 
     @Option(
@@ -46,7 +46,7 @@ final class Root {
             paramLabel = "value",
             description = "Accepted for compatibility: connections are not retried")
     void ignoreMaxRetries(int given) {
-        // taken for compatibility
+        // accepted for compatibility
     }
 
     @Option(

@@ -7,7 +7,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** The command {@code run}: makes a pod and starts a container in it. */
+/** The command {@code run}: creates a pod and starts a container in it. */
 @Command(
         name = "run",
         customSynopsis = "container-config.[json|yaml] pod-config.[json|yaml]",
@@ -30,7 +30,7 @@ final class RunCommand extends Act {
         demand(arguments().size() == 2, "run needs container-config.[json|yaml] pod-config.[json|yaml]");
         PodSandboxConfig pod = ConfigDocuments.pod(Path.of(arguments().get(1)));
         Path container = Path.of(arguments().getFirst());
-        ConfigDocuments.container(container); // before anything is made, find what is wrong with it
+        ConfigDocuments.container(container); // validate the configuration before creating anything
         String podId = session.runtime().runPodSandbox(pod, handler);
         String id =
                 flags.create(session, podId, container, pod, session.settings().pullOnRun());

@@ -6,7 +6,7 @@ import java.time.Duration;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** The command {@code runp}: makes a pod, without containers. */
+/** The command {@code runp}: creates a pod sandbox. */
 @Command(name = "runp", customSynopsis = "pod-config.[json|yaml]", description = "Run a new pod")
 final class RunPodCommand extends Act {
     @Option(
@@ -18,7 +18,7 @@ final class RunPodCommand extends Act {
             names = {"-T", "--cancel-timeout"},
             description = "Accepted for compatibility: every call has its own timeout")
     void ignoreCancelTimeout(Duration given) {
-        // taken for compatibility
+        // accepted for compatibility
     }
 
     RunPodCommand(Session session) {

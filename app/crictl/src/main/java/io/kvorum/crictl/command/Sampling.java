@@ -9,7 +9,7 @@ import java.util.Locale;
 import java.util.Map;
 import picocli.CommandLine.Option;
 
-/** The flags of what shows usage, and how use of the processor is measured: between two samples. */
+/** The shared flags of the stats commands. CPU usage is computed from two samples. */
 final class Sampling {
     private static final Duration BETWEEN = Duration.ofMillis(500);
     private static final String CLEAR = "\u001b[2J\u001b[H";
@@ -32,7 +32,7 @@ final class Sampling {
             description = "Watch pod resources")
     private boolean watch;
 
-    /** One look at the usage of all. */
+    /** Takes one usage sample of all selected objects. */
     interface Look {
         void take() throws InterruptedException;
     }

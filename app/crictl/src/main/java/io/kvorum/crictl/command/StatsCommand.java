@@ -18,7 +18,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** The command {@code stats}: what containers use. */
+/** The command {@code stats}: shows the resource usage of containers. */
 @Command(name = "stats", customSynopsis = "[ID]", description = "List container(s) resource usage statistics")
 final class StatsCommand extends Act {
     @Mixin

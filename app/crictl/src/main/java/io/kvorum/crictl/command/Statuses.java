@@ -15,9 +15,9 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Collects what the inspecting commands show: one status stands alone, several are a list. */
+/** Collects the output of the inspect commands: one status is printed as an object, several as a list. */
 final class Statuses {
-    /** What a container that has not begun, or not ended, shows for that moment. */
+    /** The time shown for a container that has not started or not finished. */
     static final Instant NEVER = Instant.parse("0001-01-01T00:00:00Z");
 
     private final List<ObjectNode> documents = new ArrayList<>();

@@ -2,7 +2,7 @@ package io.kvorum.crictl.command;
 
 import picocli.CommandLine.Option;
 
-/** The flag of an output format that this program does not have. */
+/** The {@code --template} flag, which is not supported. */
 final class TemplateFlag {
     @Option(names = "--template", description = "Not supported; neither is --output go-template")
     private String template = "";

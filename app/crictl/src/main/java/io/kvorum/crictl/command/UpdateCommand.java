@@ -5,7 +5,7 @@ import io.kvorum.crictl.session.Session;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** The command {@code update}: changes what running containers may use. */
+/** The command {@code update}: changes the resource limits of running containers. */
 @Command(
         name = "update",
         customSynopsis = "CONTAINER-ID [CONTAINER-ID...]",

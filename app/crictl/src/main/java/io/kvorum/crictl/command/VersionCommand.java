@@ -4,7 +4,7 @@ import io.kvorum.cri.runtime.VersionResponse;
 import io.kvorum.crictl.session.Session;
 import picocli.CommandLine.Command;
 
-/** The command {@code version}: what the runtime calls itself. */
+/** The command {@code version}: shows the runtime's name and version. */
 @Command(name = "version", description = "Display runtime version information")
 final class VersionCommand extends Act {
     VersionCommand(Session session) {

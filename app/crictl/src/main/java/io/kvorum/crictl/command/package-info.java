@@ -1,4 +1,4 @@
-/** The commands, one class each, and how they are parsed. */
+/** The command tree, help and completion. The subpackages contain the other commands. */
 @NullMarked
 package io.kvorum.crictl.command;
 

@@ -10,7 +10,7 @@ import java.io.OutputStream;
 import java.nio.file.Path;
 import java.util.function.BooleanSupplier;
 
-/** Prints a container's log, and what is added to it while the container runs. One thread. */
+/** Prints a container's log, and optionally follows it while the container runs. Not thread-safe. */
 public final class LogReader implements ContainerLog.LineSink {
     private final Path file;
     private final LogRequest request;
@@ -26,7 +26,7 @@ public final class LogReader implements ContainerLog.LineSink {
         this.left = request.limitBytes().orElse(Long.MAX_VALUE);
     }
 
-    /** @param stillWritten whether the container runs; asked only to follow */
+    /** @param stillWritten returns true while the container runs; called only when following */
     public void print(BooleanSupplier stillWritten) throws IOException, InterruptedException {
         if (left > 0) {
             new ContainerLog(file, this)

@@ -4,7 +4,7 @@ import io.kvorum.cri.logs.LogSource;
 import java.time.Instant;
 import java.util.Optional;
 
-/** Which part of a log is wanted, and how: an empty value is no limit. */
+/** The options for reading a log. An empty value means no limit. */
 public record LogRequest(
         boolean follow,
         boolean timestamps,

@@ -1,4 +1,4 @@
-/** A container's log, read from the runtime's file. */
+/** Reads container logs from the runtime's files. */
 @NullMarked
 package io.kvorum.crictl.logs;
 

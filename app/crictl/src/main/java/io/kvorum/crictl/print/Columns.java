@@ -4,7 +4,7 @@ import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A table whose columns are as wide as their widest cell and three blanks, at least twenty; the last is left ragged. */
+/** A table. Each column is as wide as its widest cell plus three spaces, and at least 20 characters; the last is not padded. */
 public final class Columns {
     private static final int NARROWEST = 20;
     private static final int BETWEEN = 3;

@@ -72,7 +72,7 @@ public final class Documents {
         return new Dump(settings).dumpToString(tree).stripTrailing();
     }
 
-    /** The same with the keys of every object in order. */
+    /** A copy with the keys of every object sorted. */
     public static JsonNode sorted(JsonNode node) {
         if (node.isObject()) {
             Map<String, JsonNode> fields = new TreeMap<>();
@@ -89,7 +89,7 @@ public final class Documents {
         return node;
     }
 
-    /** What a runtime tells beyond a status: each text is JSON, or stands for itself. */
+    /** Adds the runtime's verbose info. Each value is JSON or a plain string. */
     public static void addInformation(ObjectNode document, Map<String, String> information) {
         new TreeMap<>(information).forEach((key, text) -> document.set(key, informationOf(text)));
     }

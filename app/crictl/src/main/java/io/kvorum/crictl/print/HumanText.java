@@ -14,7 +14,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Times, sizes and maps as people and scripts know them from crictl. */
+/** Formats times, sizes and maps as upstream crictl does. */
 public final class HumanText {
     private static final List<String> UNITS = List.of("B", "kB", "MB", "GB", "TB", "PB", "EB");
     private static final int SHORT_ID = 13;
@@ -25,7 +25,7 @@ public final class HumanText {
 
     private HumanText() {}
 
-    /** How long ago, roughly, such as {@code About an hour ago}. */
+    /** The approximate age, such as {@code About an hour ago}. */
     public static String ago(Instant then, Instant now) {
         return roughly(Duration.between(then, now)) + " ago";
     }
@@ -57,7 +57,7 @@ public final class HumanText {
         return size(bytes, 4);
     }
 
-    /** A size with that many digits at most, in units of a thousand; halves as Go rounds a double. */
+    /** A size with at most this many digits, in decimal units, rounded as Go rounds a double. */
     public static String size(long bytes, int digits) {
         double left = new BigDecimal(Long.toUnsignedString(bytes)).doubleValue();
         int unit = 0;
@@ -77,7 +77,7 @@ public final class HumanText {
         return bare.length() > SHORT_ID ? bare.substring(0, SHORT_ID) : bare;
     }
 
-    /** In the form of RFC 3339, with as many decimals as there are. */
+    /** RFC 3339, with as many decimals as needed. */
     public static String timestamp(Instant moment, ZoneId zone) {
         ZonedDateTime local = moment.atZone(zone);
         return ISO.format(local) + decimals(local.getNano()) + OFFSET.format(local);
@@ -87,7 +87,7 @@ public final class HumanText {
         return nanoseconds == 0 ? "" : "." + "%09d".formatted(nanoseconds).replaceAll("0+$", "");
     }
 
-    /** For a page that people read, such as {@code 2026-01-02 15:04:05.5 +0100 CET}. */
+    /** A human-readable time, such as {@code 2026-01-02 15:04:05.5 +0100 CET}. */
     public static String wallClock(Instant moment, ZoneId zone) {
         ZonedDateTime local = moment.atZone(zone);
         String whole = PLAIN.format(local);
@@ -99,7 +99,7 @@ public final class HumanText {
         return Instant.ofEpochSecond(0, sinceEpoch);
     }
 
-    /** As {@code map[a:1 b:2]}. */
+    /** Go's format, such as {@code map[a:1 b:2]}. */
     public static String map(Map<String, String> entries) {
         StringBuilder text = new StringBuilder("map[");
         new TreeMap<>(entries).forEach((key, value) -> {

@@ -2,13 +2,13 @@ package io.kvorum.crictl.print;
 
 import io.kvorum.crictl.session.Failure;
 
-/** How an answer is wanted. */
+/** The output format. */
 public enum Output {
     TABLE,
     JSON,
     YAML;
 
-    /** The format of that name, or {@code otherwise} when none was named. */
+    /** The format with this name, or {@code otherwise} if none was given. */
     public static Output of(String name, Output otherwise) {
         return switch (name) {
             case "" -> otherwise;

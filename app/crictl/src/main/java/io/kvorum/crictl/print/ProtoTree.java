@@ -17,7 +17,7 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
-/** The runtime's messages as JSON trees: fields that are unset show their default, but absent messages are left out. */
+/** Converts CRI messages to and from JSON trees. Unset scalar fields show their default; absent messages are omitted. */
 public final class ProtoTree {
     private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
 
@@ -54,7 +54,7 @@ public final class ProtoTree {
         return tree;
     }
 
-    /** Whole numbers of 64 bits are texts, as protobuf's JSON has them. */
+    /** 64-bit integers are strings, as in protobuf's JSON mapping. */
     private static JsonNode value(FieldDescriptor field, Object value) {
         return switch (field.getJavaType()) {
             case MESSAGE -> of((Message) value);
@@ -77,7 +77,7 @@ public final class ProtoTree {
         };
     }
 
-    /** Fills a message from what a JSON or YAML file holds; names may be in snake_case or camelCase. */
+    /** Fills a message from parsed JSON or YAML. Field names may be in snake_case or camelCase. */
     public static void fill(Message.Builder builder, Map<?, ?> tree, String where) {
         tree.forEach((key, value) -> {
             String name = String.valueOf(key);

@@ -1,4 +1,4 @@
-/** How answers are written: tables, JSON, YAML, durations and sizes. */
+/** Output formatting: tables, JSON, YAML, durations and sizes. */
 @NullMarked
 package io.kvorum.crictl.print;
 

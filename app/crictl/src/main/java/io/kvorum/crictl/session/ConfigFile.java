@@ -10,7 +10,7 @@ import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 
-/** The settings kept in {@code crictl.yaml}; a value. Options that the file does not name have their default. */
+/** The settings in {@code crictl.yaml}. Missing options have their default. Immutable. */
 public final class ConfigFile {
     /** Each option with its default, in the order in which they are shown. */
     private static final Map<String, String> DEFAULTS = defaults();
@@ -37,7 +37,7 @@ public final class ConfigFile {
         return new ConfigFile(DEFAULTS);
     }
 
-    /** Reads it; one that is not there is empty. Options that this program does not know are left alone. */
+    /** Reads the file; a missing file is empty. Unknown options are ignored. */
     public static ConfigFile read(Path file) {
         try {
             Object tree = new Load(

@@ -8,7 +8,7 @@ import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 
-/** Where this node keeps its data: {@code /var/lib/rancher/k3s} unless the operator moved it. */
+/** Finds this node's data directory, by default {@code /var/lib/rancher/k3s}. */
 public final class DataFolder {
     private static final Path USUAL = Path.of("/var/lib/rancher/k3s");
     private static final Path CONFIG = Path.of("/etc/rancher/k3s/config.yaml");
@@ -23,7 +23,7 @@ public final class DataFolder {
         return Files.isReadable(CONFIG) ? configured(CONFIG) : USUAL;
     }
 
-    /** What the server's own configuration says; a file that cannot be read counts as silent. */
+    /** The data directory in the server's configuration. An unreadable file is ignored. */
     static Path configured(Path config) {
         try {
             String text = Files.readString(config);

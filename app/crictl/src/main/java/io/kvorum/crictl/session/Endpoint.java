@@ -9,7 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/** Where a container runtime listens: a unix socket. */
+/** The Unix socket of a container runtime. */
 public record Endpoint(Path socket) {
     private static final String SCHEME = "unix://";
 
@@ -26,7 +26,7 @@ public record Endpoint(Path socket) {
                         .formatted(text));
     }
 
-    /** Why nobody can be reached there; empty when somebody listens. */
+    /** The reason why the socket is unreachable; empty if it accepts connections. */
     public Optional<String> obstacle() {
         try (SocketChannel channel = SocketChannel.open(StandardProtocolFamily.UNIX)) {
             channel.connect(UnixDomainSocketAddress.of(socket));

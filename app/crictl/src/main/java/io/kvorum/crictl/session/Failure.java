@@ -1,6 +1,6 @@
 package io.kvorum.crictl.session;
 
-/** A command could not do its work, or one that it ran in a container ended badly: the process ends with that code. */
+/** A failure of a command, or of the process that it ran in a container. crictl exits with its code. */
 public final class Failure extends RuntimeException {
     private static final long serialVersionUID = 1;
 
@@ -10,7 +10,7 @@ public final class Failure extends RuntimeException {
         this(1, text);
     }
 
-    /** Ends with that code; an empty text says nothing, since the command has said it already. */
+    /** Exits with this code. An empty message is not printed, because the command has already reported the error. */
     public Failure(int exitCode, String text) {
         super(text, null, false, false);
         this.exitCode = exitCode;

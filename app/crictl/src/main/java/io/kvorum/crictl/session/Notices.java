@@ -2,7 +2,7 @@ package io.kvorum.crictl.session;
 
 import java.io.PrintStream;
 
-/** What is said beside the answer, on standard error, each line with its level as crictl's users know it. */
+/** Writes log lines to standard error, with their level, in upstream crictl's format. */
 public final class Notices {
     private final PrintStream err;
 

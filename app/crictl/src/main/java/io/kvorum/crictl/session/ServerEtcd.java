@@ -29,8 +29,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * The etcd that runs inside this node's server, described as the container that it is where etcd has a pod of its own, so
- * that {@code crictl exec $(crictl ps --name etcd -q) etcdctl ...} works. The runtime knows nothing of it. Immutable.
+ * Presents the server's embedded etcd as a container, so that {@code crictl exec $(crictl ps --name etcd -q) etcdctl ...} works as it
+ * does where etcd runs in a pod. The runtime does not know this container. Immutable.
  */
 public final class ServerEtcd {
     public static final String NAME = "etcd";
@@ -54,7 +54,7 @@ public final class ServerEtcd {
         this.createdAt = createdAt;
     }
 
-    /** The one that keeps its data below that folder; empty without one, or for somebody who may not read there. */
+    /** The etcd in this data directory; empty if there is none or the user cannot read it. */
     public static Optional<ServerEtcd> find(Path dataFolder) {
         return find(dataFolder, CLIENT_PORT);
     }
@@ -62,7 +62,7 @@ public final class ServerEtcd {
     static Optional<ServerEtcd> find(Path dataFolder, int port) {
         Path tls = dataFolder.resolve("server/tls/etcd");
         Path ofMember = dataFolder.resolve("server/db/etcd/name");
-        // a server on SQLite answers as an etcd too
+        // a server on SQLite also serves the etcd API
         Path name = Files.isReadable(ofMember) ? ofMember : dataFolder.resolve("server/db/server/name");
         if (!Files.isReadable(tls.resolve("client.key")) || !Files.isReadable(name)) {
             return Optional.empty();
@@ -87,7 +87,7 @@ public final class ServerEtcd {
         }
     }
 
-    /** The same on this node for as long as the member lives. */
+    /** Stable on this node for the member's lifetime. */
     public String id() {
         return Sha256.hex("container " + member);
     }
@@ -96,7 +96,7 @@ public final class ServerEtcd {
         return Sha256.hex("pod " + member);
     }
 
-    /** Whether these first characters of an id, or all of them, are this container's. */
+    /** Returns true for this container's ID or a prefix of it. */
     public boolean isNamedBy(String idOrPrefix) {
         return !idOrPrefix.isEmpty() && id().startsWith(idOrPrefix);
     }
@@ -198,7 +198,7 @@ public final class ServerEtcd {
         return Math.addExact(Math.multiplyExact(moment.getEpochSecond(), 1_000_000_000L), moment.getNano());
     }
 
-    /** Runs the built-in etcdctl with the server's own certificates, unless the caller names others; its exit code. */
+    /** Runs the bundled etcdctl, by default with the server's certificates, and returns its exit code. */
     public int exec(
             List<String> command, Map<String, String> environment, InputStream in, PrintStream out, PrintStream err) {
         Path program = Path.of(command.getFirst()).getFileName();
@@ -210,7 +210,7 @@ public final class ServerEtcd {
         return Etcdctl.run(arguments, preset(environment), in, out, err);
     }
 
-    /** The caller's variables, and where they are silent, what reaches this etcd. */
+    /** The caller's variables, with defaults for connecting to this etcd. */
     Map<String, String> preset(Map<String, String> environment) {
         Map<String, String> preset = new TreeMap<>(environment);
         preset.putIfAbsent("ETCDCTL_ENDPOINTS", "https://127.0.0.1:" + CLIENT_PORT);
@@ -222,7 +222,7 @@ public final class ServerEtcd {
         return preset;
     }
 
-    /** Why this cannot be done to it. */
+    /** The error for an operation that this container does not support. */
     public Failure refusal(String act) {
         return new Failure(
                 INSIDE + " and cannot be %s alone; stop the server instead: systemctl stop k3s".formatted(act));

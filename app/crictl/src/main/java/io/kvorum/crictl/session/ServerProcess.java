@@ -9,14 +9,14 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Finds the process that holds the lock of a data folder, which is the server. */
+/** Finds the server process, which holds the lock of the data directory. */
 final class ServerProcess {
     /** {@code 1: POSIX  ADVISORY  WRITE 4711 fd:01:1234567 0 EOF}: the process, then the file's inode. */
     private static final Pattern LOCK = Pattern.compile("WRITE (\\d+) [0-9a-f]+:[0-9a-f]+:(\\d+) ");
 
     private ServerProcess() {}
 
-    /** When it began; empty if that cannot be told. */
+    /** The process's start time; empty if it is unknown. */
     static Optional<Instant> startOf(Path dataFolder) {
         try {
             String inode = String.valueOf(Files.getAttribute(dataFolder.resolve("lock"), "unix:ino"));

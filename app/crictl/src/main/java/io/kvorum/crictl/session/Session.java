@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** One run of the program: its settings, its input and output, and the runtime, connected to when first asked. One thread. */
+/** One run of crictl: its settings, its streams, and a lazily opened connection to the runtime. Not thread-safe. */
 public final class Session implements AutoCloseable {
     private final Supplier<Settings.Flags> flags;
     private final Map<String, String> environment;
@@ -61,7 +61,7 @@ public final class Session implements AutoCloseable {
         return known;
     }
 
-    /** The image service, which is the runtime's own unless the settings say otherwise. */
+    /** The image service, by default at the runtime's endpoint. */
     public CriClient images() {
         if (settings().images().equals(settings().runtime())) {
             return runtime();
@@ -90,7 +90,7 @@ public final class Session implements AutoCloseable {
         }
     }
 
-    /** The etcd inside this node's server; empty on a node that has none. */
+    /** The embedded etcd; empty on a node without one. */
     public Optional<ServerEtcd> etcd() {
         if (!etcdSought) {
             etcd = ServerEtcd.find(DataFolder.of(environment));

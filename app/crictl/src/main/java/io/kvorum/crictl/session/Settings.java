@@ -6,16 +6,16 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * What a run goes by: flags win over variables, variables over the file, the file over defaults. An immutable value.
+ * The effective settings, in order of precedence: flags, environment variables, the file, defaults. Immutable.
  *
- * @param file the configuration in use, or the one to write
+ * @param file the configuration file in use, or the one to write
  */
 public record Settings(
         Endpoint runtime, Endpoint images, boolean debug, boolean pullOnCreate, boolean pullOnRun, Path file) {
     private static final Path SYSTEM_FILE = Path.of("/etc/crictl.yaml");
     private static final String USUAL_ENDPOINT = "unix:///run/k3s/containerd/containerd.sock";
 
-    /** The flags in front of the command; an empty text for one that is not given. */
+    /** The global flags; an empty string means not set. */
     public record Flags(String config, String runtimeEndpoint, String imageEndpoint, boolean debug) {}
 
     public static Settings resolve(Flags flags, Map<String, String> environment) {
@@ -40,7 +40,7 @@ public record Settings(
                 file);
     }
 
-    /** The node's own file is before the system's, which another Kubernetes may have left behind. */
+    /** The node's file takes precedence over the system's, which another Kubernetes distribution may have left behind. */
     private static Path file(Flags flags, Map<String, String> environment) {
         String named = firstOf(flags.config(), environment.getOrDefault("CRI_CONFIG_FILE", ""));
         if (!named.isEmpty()) {

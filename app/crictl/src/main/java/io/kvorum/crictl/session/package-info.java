@@ -1,4 +1,4 @@
-/** What every command needs: settings, connections to the runtime and to the etcd of this node, input and output. */
+/** State shared by all commands: settings, streams, and the connections to the runtime and to this node's etcd. */
 @NullMarked
 package io.kvorum.crictl.session;
 

@@ -4,7 +4,7 @@ import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 
-/** Input on which ctrl-p ctrl-q, pressed one after the other, leaves; a lone ctrl-p is passed on. One thread reads. */
+/** An input stream that detaches on ctrl-p ctrl-q. A lone ctrl-p is passed through. Not thread-safe. */
 public final class DetachKeys extends FilterInputStream {
     private static final int CTRL_P = 16;
     private static final int CTRL_Q = 17;

@@ -23,12 +23,12 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Local ports whose connections end at ports inside a pod, until the thread is interrupted or the runtime hangs up. */
+/** Forwards local ports to ports of a pod, until the thread is interrupted or the runtime closes the connection. */
 public final class PortForward {
     private static final String PROTOCOL = "portforward.k8s.io";
     private static final int CHUNK = 16 << 10;
 
-    /** @param local 0 for any free one */
+    /** @param local 0 for any free port */
     public record Ports(int local, int remote) {
         /** Reads {@code LOCAL:REMOTE}, {@code :REMOTE} or {@code BOTH}. */
         public static Ports parse(String text) {
@@ -91,7 +91,7 @@ public final class PortForward {
                 Thread.ofVirtual().name("forwarded").start(() -> converse(connection, caller, ports.remote()));
             }
         } catch (IOException closed) {
-            // forwarding is over
+            // forwarding has stopped
         }
     }
 
@@ -115,7 +115,7 @@ public final class PortForward {
                         "port %d: %s".formatted(port, complaint.toString(UTF_8).strip()));
             }
         } catch (IOException gone) {
-            // one of the two has hung up
+            // one side closed the connection
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
@@ -133,7 +133,7 @@ public final class PortForward {
         try {
             thing.close();
         } catch (Exception alreadyGone) {
-            // nothing is left to close
+            // already closed
         }
     }
 
@@ -158,7 +158,7 @@ public final class PortForward {
             try {
                 caller.shutdownOutput();
             } catch (IOException alreadyGone) {
-                // the caller has hung up first
+                // the client closed the connection first
             }
         }
     }

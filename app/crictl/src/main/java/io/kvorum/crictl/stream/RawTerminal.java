@@ -11,14 +11,14 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The terminal on standard input, handing over each key as it is pressed, until closed: then it is as it was. Opened and
- * closed by one thread, also by the one that ends the process.
+ * Puts the terminal on standard input into raw mode, and restores it on close. Opened by one thread, and closed by that thread or by a
+ * shutdown hook.
  */
 public final class RawTerminal implements AutoCloseable {
     private static final Duration LOOK = Duration.ofSeconds(1);
     private static final long ANSWER_SECONDS = 5;
 
-    /** Told of each new size. */
+    /** Receives each new terminal size. */
     interface SizeListener {
         void resized(TerminalSize size) throws IOException;
     }
@@ -39,7 +39,7 @@ public final class RawTerminal implements AutoCloseable {
         return terminal;
     }
 
-    /** Tells of the size now and whenever it has changed, until closed; blocks its thread. */
+    /** Reports the current size and each change, until closed. Blocks. */
     void follow(SizeListener listener) {
         Optional<TerminalSize> told = Optional.empty();
         try {
@@ -52,7 +52,7 @@ public final class RawTerminal implements AutoCloseable {
                 Thread.sleep(LOOK);
             }
         } catch (IOException gone) {
-            // the command has ended
+            // the command has exited
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
@@ -65,7 +65,7 @@ public final class RawTerminal implements AutoCloseable {
         });
     }
 
-    /** What stty answers; empty when standard input is no terminal. */
+    /** The output of stty; empty if standard input is not a terminal. */
     private static Optional<String> stty(String... arguments) throws InterruptedException {
         List<String> command = new ArrayList<>(List.of("stty"));
         command.addAll(List.of(arguments));
@@ -97,7 +97,7 @@ public final class RawTerminal implements AutoCloseable {
         try {
             Runtime.getRuntime().removeShutdownHook(restorer);
         } catch (IllegalStateException ending) {
-            // the process is ending and restores it again, which does no harm
+            // the process is exiting and restores it again, which is harmless
         }
     }
 }

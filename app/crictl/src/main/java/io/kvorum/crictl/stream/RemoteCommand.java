@@ -18,10 +18,7 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/**
- * A command in a container, or the container's own process, talked to over a connection of its own: its input, output and
- * errors are streams, and so are its end and the size of its terminal.
- */
+/** An exec or attach session on a dedicated connection, with streams for stdin, stdout, stderr, the exit status and the terminal size. */
 public final class RemoteCommand {
     private static final String PROTOCOL = "v4.channel.k8s.io";
     private static final int CHUNK = 8 << 10;
@@ -38,7 +35,7 @@ public final class RemoteCommand {
         this.err = err;
     }
 
-    /** Returns the exit code when the command has ended and all that it wrote has been passed on. */
+    /** Returns the exit code after the command has exited and all its output is forwarded. */
     public int run(Optional<InputStream> input, Optional<RawTerminal> terminal) throws InterruptedException {
         try (SpdyConnection connection = SpdyUpgrade.open(url, PROTOCOL)) {
             ByteArrayOutputStream verdict = new ByteArrayOutputStream();
@@ -55,13 +52,13 @@ public final class RemoteCommand {
             } else {
                 awaited.add(connection.open(type("stderr"), new Passing(err)));
             }
-            // input that came before the other streams are open would be answered into streams that are not there
+            // input sent before the other streams are open could produce output that is lost
             if (stdin.isPresent()) {
                 SpdyStream opened = stdin.get();
                 Thread.ofVirtual().name("stdin").start(() -> pump(input.get(), opened));
             }
             for (SpdyStream each : awaited) {
-                // a command may run for as long as it likes
+                // a command has no time limit
                 while (!each.awaitEnd(LOOK_MILLIS, TimeUnit.MILLISECONDS)) {
                     if (left) {
                         return 0;
@@ -77,7 +74,7 @@ public final class RemoteCommand {
         }
     }
 
-    /** Ends {@link #run} while the command goes on; any thread. */
+    /** Makes {@link #run} return while the command keeps running. Thread-safe. */
     public void leave() {
         left = true;
     }
@@ -94,7 +91,7 @@ public final class RemoteCommand {
             }
             stdin.finish();
         } catch (IOException gone) {
-            // the command has ended, or the terminal is gone: the error stream says how it went
+            // the command has exited or the terminal is closed; the error stream has the result
         }
     }
 
@@ -129,7 +126,7 @@ public final class RemoteCommand {
         throw new Failure(status.path("message").asString(verdict.strip()));
     }
 
-    /** Passes everything on at once, so that a prompt without a line break is seen. */
+    /** Flushes after every write, so that a prompt without a line break is shown. */
     private record Passing(OutputStream to) implements StreamSink {
         @Override
         public void accept(byte[] bytes) throws IOException {

@@ -15,7 +15,7 @@ import java.net.Socket;
 import java.net.URI;
 import java.time.Duration;
 
-/** Turns an HTTP/1.1 connection to the runtime's streaming server into a SPDY one. */
+/** Upgrades an HTTP/1.1 connection to the runtime's streaming server to SPDY. */
 final class SpdyUpgrade {
     private static final Duration CONNECT = Duration.ofSeconds(10);
     private static final int BUFFER_BYTES = 16 << 10;
@@ -24,7 +24,7 @@ final class SpdyUpgrade {
 
     private SpdyUpgrade() {}
 
-    /** Connects to a URL that the runtime gave out, and agrees on that protocol. */
+    /** Connects to a streaming URL from the runtime, and negotiates the protocol. */
     static SpdyConnection open(URI url, String protocol) throws IOException {
         if (!"http".equals(url.getScheme())) {
             throw new Failure("unsupported streaming URL %s from the runtime: only http is supported".formatted(url));

@@ -1,4 +1,4 @@
 package io.kvorum.crictl.stream;
 
-/** How many characters a terminal shows. */
+/** The size of a terminal in characters. */
 public record TerminalSize(int rows, int columns) {}

@@ -1,4 +1,4 @@
-/** Running commands, attaching and forwarding ports over the runtime's streaming server. */
+/** Exec, attach and port forwarding through the runtime's streaming server. */
 @NullMarked
 package io.kvorum.crictl.stream;
 

@@ -13,13 +13,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/** One test host of a lab of its own with a real containerd and one image; made by the {@code lab} tool. */
+/** A host in a dedicated lab, with a real containerd and one image, created by the {@code lab} tool. */
 final class LabHost implements AutoCloseable {
     static final String IMAGE = "registry.local/box:1";
     private static final String SOCKET = "/run/containerd/containerd.sock";
     private static final long DEADLINE_SECONDS = 120;
 
-    /** How a program ended. */
+    /** The exit code and output of a process. */
     record Ended(int exitCode, String out, String err) {
         String orThrow() {
             if (exitCode != 0) {
@@ -44,7 +44,7 @@ final class LabHost implements AutoCloseable {
         return at;
     }
 
-    /** Why no lab can run here; empty if one can. */
+    /** The reason why no lab can run here; empty if one can. */
     String obstacle() {
         Ended check = lab("", "check");
         String missing = Stream.of("containerd", "runc", "busybox", "ctr")
@@ -55,7 +55,7 @@ final class LabHost implements AutoCloseable {
     }
 
     void up() {
-        // what a run that was killed has left
+        // remove the leftovers of a killed run
         lab("", "down");
         lab("", "up", "1").orThrow();
         String archive = folder.resolve("box.tar").toString();
@@ -71,7 +71,7 @@ final class LabHost implements AutoCloseable {
         return crictlTyping("", arguments);
     }
 
-    /** Runs crictl in a process of its own on the host, with this on its standard input, which then ends. */
+    /** Runs crictl as a separate process on the host, with this input followed by EOF. */
     Ended crictlTyping(String input, String... arguments) {
         List<String> command = new ArrayList<>(List.of(
                 "exec",
@@ -110,7 +110,7 @@ final class LabHost implements AutoCloseable {
             try (OutputStream to = process.getOutputStream()) {
                 to.write(input.getBytes(UTF_8));
             } catch (IOException itReadsNothing) {
-                // how it ended tells more
+                // the exit status is more informative
             }
             if (!process.waitFor(DEADLINE_SECONDS, TimeUnit.SECONDS)) {
                 process.destroyForcibly();

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** All that people do with a container, on a real containerd. */
+/** The container lifecycle on a real containerd. */
 class RealContainerdLabTest {
     @TempDir
     static Path folder;
@@ -43,7 +43,7 @@ class RealContainerdLabTest {
     }
 
     @Test
-    void aContainerIsMadeLookedIntoAndRemoved() {
+    void aContainerIsCreatedInspectedAndRemoved() {
         String pod = folder.resolve("pod.json").toString();
         String id = host.crictl("run", "--no-pull", folder.resolve("box.json").toString(), pod)
                 .orThrow()

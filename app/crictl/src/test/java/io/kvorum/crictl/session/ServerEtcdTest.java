@@ -27,7 +27,7 @@ class ServerEtcdTest {
     }
 
     @Test
-    void itRunsWhileItsPortAnswers() throws Exception {
+    void itIsRunningWhileItsPortAcceptsConnections() throws Exception {
         int port;
         try (ServerSocket door = new ServerSocket(0, 1, InetAddress.ofLiteral("127.0.0.1"))) {
             port = door.getLocalPort();
@@ -56,7 +56,7 @@ class ServerEtcdTest {
     }
 
     @Test
-    void theServerIsWhoHoldsTheLock() {
+    void theServerIsTheProcessThatHoldsTheLock() {
         List<String> locks = List.of(
                 "1: FLOCK  ADVISORY  WRITE 12 00:1a:77 0 EOF",
                 "2: POSIX  ADVISORY  WRITE 4711 fd:01:1234 0 EOF",

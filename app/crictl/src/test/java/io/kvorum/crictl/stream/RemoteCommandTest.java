@@ -33,7 +33,7 @@ class RemoteCommandTest {
     }
 
     @Test
-    void aCommandLearnsThatItsInputIsOver() throws Exception {
+    void aCommandReceivesEofOnItsInput() throws Exception {
         try (StreamingServer server = new StreamingServer(0, true)) {
             String input = "line of text\n".repeat(5000);
 
@@ -54,7 +54,7 @@ class RemoteCommandTest {
     }
 
     @Test
-    void aPingIsAnswered() throws Exception {
+    void aPingGetsAResponse() throws Exception {
         CompletableFuture<Boolean> pongs = new CompletableFuture<>();
         try (StreamingServer server = new StreamingServer(0, true)) {
             PipedOutputStream keyboard = new PipedOutputStream();
@@ -74,7 +74,7 @@ class RemoteCommandTest {
     }
 
     @Test
-    void aRefusalIsPassedOn() throws Exception {
+    void aRejectionIsReported() throws Exception {
         try (ServerSocket door = new ServerSocket(0, 1, InetAddress.ofLiteral("127.0.0.1"))) {
             Thread.ofVirtual().start(() -> {
                 try (Socket socket = door.accept()) {
@@ -82,7 +82,7 @@ class RemoteCommandTest {
                             .write("HTTP/1.1 404 Not Found\r\nContent-Length: 4\r\n\r\ngone".getBytes(UTF_8));
                     socket.getInputStream().readAllBytes();
                 } catch (java.io.IOException gone) {
-                    // the client has hung up
+                    // the client closed the connection
                 }
             });
 

@@ -14,7 +14,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Parameters;
 
-/** One command: its flags are fields, its arguments are here, and it acts once. */
+/** The base class of commands. Flags are fields of the subclass; positional arguments are collected here. Each instance runs once. */
 abstract class Act {
     final Session session;
 
@@ -35,7 +35,7 @@ abstract class Act {
         return arguments().get(index);
     }
 
-    /** Refuses the command when a condition on its arguments does not hold. */
+    /** Rejects the command unless the condition on its arguments holds. */
     static void demand(boolean condition, String complaint) {
         if (!condition) {
             throw Failure.badArguments(complaint);

@@ -35,7 +35,7 @@ final class AuthEnableCommand extends Act {
         var _ = session.write(channel -> auth(channel).authEnable(request));
     }
 
-    /** Switching on needs the user root to have the role root: given here, as etcd's own client does. */
+    /** Grants the role root to the user root, which enabling authentication requires, as upstream etcdctl does. */
     private void giveRoot() {
         AuthRoleAddRequest role =
                 AuthRoleAddRequest.newBuilder().setName("root").build();

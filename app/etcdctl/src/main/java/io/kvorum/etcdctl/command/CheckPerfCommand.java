@@ -22,7 +22,7 @@ import java.util.concurrent.atomic.LongAdder;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** The command {@code check perf}: writes at a given rate for a minute and judges throughput and delays. */
+/** The command {@code check perf}: writes at a given rate for a minute, and rates throughput and latency. */
 @Command(
         name = "perf",
         customSynopsis = "check perf [options]",
@@ -86,7 +86,7 @@ final class CheckPerfCommand extends Act {
         }
     }
 
-    /** All writers share one channel, as HTTP/2 allows; each takes the next slot of time and writes in it. */
+    /** All writers share one HTTP/2 channel. Each takes the next time slot and writes in it. */
     private Delays write(PerformanceLoad wanted) {
         Channel channel = session.wire().reachable();
         Delays delays = new Delays();
@@ -187,7 +187,7 @@ final class CheckPerfCommand extends Act {
         return String.format(Locale.ROOT, format, seconds);
     }
 
-    /** Sums of what the writers measured. Any thread. */
+    /** Accumulates the writers' latencies. Thread-safe. */
     private static final class Delays {
         private final LongAdder count = new LongAdder();
         private final LongAdder failures = new LongAdder();

@@ -14,7 +14,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
 
-/** All commands by name. A run builds only those whose names occur among its arguments: start-up time. */
+/** All commands by name. To start quickly, a run builds only the commands whose names occur in its arguments. */
 public final class CommandTree {
     private static final List<String> WITH_ALL = List.of("help", "completion", "--help", "-h");
 
@@ -75,7 +75,7 @@ public final class CommandTree {
                 CommandLine under = new CommandLine(group.command());
                 members(group).forEach((name, maker) -> {
                     CommandLine act = new CommandLine(maker.apply(session));
-                    // a refusal comes first, whatever the real command's flags ask for
+                    // the command is rejected before its flags are validated
                     boolean refuses = group == Group.SNAPSHOT && name.equals("restore");
                     under.addSubcommand(name, act.setUnmatchedArgumentsAllowed(refuses));
                 });

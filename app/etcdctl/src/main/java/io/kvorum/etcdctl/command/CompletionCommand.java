@@ -5,7 +5,7 @@ import io.kvorum.etcdctl.session.Session;
 import picocli.AutoComplete;
 import picocli.CommandLine.Command;
 
-/** The command {@code completion}: the script of a shell. The one for bash serves zsh too. */
+/** The command {@code completion}: prints a shell completion script. The bash script also works for zsh. */
 @Command(
         name = "completion",
         customSynopsis = "completion [bash|zsh]",

@@ -10,7 +10,7 @@ import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** The command {@code defrag}: one member after the other. */
+/** The command {@code defrag}: defragments one member at a time. */
 @Command(
         name = "defrag",
         customSynopsis = "defrag",

@@ -14,7 +14,7 @@ import java.util.concurrent.CountDownLatch;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** The command {@code elect}: stands for a leadership until interrupted, which is no failure, or shows who leads. */
+/** The command {@code elect}: campaigns for leadership until interrupted, which is not a failure, or observes the leader. */
 @Command(
         name = "elect",
         customSynopsis = "elect <election-name> [proposal]",
@@ -86,7 +86,7 @@ final class ElectCommand extends Act {
         }
     }
 
-    /** Waits for the kind of event that changes who leads; a leader's new proposal is shown on the way. */
+    /** Waits for the event type that changes the leader, and prints the leader's new proposals in the meantime. */
     private void await(WatchCreateRequest request, Event.EventType kind) throws StatusException, InterruptedException {
         try (WatchFeed feed = new WatchFeed(session.wire(), request)) {
             while (true) {

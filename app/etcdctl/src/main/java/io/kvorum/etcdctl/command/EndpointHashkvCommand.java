@@ -13,7 +13,7 @@ import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** The command {@code endpoint hashkv}: the hash of each endpoint's history. */
+/** The command {@code endpoint hashkv}: prints the hash of each endpoint's history. */
 @Command(
         name = "hashkv",
         customSynopsis = "endpoint hashkv",

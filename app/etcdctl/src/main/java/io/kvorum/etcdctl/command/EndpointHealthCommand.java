@@ -21,7 +21,7 @@ import java.util.concurrent.Executors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** The command {@code endpoint health}: all endpoints at once, shown in the order in which they answer. */
+/** The command {@code endpoint health}: checks all endpoints concurrently, and prints them in order of response. */
 @Command(
         name = "health",
         customSynopsis = "endpoint health",
@@ -68,7 +68,7 @@ final class EndpointHealthCommand extends Act {
         try (Wire wire = session.connect(List.of(endpoint))) {
             error = wire.read(this::complaint);
         } catch (StatusRuntimeException e) {
-            // a user who may not read the key learns that from a server that could commit
+            // permission denied also proves that the server can commit
             String text = Failures.text(e);
             error = text.equals("etcdserver: permission denied") ? "" : text;
         }

@@ -7,7 +7,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
-/** The endpoints a command goes to one by one: those given, or with {@code --cluster} those of all members. */
+/** The endpoints that a command queries one by one: those given, or with {@code --cluster} those of all members. */
 final class EndpointSet {
     private EndpointSet() {}
 

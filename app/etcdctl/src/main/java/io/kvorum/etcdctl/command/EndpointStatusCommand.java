@@ -13,7 +13,7 @@ import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** The command {@code endpoint status}: what each endpoint says about itself. */
+/** The command {@code endpoint status}: prints the status of each endpoint. */
 @Command(
         name = "status",
         customSynopsis = "endpoint status",

@@ -8,11 +8,11 @@ import java.io.PrintStream;
 import java.util.List;
 import java.util.Map;
 
-/** A command run for an event or under a lock; its output becomes ours. */
+/** Runs an external command for a watch event or while holding a lock, and passes its output through. */
 final class Executed {
     private Executed() {}
 
-    /** Runs to its end and answers its exit code. */
+    /** Runs the command to completion and returns its exit code. */
     static int run(List<String> command, Map<String, String> variables, Session session) throws InterruptedException {
         ProcessBuilder builder = new ProcessBuilder(command);
         builder.environment().putAll(session.environment());

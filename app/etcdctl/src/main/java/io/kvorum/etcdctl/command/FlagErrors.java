@@ -7,7 +7,7 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.UnmatchedArgumentException;
 
-/** What was wrong with the arguments, in the words of etcd's command line. */
+/** Formats argument parsing errors in upstream etcdctl's wording. */
 final class FlagErrors {
     private FlagErrors() {}
 

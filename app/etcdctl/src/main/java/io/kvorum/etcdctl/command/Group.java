@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 
-/** The words that only stand in front of other commands. */
+/** The commands that only group subcommands, such as {@code member}. */
 enum Group {
     ALARM("Alarm related commands"),
     AUTH("Enable or disable authentication"),
@@ -28,7 +28,7 @@ enum Group {
         return name().toLowerCase(Locale.ROOT);
     }
 
-    /** Takes any arguments, since etcd's command line shows the help whatever follows. */
+    /** Accepts any arguments, because upstream etcdctl shows the help whatever follows. */
     CommandSpec command() {
         CommandSpec spec = CommandSpec.wrapWithoutInspection(this).name(label());
         spec.usageMessage().description(description);

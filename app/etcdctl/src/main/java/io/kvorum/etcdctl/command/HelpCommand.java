@@ -4,7 +4,7 @@ import io.kvorum.etcdctl.session.Session;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
-/** The command {@code help}: the page of a command, or of all. */
+/** The command {@code help}: lists the commands, or explains one. */
 @Command(name = "help", customSynopsis = "help [command]", description = "Help about any command")
 final class HelpCommand extends Act {
     HelpCommand(Session session) {

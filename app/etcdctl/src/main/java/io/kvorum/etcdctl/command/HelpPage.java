@@ -9,7 +9,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
-/** A command's help, with the headings of etcd's command line. */
+/** Formats a command's help with upstream etcdctl's headings. */
 final class HelpPage {
     private HelpPage() {}
 

@@ -7,7 +7,7 @@ import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
-/** Standard input line by line. A last line without its end does not count, as in etcd's command line. */
+/** Reads standard input line by line. An unterminated last line is ignored, as in upstream etcdctl. */
 final class InputLines {
     private final BufferedReader reader;
 
@@ -15,7 +15,7 @@ final class InputLines {
         reader = new BufferedReader(new InputStreamReader(in, StandardCharsets.UTF_8));
     }
 
-    /** The next whole line without its end, or empty where the input ends. */
+    /** The next complete line without its terminator; empty at the end of the input. */
     Optional<String> next() {
         StringBuilder line = new StringBuilder();
         try {

@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** The command {@code lease keep-alive}: renews a lease once, or whenever a third of its time has passed. */
+/** The command {@code lease keep-alive}: renews a lease once, or each time a third of its TTL has passed. */
 @Command(
         name = "keep-alive",
         customSynopsis = "lease keep-alive [options] <leaseID>",

@@ -4,7 +4,7 @@ import io.etcd.jetcd.api.LeaseLeasesRequest;
 import io.kvorum.etcdctl.session.Session;
 import picocli.CommandLine.Command;
 
-/** The command {@code lease list}: list all active leases. */
+/** The command {@code lease list}: lists all active leases. */
 @Command(name = "list", customSynopsis = "lease list", description = "List all active leases")
 final class LeaseListCommand extends Act {
     LeaseListCommand(Session session) {

@@ -5,7 +5,7 @@ import io.kvorum.etcdctl.session.Session;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** The command {@code lease timetolive}: get lease information. */
+/** The command {@code lease timetolive}: prints a lease's remaining TTL. */
 @Command(
         name = "timetolive",
         customSynopsis = "lease timetolive <leaseID> [options]",

@@ -11,7 +11,7 @@ import java.util.concurrent.CountDownLatch;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** The command {@code lock}: holds a lock until interrupted, which is no failure, or while a command runs. */
+/** The command {@code lock}: holds a lock while a command runs, or until interrupted, which is not a failure. */
 @Command(
         name = "lock",
         customSynopsis = "lock <lockname> [exec-command arg1 arg2 ...]",

@@ -53,7 +53,7 @@ final class MemberAddCommand extends Act {
         }
     }
 
-    /** What the new member's etcd has to be started with. */
+    /** Prints the environment variables with which to start the new member. */
     private void printVariables(MemberAddResponse answer) {
         List<String> cluster = new ArrayList<>();
         for (Member each : answer.getMembersList()) {

@@ -10,7 +10,7 @@ import io.kvorum.etcdctl.wire.Wire;
 import java.util.List;
 import picocli.CommandLine.Command;
 
-/** The command {@code move-leader}: looks for the leader among the endpoints and asks it to go. */
+/** The command {@code move-leader}: finds the leader among the endpoints and transfers its leadership. */
 @Command(
         name = "move-leader",
         customSynopsis = "move-leader <transferee-member-id>",

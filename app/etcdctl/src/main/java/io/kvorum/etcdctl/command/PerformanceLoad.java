@@ -2,7 +2,7 @@ package io.kvorum.etcdctl.command;
 
 import io.kvorum.etcdctl.session.Failure;
 
-/** How much a performance check writes: so many writes a second by so many clients. */
+/** The load of a performance check: writes per second and the number of clients. */
 enum PerformanceLoad {
     SMALL(150, 50),
     MEDIUM(1000, 200),

@@ -6,7 +6,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ScopeType;
 
-/** The command line's root: the flags of all commands. */
+/** The root command, with the global flags. */
 @Command(name = "etcdctl", description = "A simple command line client for etcd3.")
 final class Root extends GlobalFlags {
     @Option(
@@ -15,7 +15,7 @@ final class Root extends GlobalFlags {
             scope = ScopeType.INHERIT,
             description = "help for the command")
     void showHelp(boolean wanted) {
-        // the parser keeps that it was asked for
+        // the parser records the flag
     }
 
     Root(Map<String, String> environment) {

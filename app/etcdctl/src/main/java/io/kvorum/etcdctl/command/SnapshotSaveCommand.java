@@ -25,8 +25,8 @@ import java.util.Set;
 import picocli.CommandLine.Command;
 
 /**
- * The command {@code snapshot save}: streams a member's state into a file beside the wanted one, checks the SHA-256 at
- * its end, syncs and renames, so that a file with the wanted name is always whole.
+ * The command {@code snapshot save}: streams a member's state into a temporary file, verifies the trailing SHA-256, syncs and renames
+ * it, so that the target file is always complete.
  */
 @Command(
         name = "save",
@@ -58,7 +58,7 @@ final class SnapshotSaveCommand extends Act {
         }
     }
 
-    /** Returns the version of the server. Whatever fails, a snapshot that was there before stays. */
+    /** Returns the server's version. After a failure, an existing snapshot is unchanged. */
     private String save(Path file, Path part) {
         try {
             Files.deleteIfExists(part);
@@ -92,7 +92,7 @@ final class SnapshotSaveCommand extends Act {
         Iterator<SnapshotResponse> answers = MaintenanceGrpc.newBlockingStub(
                         session.wire().reachable())
                 .snapshot(SnapshotRequest.getDefaultInstance());
-        // Whoever reads a snapshot reads all secrets.
+        // A snapshot contains all Secrets.
         try (FileChannel channel = FileChannel.open(
                         part,
                         Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),

@@ -11,8 +11,8 @@ import java.nio.file.Path;
 import picocli.CommandLine.Command;
 
 /**
- * The command {@code snapshot status}: reads a snapshot through and tells its hash, revision, keys and size. It takes a
- * snapshot only if it matches the checksum at its end, and a copy of a database file, which has none, as it is.
+ * The command {@code snapshot status}: reads a whole snapshot and prints its hash, revision, key count and size. A snapshot must match
+ * its trailing checksum; a copy of a database file has none and is not verified.
  */
 @Command(
         name = "status",

@@ -5,7 +5,7 @@ import io.kvorum.etcdctl.print.Ranges;
 import io.kvorum.etcdctl.session.Failure;
 import java.util.List;
 
-/** One key or a range of keys as etcd's requests want it; an empty end means the one key. */
+/** A key or key range for an etcd request. An empty end means a single key. */
 record Span(ByteString key, ByteString end) {
     private static final ByteString ZERO = ByteString.copyFrom(new byte[] {0});
 
@@ -17,7 +17,7 @@ record Span(ByteString key, ByteString end) {
         return new Span(key.isEmpty() ? ZERO : key, ZERO);
     }
 
-    /** The arguments of {@code get} and {@code del}: a key and perhaps an end. */
+    /** The arguments of {@code get} and {@code del}: a key and an optional range end. */
     static Span of(List<String> arguments, boolean prefix, boolean fromKey, String command) {
         Act.demand(!(prefix && fromKey), "`--prefix` and `--from-key` cannot be set at the same time, choose one");
         Act.demand(

@@ -23,8 +23,8 @@ import io.kvorum.etcdctl.wire.Wire;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A place in the queue under a name, as etcd's client library queues for locks and leaderships: a key of a lease, and the
- * holder is who has the oldest key. A thread of its own renews the lease; losing it interrupts the owner's thread.
+ * An etcd lock or election candidacy, compatible with etcd's client library: each contender creates a key with a lease, and the oldest
+ * key wins. A dedicated thread renews the lease, and interrupts the owner's thread if the lease is lost.
  */
 final class Tenancy implements AutoCloseable {
     private final Act act;
@@ -47,7 +47,7 @@ final class Tenancy implements AutoCloseable {
                 wire.write(channel -> act.lease(channel).leaseGrant(grant)).getID();
         this.key = prefix.concat(ByteString.copyFromUtf8("%x".formatted(leaseId)));
         Thread owner = Thread.currentThread();
-        // its own connection: the choice among endpoints belongs to one thread
+        // a separate connection, because endpoint selection is not thread-safe
         Wire own = act.session.connect(act.session.flags().endpoints());
         this.renewer = Thread.ofVirtual().name("etcdctl-renewer").start(() -> renew(own, owner));
     }
@@ -56,7 +56,7 @@ final class Tenancy implements AutoCloseable {
         return key;
     }
 
-    /** The revision at which the key was made. */
+    /** The revision at which the key was created. */
     long revision() {
         return revision;
     }
@@ -82,7 +82,7 @@ final class Tenancy implements AutoCloseable {
                     }
                     end = System.nanoTime() + TimeUnit.SECONDS.toNanos(answer.getTTL());
                 } catch (StatusException | StatusRuntimeException _) {
-                    // tried again at another endpoint while the lease may live
+                    // retried at another endpoint until the lease could have expired
                 }
             }
             lost = true;
@@ -92,7 +92,7 @@ final class Tenancy implements AutoCloseable {
         }
     }
 
-    /** Queues with a value and waits for the turn. */
+    /** Creates the key with this value, and waits until it is the oldest. */
     void await(ByteString value) throws StatusException, InterruptedException {
         TxnResponse queued = enqueue(value);
         revision = queued.getSucceeded()
@@ -154,7 +154,7 @@ final class Tenancy implements AutoCloseable {
         }
     }
 
-    /** Gives the place back, also when interrupted: the interruption is put off until that is done. */
+    /** Releases the lock. An interrupt is deferred until that is done. */
     @Override
     public void close() {
         renewer.interrupt();
@@ -167,7 +167,7 @@ final class Tenancy implements AutoCloseable {
                     LeaseRevokeRequest.newBuilder().setID(leaseId).build();
             var _ = wire.write(channel -> act.lease(channel).leaseRevoke(revoke));
         } catch (StatusRuntimeException e) {
-            // the lease ends by itself: nothing more can be done, and an expired one is what was wanted
+            // the lease expires anyway, which also releases the lock
             if (e.getStatus().getCode() == Status.Code.INTERNAL) {
                 throw e;
             }

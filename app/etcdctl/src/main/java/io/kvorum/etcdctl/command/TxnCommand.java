@@ -12,7 +12,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 
-/** The command {@code txn}: three blocks of lines (conditions, then, else), each ended by an empty line. */
+/** The command {@code txn}: reads three blocks of lines (conditions, then, else), each terminated by an empty line. */
 @Command(
         name = "txn",
         customSynopsis = "txn [options]",

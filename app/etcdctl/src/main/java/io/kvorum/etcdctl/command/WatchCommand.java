@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** The command {@code watch}: shows changes as they come, and may run a command for each. */
+/** The command {@code watch}: prints events as they arrive, and optionally runs a command for each. */
 @Command(
         name = "watch",
         customSynopsis = "watch [options] [key or prefix] [range_end] [--] [exec-command arg1 arg2 ...]",
@@ -62,7 +62,7 @@ final class WatchCommand extends Act {
         }
     }
 
-    /** What to watch and what to run for each event, given what stands behind the separator. */
+    /** Builds the watch request and the command, from the arguments after {@code --}. */
     WatchPlan plan(@Nullable List<String> behind) {
         demand(behind == null || !behind.isEmpty(), "bad number of arguments (found separator --, but no commands)");
         List<String> command = behind == null ? List.of() : behind;

@@ -15,8 +15,8 @@ import picocli.CommandLine;
 import picocli.CommandLine.ParameterException;
 
 /**
- * {@code watch -i}: each line of standard input starts a watch or asks for progress. Watches read on threads of their own;
- * one thread shows all answers, and a watch waits for it, so that nothing piles up.
+ * {@code watch -i}: each line of standard input starts a watch or requests progress. Each watch reads on a dedicated thread and waits
+ * for the single thread that prints responses, so nothing is buffered.
  */
 final class WatchDialogue {
     private final Session session;

@@ -14,8 +14,8 @@ import io.kvorum.etcdctl.wire.Wire;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One watch that survives the loss of its endpoint: it goes on at another one behind the last event seen. One thread
- * reads; another may ask for progress.
+ * A watch that resumes at another endpoint, after the last event seen, when its endpoint fails. One thread reads; another may request
+ * progress.
  */
 final class WatchFeed implements AutoCloseable {
     private final Wire wire;
@@ -29,7 +29,7 @@ final class WatchFeed implements AutoCloseable {
         this.next = wanted.getStartRevision();
     }
 
-    /** The next answer with something to say: events, progress, or the end of the watch. */
+    /** The next response with events, progress or a cancellation. */
     WatchResponse take() throws StatusException, InterruptedException {
         while (true) {
             try {

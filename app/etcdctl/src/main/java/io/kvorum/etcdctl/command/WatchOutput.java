@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** Shows a watch's answers and runs the command for each event. One thread at a time. */
+/** Prints watch responses and runs the command for each event. Not thread-safe. */
 final class WatchOutput {
     private final Session session;
     private final List<String> command;
@@ -23,7 +23,7 @@ final class WatchOutput {
         this.printer = session.printer();
     }
 
-    /** Goes on until the server ends the watch. */
+    /** Runs until the server cancels the watch. */
     void follow(WatchFeed feed) throws StatusException, InterruptedException {
         while (true) {
             WatchResponse answer = feed.take();

@@ -3,7 +3,7 @@ package io.kvorum.etcdctl.command;
 import io.etcd.jetcd.api.WatchCreateRequest;
 import java.util.List;
 
-/** What to watch, and the command to run for each event; none when empty. */
+/** The watch request, and the command to run for each event (empty for none). */
 record WatchPlan(WatchCreateRequest request, List<String> command) {
     WatchPlan {
         command = List.copyOf(command);

@@ -3,7 +3,7 @@ package io.kvorum.etcdctl.command;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A line of input as words: double quotes with escapes, single quotes without. */
+/** Splits a line into words. Escapes apply inside double quotes, but not inside single quotes. */
 final class Words {
     private Words() {}
 
@@ -32,7 +32,7 @@ final class Words {
         return words;
     }
 
-    /** Where the quotation that opens at this place closes; -1 when it never does. */
+    /** The index of the closing quote; -1 if there is none. */
     static int closing(String line, int opening) {
         char quote = line.charAt(opening);
         for (int i = opening + 1; i < line.length(); i++) {

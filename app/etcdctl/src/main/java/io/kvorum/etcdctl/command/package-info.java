@@ -1,4 +1,4 @@
-/** The commands, one file each, and their tree. */
+/** The command tree, help and completion. The subpackages contain the other commands. */
 @NullMarked
 package io.kvorum.etcdctl.command;
 

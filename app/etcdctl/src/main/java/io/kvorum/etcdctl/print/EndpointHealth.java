@@ -2,5 +2,5 @@ package io.kvorum.etcdctl.print;
 
 import java.time.Duration;
 
-/** How one endpoint answered a proposal; a healthy one has an empty error. */
+/** The result of one endpoint's health check. The error is empty if it is healthy. */
 public record EndpointHealth(String endpoint, boolean healthy, Duration took, String error) {}

@@ -2,5 +2,5 @@ package io.kvorum.etcdctl.print;
 
 import io.etcd.jetcd.api.StatusResponse;
 
-/** What one endpoint says about itself. */
+/** The status of one endpoint. */
 public record EndpointStatus(String endpoint, StatusResponse status) {}

@@ -27,7 +27,7 @@ import io.kvorum.snapshot.SnapshotStatus;
 import java.io.PrintStream;
 import java.util.List;
 
-/** One field a line: a quoted name, a colon, the value. */
+/** The {@code fields} format: one line per field, with a quoted name, a colon and the value. */
 final class FieldsPrinter implements Printer {
     private final PrintStream out;
 
@@ -40,7 +40,7 @@ final class FieldsPrinter implements Printer {
         throw new Unsupported("fields");
     }
 
-    /** A change has only its header to show, where it is one of those this format knows. */
+    /** Prints only the header of a change, for the response types that this format supports. */
     @Override
     public void done(Message answer, String sentence) {
         var field = answer.getDescriptorForType().findFieldByName("header");

@@ -10,7 +10,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 
-/** Texts in Go's way: quoted strings, durations, sizes. */
+/** Formats quoted strings, durations and sizes as Go does. */
 public final class GoText {
     private static final List<String> UNITS = List.of("B", "kB", "MB", "GB", "TB", "PB", "EB");
 
@@ -20,7 +20,7 @@ public final class GoText {
         return quote(text.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** Bytes in double quotes; what is no printable UTF-8 is escaped. */
+    /** Quotes bytes, and escapes anything that is not printable UTF-8. */
     public static String quote(byte[] bytes) {
         StringBuilder quoted = new StringBuilder("\"");
         CharsetDecoder decoder = StandardCharsets.UTF_8.newDecoder();
@@ -103,14 +103,14 @@ public final class GoText {
         return exact.toPlainString();
     }
 
-    /** A number of bytes in powers of a thousand, with two digits. */
+    /** A size in decimal units, with two digits. */
     public static String size(long bytes) {
         if (bytes < 10) {
             return bytes + " B";
         }
         int exponent = (int) Math.floor(Math.log((double) bytes) / Math.log(1000));
         double value = Math.floor((double) bytes / Math.pow(1000, exponent) * 10 + 0.5) / 10;
-        // Go rounds a half to the even number, Java's formats away from zero
+        // Go rounds half to even; Java's formats round half away from zero
         return value < 10
                 ? String.format(Locale.ROOT, "%.1f %s", value, UNITS.get(exponent))
                 : "%d %s".formatted((long) Math.rint(value), UNITS.get(exponent));
@@ -120,12 +120,12 @@ public final class GoText {
         return "%016x".formatted(id);
     }
 
-    /** Of members and clusters, in lists: without zeros before it. */
+    /** A member or cluster ID in lists, without leading zeros. */
     public static String shortId(long id) {
         return "%x".formatted(id);
     }
 
-    /** Of members and clusters, in sentences. */
+    /** A member or cluster ID in sentences. */
     public static String wideId(long id) {
         return "%16x".formatted(id);
     }

@@ -10,7 +10,7 @@ import io.kvorum.snapshot.SnapshotStatus;
 import java.io.PrintStream;
 import java.util.List;
 
-/** JSON: messages by the names of the wire; leases, watches and endpoints as etcd's Go client spells them. */
+/** The {@code json} format. Messages use protobuf field names; leases, watches and endpoints use those of etcd's Go client. */
 final class JsonPrinter implements Printer {
     private final PrintStream out;
 

@@ -9,7 +9,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
 
-/** Messages as the JSON that Go makes of etcd's structs: names of the wire, numbers for ids and enums, no defaults. */
+/** Encodes messages as Go encodes etcd's structs: protobuf field names, numeric IDs and enums, defaults omitted. */
 final class JsonText {
     private JsonText() {}
 
@@ -19,7 +19,7 @@ final class JsonText {
         return text.toString();
     }
 
-    /** The fields alone, to be put among others. */
+    /** Only the fields, for embedding in another object. */
     static String fields(Message message) {
         String object = of(message);
         return object.substring(1, object.length() - 1);

@@ -22,7 +22,7 @@ import java.io.PrintStream;
 import java.util.List;
 import java.util.Optional;
 
-/** One output format: how each kind of answer is shown. One thread. */
+/** An output format, with one method per response type. Not thread-safe. */
 public interface Printer {
     static Optional<Printer> of(String format, boolean hex, PrintStream out) {
         return switch (format) {
@@ -35,15 +35,15 @@ public interface Printer {
         };
     }
 
-    /** Whether sentences for people may be added. */
+    /** Returns true if human-readable sentences may be added. */
     default boolean simple() {
         return false;
     }
 
-    /** Any answer without a way of its own. */
+    /** Prints a response that has no dedicated method. */
     void message(Message answer);
 
-    /** A change: the simple format says it with this sentence. */
+    /** Prints the response to a change. The simple format prints the sentence. */
     default void done(Message answer, String sentence) {
         message(answer);
     }

@@ -7,7 +7,7 @@ import java.io.PrintStream;
 import java.io.UncheckedIOException;
 import java.util.List;
 
-/** The answer's own bytes. */
+/** The {@code protobuf} format: the serialized response. */
 final class ProtobufPrinter implements Printer {
     private final PrintStream out;
 

@@ -2,7 +2,7 @@ package io.kvorum.etcdctl.print;
 
 import com.google.protobuf.ByteString;
 
-/** Keys and ranges of keys in words. */
+/** Formats keys and key ranges, and computes the end of a prefix. */
 public final class Ranges {
     private static final ByteString OPEN = ByteString.copyFrom(new byte[] {0});
 
@@ -20,7 +20,7 @@ public final class Ranges {
         return "[%s, %s)%s".formatted(key.toStringUtf8(), end.toStringUtf8(), prefix);
     }
 
-    /** The first key behind all keys with this prefix; a zero byte stands for the end of all keys. */
+    /** The first key after all keys with this prefix; a zero byte means the end of the keyspace. */
     public static ByteString prefixEnd(ByteString prefix) {
         for (int i = prefix.size() - 1; i >= 0; i--) {
             if (prefix.byteAt(i) != (byte) 0xff) {

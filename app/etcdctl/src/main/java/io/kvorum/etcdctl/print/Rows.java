@@ -6,7 +6,7 @@ import io.etcd.jetcd.api.StatusResponse;
 import io.kvorum.snapshot.SnapshotStatus;
 import java.util.List;
 
-/** The rows which the table and the simple format share. */
+/** The rows that the table and simple formats share. */
 final class Rows {
     static final List<String> MEMBER_HEADINGS =
             List.of("ID", "Status", "Name", "Peer Addrs", "Client Addrs", "Is Learner");

@@ -29,7 +29,7 @@ import java.io.PrintStream;
 import java.io.UncheckedIOException;
 import java.util.List;
 
-/** The default: keys and values on lines of their own, sentences for the rest. */
+/** The default {@code simple} format: keys and values on separate lines, and sentences for other responses. */
 final class SimplePrinter implements Printer {
     private final PrintStream out;
     private final boolean hex;
@@ -220,7 +220,7 @@ final class SimplePrinter implements Printer {
         line(pair.getValue());
     }
 
-    /** Bytes as they are: a value need not be text. */
+    /** Prints raw bytes, because a value need not be text. */
     private void line(ByteString bytes) {
         if (hex) {
             out.println(Ranges.hex(bytes));

@@ -6,7 +6,7 @@ import io.kvorum.snapshot.SnapshotStatus;
 import java.io.PrintStream;
 import java.util.List;
 
-/** Tables, for what is a list of members or endpoints. */
+/** The {@code table} format, for lists of members or endpoints. */
 final class TablePrinter implements Printer {
     private final PrintStream out;
 

@@ -3,7 +3,7 @@ package io.kvorum.etcdctl.print;
 import java.util.List;
 import java.util.Locale;
 
-/** A table drawn with dashes: headings in the middle, cells on the right. */
+/** An ASCII table with centered headings and right-aligned cells. */
 final class TableText {
     private TableText() {}
 

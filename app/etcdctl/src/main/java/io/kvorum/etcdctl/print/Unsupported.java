@@ -1,6 +1,6 @@
 package io.kvorum.etcdctl.print;
 
-/** The chosen output format has no way to show this answer. */
+/** Thrown when the selected output format does not support a response. */
 public final class Unsupported extends RuntimeException {
     private static final long serialVersionUID = 1;
 

@@ -1,10 +1,10 @@
 package io.kvorum.etcdctl.session;
 
-/** A run that ends with a message on standard error, or none, and an exit code. */
+/** A failed run: an exit code and an optional message for standard error. */
 public final class Failure extends RuntimeException {
     private static final long serialVersionUID = 1;
 
-    /** The exit codes of etcd's command line. */
+    /** The exit codes of upstream etcdctl. */
     public enum Code {
         ERROR(1),
         BAD_CONNECTION(2),
@@ -44,7 +44,7 @@ public final class Failure extends RuntimeException {
         return new Failure(Code.ERROR, message);
     }
 
-    /** All was said already. */
+    /** A failure that was already reported. */
     public static Failure silent(int exitCode) {
         return new Failure(exitCode, "");
     }
@@ -53,7 +53,7 @@ public final class Failure extends RuntimeException {
         return exitCode;
     }
 
-    /** What to show; empty when all was said already. */
+    /** The message; empty if the failure was already reported. */
     public String text() {
         return String.valueOf(getMessage());
     }

@@ -12,8 +12,8 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ScopeType;
 
 /**
- * The flags every command takes. What the command line leaves out comes from its {@code ETCDCTL_} variable, then from the
- * default: a flag wins over its variable, so that a preset environment never forbids a flag.
+ * The global flags. An unset flag falls back to its {@code ETCDCTL_} variable, then to its default. A flag overrides its variable, so
+ * that a preset environment never conflicts with a flag.
  */
 public abstract class GlobalFlags {
     @Option(
@@ -130,7 +130,7 @@ public abstract class GlobalFlags {
         this.environment = environment;
     }
 
-    /** Given more than once, in front of the command or behind it, the lists add up. */
+    /** Repeated flags accumulate, whether before or after the command. */
     @Option(names = "--endpoints", scope = ScopeType.INHERIT, description = "gRPC endpoints")
     void addEndpoints(String list) {
         endpoints.add(list);
@@ -214,7 +214,7 @@ public abstract class GlobalFlags {
         return List.copyOf(all);
     }
 
-    /** What {@code --debug} shows: every flag's value by the name of its variable, the password hidden. */
+    /** The output of {@code --debug}: each flag's value by variable name, with the password hidden. */
     public Map<String, String> asVariables() {
         Map<String, String> all = new TreeMap<>();
         all.put("cacert", cacert());

@@ -3,9 +3,9 @@ package io.kvorum.etcdctl.session;
 import io.kvorum.model.GoDuration;
 import java.time.Duration;
 
-/** Numbers, truth values and durations as Go writes and refuses them, since scripts compare these texts. */
+/** Parses numbers, booleans and durations with Go's rules and error messages, which scripts may match. */
 public final class GoNumbers {
-    /** A text that is not what it should be; the message is Go's. */
+    /** A parse error, with Go's message. */
     public static final class Malformed extends RuntimeException {
         private static final long serialVersionUID = 1;
 
@@ -13,7 +13,7 @@ public final class GoNumbers {
             super(message, null, false, false);
         }
 
-        /** The text, for a compiler that knows that exceptions may have none. */
+        /** The message, declared non-null. */
         public String reason() {
             return String.valueOf(getMessage());
         }

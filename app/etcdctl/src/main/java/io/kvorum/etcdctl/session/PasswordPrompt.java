@@ -7,7 +7,7 @@ import java.io.InputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 
-/** Passwords from flags, from the terminal, or from standard input where there is no terminal. */
+/** Reads passwords from flags, from the terminal, or from standard input if there is no terminal. */
 public final class PasswordPrompt {
     private PasswordPrompt() {}
 
@@ -26,7 +26,7 @@ public final class PasswordPrompt {
         return new Credentials(user, ask("Password: ", in, err));
     }
 
-    /** Asks without echo on a terminal; without one, the next line of standard input is the answer. */
+    /** Prompts without echo on a terminal; otherwise reads the next line of standard input. */
     public static String ask(String prompt, InputStream in, PrintStream err) {
         Console console = in.equals(System.in) ? System.console() : null;
         if (console != null && console.isTerminal()) {

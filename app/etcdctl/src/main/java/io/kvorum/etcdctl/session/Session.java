@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** One run of the command line: its flags, its streams and the connection, opened when first needed. One thread. */
+/** One run of etcdctl: its flags, its streams, and a lazily opened connection. Not thread-safe. */
 public final class Session implements AutoCloseable {
     private final GlobalFlags flags;
     private final Map<String, String> environment;
@@ -57,7 +57,7 @@ public final class Session implements AutoCloseable {
         return err;
     }
 
-    /** What stands behind the first {@code --}; null when there is none. */
+    /** The arguments after the first {@code --}; null if there is none. */
     public @Nullable List<String> afterSeparator() {
         int at = rawArguments.indexOf("--");
         return at < 0 ? null : rawArguments.subList(at + 1, rawArguments.size());
@@ -68,7 +68,7 @@ public final class Session implements AutoCloseable {
                 .orElseThrow(() -> new Failure(Failure.Code.BAD_FEATURE, "unsupported output format"));
     }
 
-    /** The connection to whichever endpoint answers. */
+    /** The connection to any reachable endpoint. */
     public Wire wire() {
         if (wire == null) {
             wire = connect(flags.endpoints());
@@ -76,7 +76,7 @@ public final class Session implements AutoCloseable {
         return wire;
     }
 
-    /** A connection to some endpoints alone. The caller closes it. */
+    /** Connects to only these endpoints. The caller closes the connection. */
     public Wire connect(List<String> endpoints) {
         if (flags.debug()) {
             flags.asVariables().forEach((name, value) -> err.println(name + "=" + value));
@@ -104,12 +104,12 @@ public final class Session implements AutoCloseable {
                 credentials));
     }
 
-    /** Asks something that changes nothing, and asks another endpoint when one does not answer. */
+    /** Makes a read-only call, and fails over to another endpoint if one does not respond. */
     public <T> T read(Function<Channel, T> call) {
         return wire().read(call);
     }
 
-    /** Asks for a change, at one endpoint alone: an answer that got lost may hide a change that was made. */
+    /** Makes a mutating call at one endpoint only, because a lost response may hide a successful change. */
     public <T> T write(Function<Channel, T> call) {
         return wire().write(call);
     }

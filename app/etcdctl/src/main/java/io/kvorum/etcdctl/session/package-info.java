@@ -1,4 +1,4 @@
-/** What one run of the command line has: flags, streams, connection, ways to fail. */
+/** The state of one run of etcdctl: flags, streams, connection and exit codes. */
 @NullMarked
 package io.kvorum.etcdctl.session;
 

@@ -11,8 +11,8 @@ import javax.net.ssl.X509ExtendedKeyManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The one certificate of the flags and its key, shown to every server that asks, as etcd's client does. Java's own key manager
- * wants a key store, whose making takes a short command longer than its call.
+ * A key manager that presents the configured client certificate to every server, as etcd's client does. The JDK's key manager needs a
+ * key store, which takes longer to create than a short command takes to run.
  */
 final class ClientIdentity extends X509ExtendedKeyManager {
     private static final String ALIAS = "client";

@@ -1,10 +1,10 @@
 package io.kvorum.etcdctl.wire;
 
-/** A user's name and password; nobody has an empty name. Its text hides the password. */
+/** A user name and password. An empty name means no authentication. {@code toString} hides the password. */
 public record Credentials(String user, String password) {
     public static final Credentials NONE = new Credentials("", "");
 
-    /** etcd's client logs in only when both are there. */
+    /** etcd's client authenticates only if both are set. */
     boolean complete() {
         return !user.isEmpty() && !password.isEmpty();
     }

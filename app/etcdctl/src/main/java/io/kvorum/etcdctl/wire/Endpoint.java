@@ -16,7 +16,7 @@ import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import org.jspecify.annotations.Nullable;
 
-/** One of etcd's endpoints, reached in a quick way for single calls and by gRPC's own channel for all else. */
+/** An etcd endpoint. Unary calls use a lightweight connection; all others use a gRPC channel. */
 final class Endpoint implements AutoCloseable {
     private static final String HTTP2 = "h2";
 
@@ -27,7 +27,7 @@ final class Endpoint implements AutoCloseable {
     private @Nullable ManagedChannel channel;
     private @Nullable UnaryConnection connection;
 
-    /** {@code tls} for an endpoint that speaks it. */
+    /** {@code tls} is set for a TLS endpoint. */
     Endpoint(String endpoint, WireSettings settings, @Nullable TlsFiles tls) {
         this.settings = settings;
         this.tls = tls;
@@ -47,7 +47,7 @@ final class Endpoint implements AutoCloseable {
         }
     }
 
-    /** gRPC's own channel, which connects when it is used. */
+    /** The regular gRPC channel, which connects on first use. */
     synchronized ManagedChannel channel() {
         if (channel == null) {
             ChannelCredentials credentials = tls == null ? InsecureChannelCredentials.create() : tls.credentials();
@@ -67,7 +67,7 @@ final class Endpoint implements AutoCloseable {
         return host + ":" + port;
     }
 
-    /** A channel whose single calls need none of gRPC's; nothing when the endpoint cannot be reached so in time. */
+    /** A channel whose unary calls bypass gRPC's transport; empty if it cannot connect in time. */
     Optional<UnaryChannel> quick(long end) {
         try {
             if (connection == null || !connection.isAlive(end)) {
@@ -75,7 +75,7 @@ final class Endpoint implements AutoCloseable {
             }
             return Optional.of(new UnaryChannel(connection, tls != null, authority(), this::channel));
         } catch (IOException | GeneralSecurityException e) {
-            return Optional.empty(); // gRPC's own channel finds the same, and words it
+            return Optional.empty(); // the regular gRPC channel gets the same error, and reports it
         }
     }
 

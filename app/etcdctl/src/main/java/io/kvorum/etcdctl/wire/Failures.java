@@ -5,7 +5,7 @@ import io.grpc.StatusException;
 import io.grpc.StatusRuntimeException;
 import java.util.Locale;
 
-/** The text etcd's command line shows for a failed call. */
+/** Formats a failed call as upstream etcdctl does. */
 public final class Failures {
     private Failures() {}
 

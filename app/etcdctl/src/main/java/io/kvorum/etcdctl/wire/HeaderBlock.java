@@ -11,8 +11,8 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * HTTP/2's header compression (RFC 7541) as far as a gRPC client without a dynamic table needs it: writes plain literals,
- * and reads whatever a server may send to whom allows it no table. Of the static table only the states of responses count.
+ * The subset of HPACK (RFC 7541) that a gRPC client without a dynamic table needs. Writes plain literals, and reads anything that a
+ * server may send when the table size is zero. Of the static table, only the status codes are decoded.
  */
 final class HeaderBlock {
     private static final int METHOD_POST = 0x83;
@@ -24,7 +24,7 @@ final class HeaderBlock {
     private static final Map<Integer, String> STATES =
             Map.of(8, "200", 9, "204", 10, "206", 11, "304", 12, "400", 13, "404", 14, "500");
 
-    /** A response's state, empty in trailers, and its other headers as names and values in turn. */
+    /** A response's status (empty in trailers), and its other headers as alternating names and values. */
     record Headers(String status, List<byte[]> namesAndValues) {}
 
     private final byte[] block;
@@ -34,7 +34,7 @@ final class HeaderBlock {
         this.block = block;
     }
 
-    /** The headers of a request; {@code more} are names and values in turn. */
+    /** The headers of a request; {@code more} has alternating names and values. */
     static byte[] request(boolean isSecure, String authority, String path, byte[][] more) {
         ByteArrayOutputStream out = new ByteArrayOutputStream(256);
         out.write(METHOD_POST);
@@ -79,7 +79,7 @@ final class HeaderBlock {
             if (first >= 0x80) {
                 status = STATES.getOrDefault(known(number(0x7f)), status);
             } else if (first >= 0x20 && first < 0x40) {
-                number(0x1f); // the size of the table: none
+                number(0x1f); // a table size update, always zero
             } else {
                 int name = known(number(first >= 0x40 ? 0x3f : 0x0f));
                 byte[] literal = name == 0 ? string() : null;

@@ -4,8 +4,8 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 
 /**
- * Reads strings in HTTP/2's Huffman code (RFC 7541, appendix B). The code is canonical: codes of one length are consecutive
- * numbers in the order of their bytes, and a longer one begins where the shorter ones end, so that the lengths say it all.
+ * Decodes HPACK's Huffman code (RFC 7541, appendix B). The code is canonical, so the code lengths define it: codes of one length are
+ * consecutive in byte order, and longer codes follow the shorter ones.
  */
 final class HuffmanText {
     private static final int LONGEST = 30;
@@ -16,7 +16,7 @@ final class HuffmanText {
             + "prpprrrsrssssststtrstssssqrsrsstrqprrssqsrrtqrssqqrqsrssprrrsrrs"
             + "vvporsruvvvwwvtuoqvwwvwtqqvvxwwwptpqrqqsrruuttvsvwvvwwwwwxwwwwwv";
 
-    /** The bytes in the order of their codes, and for each length its first code and that one's place among the bytes. */
+    /** The bytes in code order, and for each length its first code and that code's index among the bytes. */
     private static final short[] BYTES = new short[END_OF_STRING + 1];
 
     private static final int[] FIRST = new int[LONGEST + 2];
@@ -62,7 +62,7 @@ final class HuffmanText {
                 throw new IOException("a header contains an invalid Huffman code");
             }
         }
-        // what is left fills the last byte with ones
+        // the remaining bits are padding
         return out.toByteArray();
     }
 }

@@ -45,13 +45,13 @@ final class PrivateKeyFile {
             try {
                 return KeyFactory.getInstance(algorithm).generatePrivate(new PKCS8EncodedKeySpec(pkcs8));
             } catch (InvalidKeySpecException _) {
-                // perhaps of the next kind
+                // try the next key type
             }
         }
         throw new InvalidKeySpecException(file + " contains a private key that is not EC, RSA or Ed25519");
     }
 
-    /** The curve's name stands in the optional field 0 of the SEC 1 structure: tag a0, then an object identifier. */
+    /** The curve's name is in the optional field 0 of the SEC 1 structure: tag a0, then an object identifier. */
     private static byte[] curve(byte[] der, Path file) throws InvalidKeySpecException {
         for (int i = 0; i + 3 < der.length; i++) {
             boolean found = der[i] == (byte) 0xa0 && der[i + 2] == 0x06 && der[i + 1] == der[i + 3] + 2;

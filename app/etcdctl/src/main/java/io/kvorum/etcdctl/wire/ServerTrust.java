@@ -12,9 +12,8 @@ import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Believes servers that the authorities of {@code --cacert} vouch for, as Java's own trust does. Before that compares any name it
- * reads all public authorities, which takes longer than a short command's call; so it is asked to only where a server's
- * certificate does not hold the very name that was dialled, such as for a pattern.
+ * Verifies servers against the CAs of {@code --cacert}. The JDK's host name check loads all public CAs, which takes longer than a short
+ * command, so it is used only if the certificate does not contain the exact name dialed, such as with a wildcard.
  */
 final class ServerTrust extends X509ExtendedTrustManager {
     private static final int DNS_NAME = 2;
@@ -50,7 +49,7 @@ final class ServerTrust extends X509ExtendedTrustManager {
         return session != null && holds(server, session.getPeerHost());
     }
 
-    /** What ends in a digit may be an address, which only counts as such; names like {@code node1} are left to Java. */
+    /** A host that ends in a digit may be an IP address, which matches only IP SANs. Names such as {@code node1} are left to the JDK. */
     static boolean holds(X509Certificate server, @Nullable String host) throws CertificateException {
         Collection<List<?>> names = server.getSubjectAlternativeNames();
         if (names == null || host == null || host.isEmpty()) {

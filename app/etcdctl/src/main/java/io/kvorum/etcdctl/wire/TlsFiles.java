@@ -29,7 +29,7 @@ import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 
-/** The flags' PEM files, read once, as what proves the servers and this client. */
+/** The PEM files named by the TLS flags, read once: the trusted CAs and the client's identity. */
 final class TlsFiles {
     private final TrustManager @Nullable [] trust;
     private final KeyManager @Nullable [] identity;
@@ -53,7 +53,7 @@ final class TlsFiles {
         }
     }
 
-    /** For gRPC's own channels. */
+    /** For regular gRPC channels. */
     ChannelCredentials credentials() {
         TlsChannelCredentials.Builder tls = TlsChannelCredentials.newBuilder();
         if (trust != null) {
@@ -95,7 +95,7 @@ final class TlsFiles {
         return new ClientIdentity(chain, PrivateKeyFile.read(Path.of(settings.key())));
     }
 
-    /** A file may hold further authorities behind the leaf's chain, as after an exchange of authorities. */
+    /** A file may contain more CAs after the leaf's chain, for example after a CA rotation. */
     private static List<X509Certificate> upToRoot(Collection<? extends Certificate> file) {
         List<X509Certificate> chain = new ArrayList<>();
         for (Certificate each : file) {

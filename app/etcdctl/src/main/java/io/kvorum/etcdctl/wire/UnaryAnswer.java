@@ -12,14 +12,14 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 
-/** What has come of an answer to a call with one message each way, in gRPC's form on HTTP/2. One thread. */
+/** Accumulates the response to a unary gRPC call from its HTTP/2 frames. Not thread-safe. */
 final class UnaryAnswer {
     private static final int REFUSED_STREAM = 7;
     private static final int CANCEL = 8;
     private static final int PREFIX = 5;
     private static final List<String> PROXY_LACKS_SERVER = List.of("429", "502", "503", "504");
 
-    /** As they came: an answer may hold a whole store, and a command has little memory for copies of it. */
+    /** Not concatenated, because a response may contain the whole store and a command has little memory. */
     private final List<InputStream> pieces = new ArrayList<>();
 
     private int bytes;
@@ -66,7 +66,7 @@ final class UnaryAnswer {
         return code.withDescription(trailers.get(InternalStatus.MESSAGE_KEY));
     }
 
-    /** As gRPC takes it: a proxy that lacks its server, or is too busy, is worth another try elsewhere. */
+    /** Maps the HTTP status as gRPC does: a proxy that is overloaded or has no backend causes a retry elsewhere. */
     private Status withoutStatus() {
         return (PROXY_LACKS_SERVER.contains(httpStatus) ? Status.UNAVAILABLE : Status.UNKNOWN)
                 .withDescription("expected a gRPC response, but received HTTP " + httpStatus);
@@ -90,12 +90,12 @@ final class UnaryAnswer {
         return trailers;
     }
 
-    /** To be read once. */
+    /** Can be read only once. */
     InputStream message() {
         return message;
     }
 
-    /** How many came with the message. */
+    /** The number of bytes received with the message. */
     int bytes() {
         return bytes;
     }

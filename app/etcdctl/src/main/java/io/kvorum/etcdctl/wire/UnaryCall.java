@@ -19,7 +19,7 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** One call on a {@link UnaryConnection} that it has claimed. It happens, answer included, when the caller has said all. */
+/** One call on a claimed {@link UnaryConnection}. It runs synchronously when the caller half-closes it. */
 final class UnaryCall<Q, A> extends ClientCall<Q, A> {
     private static final long FOR_EVER = TimeUnit.DAYS.toNanos(10_000);
     private static final int MOST_MILLISECONDS = 99_999_999; // eight digits
@@ -60,7 +60,7 @@ final class UnaryCall<Q, A> extends ClientCall<Q, A> {
 
     @Override
     public void request(int messages) {
-        // the one there is comes without being asked for
+        // the only message is delivered without a request
     }
 
     @Override
@@ -100,7 +100,7 @@ final class UnaryCall<Q, A> extends ClientCall<Q, A> {
         end(status, new Metadata());
     }
 
-    /** The server knows the deadline too, and may reset the call before this side has noticed that it is over. */
+    /** The server also knows the deadline, and may reset the call before the client notices that it has passed. */
     private boolean isCutOff(Status status) {
         return status.getCode() == Status.Code.CANCELLED && deadline != null && deadline.isExpired();
     }
@@ -109,7 +109,7 @@ final class UnaryCall<Q, A> extends ClientCall<Q, A> {
         List<byte[]> all = new ArrayList<>(ALWAYS);
         if (deadline != null) {
             all.add("grpc-timeout".getBytes(US_ASCII));
-            // Rounded up: the server is not to give up first.
+            // Rounded up, so that the server does not time out first.
             long milliseconds = Math.clamp(Math.ceilDiv(left, 1_000_000L), 1, MOST_MILLISECONDS);
             all.add((milliseconds + "m").getBytes(US_ASCII));
         }

@@ -7,8 +7,8 @@ import io.grpc.MethodDescriptor;
 import java.util.function.Supplier;
 
 /**
- * An endpoint for commands that live for a moment: calls with one message each way go over a {@link UnaryConnection}, whose few
- * classes a JVM loads in no time; all others, and those made at the same time, go through gRPC's own channel.
+ * A channel for short-lived commands. Unary calls use a {@link UnaryConnection}, whose few classes load quickly; streaming and
+ * concurrent calls use a regular gRPC channel.
  */
 final class UnaryChannel extends Channel {
     private final UnaryConnection connection;

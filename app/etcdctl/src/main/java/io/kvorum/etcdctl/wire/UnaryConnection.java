@@ -15,8 +15,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * An HTTP/2 connection (RFC 9113) that carries one call at a time on its caller's thread, without any of its own. After an
- * exception it is of no more use. {@link #claim} keeps threads apart.
+ * An HTTP/2 connection (RFC 9113) that runs one call at a time on the caller's thread and starts no threads. It is unusable after an
+ * exception. {@link #claim} provides mutual exclusion.
  */
 final class UnaryConnection implements AutoCloseable {
     private static final byte[] PREFACE = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(US_ASCII);
@@ -55,7 +55,7 @@ final class UnaryConnection implements AutoCloseable {
     private boolean isGreeted;
     private boolean isPingUnanswered;
 
-    /** The call that is being made. */
+    /** The stream of the current call. */
     private int stream;
 
     private long streamWindow;
@@ -79,7 +79,7 @@ final class UnaryConnection implements AutoCloseable {
         out.writeInt(value);
     }
 
-    /** Takes the connection for one call; false when another call has it or the server wants no more. */
+    /** Claims the connection for one call; false if it is in use or the server accepts no more calls. */
     boolean claim() {
         return !isOver() && inUse.compareAndSet(false, true);
     }
@@ -96,8 +96,8 @@ final class UnaryConnection implements AutoCloseable {
     }
 
     /**
-     * Waits for the server's first frame. Without it nobody may be there: a proxy takes connections for a server that is gone,
-     * and a server refuses a client's certificate only after the handshake.
+     * Waits for the server's first frame. A proxy accepts connections for a server that is down, and a server rejects a client
+     * certificate only after the handshake.
      */
     void awaitServer(long end) throws IOException {
         out.flush();
@@ -106,7 +106,7 @@ final class UnaryConnection implements AutoCloseable {
         }
     }
 
-    /** Whether the server is still there after an earlier call, which may be hours ago; asks it unless a call is under way. */
+    /** Returns true if the server is still connected; the last call may be hours ago. Pings it unless a call is in flight. */
     boolean isAlive(long end) {
         if (lastStream > 0 && claim()) {
             try {
@@ -126,7 +126,7 @@ final class UnaryConnection implements AutoCloseable {
         return !isOver();
     }
 
-    /** Sends a message and waits for the whole answer until {@code end}, a time of {@link System#nanoTime}. */
+    /** Sends a message and waits for the complete response until {@code end}, in {@link System#nanoTime}. */
     UnaryAnswer call(byte[] headers, byte[] message, long end) throws IOException {
         lastStream += 2;
         stream = lastStream;
@@ -140,7 +140,7 @@ final class UnaryConnection implements AutoCloseable {
             readFrame(end);
         }
         if (answer.bytes() > 0) {
-            allow(answer.bytes()); // leaves with the next call
+            allow(answer.bytes()); // sent with the next call
         }
         return answer;
     }
@@ -249,12 +249,12 @@ final class UnaryConnection implements AutoCloseable {
                 }
             }
             default -> {
-                // of no meaning to a client, or of a later version
+                // an irrelevant or unknown frame type
             }
         }
     }
 
-    /** Header blocks that need several frames come without others in between. */
+    /** The frames of one header block are never interleaved with others. */
     private byte[] continued(byte[] first, int ofStream) throws IOException {
         ByteArrayOutputStream whole = new ByteArrayOutputStream();
         whole.writeBytes(first);
@@ -291,7 +291,7 @@ final class UnaryConnection implements AutoCloseable {
                 }
                 case MAX_FRAME_SIZE -> theirFrameSize = value;
                 default -> {
-                    // limits that one plain call at a time keeps anyway
+                    // one unary call at a time never exceeds these limits
                 }
             }
         }
@@ -312,7 +312,7 @@ final class UnaryConnection implements AutoCloseable {
         try {
             socket.close();
         } catch (IOException e) {
-            // it is of no more use anyway
+            // the connection is discarded anyway
         }
     }
 }

@@ -8,7 +8,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 
-/** A unix socket's gRPC server for commands that live for a moment, as {@link UnaryChannel}. */
+/** The equivalent of {@link UnaryChannel} for a gRPC server on a Unix socket. */
 public final class UnixChannel extends Channel implements AutoCloseable {
     private static final String AUTHORITY = "localhost";
     private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(2);
@@ -24,9 +24,9 @@ public final class UnixChannel extends Channel implements AutoCloseable {
     }
 
     /**
-     * Connects to it.
+     * Connects to the socket.
      *
-     * @param others takes streams, calls at the same time, and all once the server was restarted
+     * @param others handles streaming and concurrent calls, and all calls after a server restart
      */
     public static UnixChannel open(Path socket, Channel others) throws IOException {
         return new UnixChannel(new UnaryConnection(new UnixSocket(socket)), others);

@@ -13,7 +13,7 @@ import java.nio.channels.Selector;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
 
-/** A unix socket as a plain socket whose reads end in time, which Java's own channel for it does not offer. One thread. */
+/** Adapts a Unix socket channel to a socket with read timeouts, which the JDK does not provide. Not thread-safe. */
 final class UnixSocket extends Socket {
     private final SocketChannel channel;
     private final Selector selector;

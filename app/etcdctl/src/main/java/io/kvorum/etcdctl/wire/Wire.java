@@ -19,10 +19,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The endpoints and the choice among them: a call goes to the first one that lets itself be reached, beginning anywhere.
- * One thread.
- */
+/** Selects an endpoint for each call: the first reachable one, from a random starting point. Not thread-safe. */
 public final class Wire implements AutoCloseable {
     private static final Metadata.Key<String> TOKEN = Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
     private static final Duration PAUSE = Duration.ofMillis(50);
@@ -38,7 +35,7 @@ public final class Wire implements AutoCloseable {
         this.preferred = new Random().nextInt(Math.max(1, settings.endpoints().size()));
     }
 
-    /** Makes the channels and logs in. Nothing is connected before the first call. */
+    /** Creates the channels and authenticates. Nothing connects before the first call. */
     public static Wire open(WireSettings settings) {
         if (settings.endpoints().isEmpty()) {
             throw new WireException(WireException.Stage.FILES, "no available endpoints");
@@ -80,7 +77,7 @@ public final class Wire implements AutoCloseable {
         }
     }
 
-    /** A call that changes nothing: another endpoint is asked while the time lasts. */
+    /** Makes a read-only call, and fails over to other endpoints until the deadline. */
     public <T> T read(Function<Channel, T> call) {
         long end = System.nanoTime() + settings.commandTimeout().toNanos();
         while (true) {
@@ -97,17 +94,17 @@ public final class Wire implements AutoCloseable {
         }
     }
 
-    /** A call that may change something: sent once. */
+    /** Makes a mutating call, which is sent only once. */
     public <T> T write(Function<Channel, T> call) {
         return call.apply(quick(System.nanoTime() + settings.commandTimeout().toNanos()));
     }
 
-    /** An endpoint that is connected, for calls that last. */
+    /** A connected endpoint, for long-running calls. */
     public Channel reachable() {
         return reachable(System.nanoTime() + settings.commandTimeout().toNanos());
     }
 
-    /** As {@link #reachable}, but over connections that cost less to make, as long as there is an endpoint that takes them. */
+    /** Like {@link #reachable}, but prefers lightweight connections while an endpoint accepts them. */
     private Channel quick(long end) {
         for (int i = 0; i < endpoints.size() && isQuick; i++) {
             var channel = endpoints.get(preferred).quick(patience(end));
@@ -134,7 +131,7 @@ public final class Wire implements AutoCloseable {
         throw Status.DEADLINE_EXCEEDED.asRuntimeException();
     }
 
-    /** Until when one endpoint is tried: where there is no other, a slow machine may need all the time. */
+    /** The deadline for trying one endpoint. The only endpoint gets all the time, because the host may be slow. */
     private long patience(long end) {
         long patience = System.nanoTime() + settings.dialTimeout().toNanos();
         return endpoints.size() == 1 || patience - end > 0 ? end : patience;

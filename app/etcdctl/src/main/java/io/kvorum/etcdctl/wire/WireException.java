@@ -1,10 +1,10 @@
 package io.kvorum.etcdctl.wire;
 
-/** The connection could not be prepared or authenticated. */
+/** Thrown when the connection cannot be set up or authenticated. */
 public final class WireException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
-    /** What the connection failed at. */
+    /** The stage at which the connection failed. */
     public enum Stage {
         FILES,
         AUTHENTICATION

@@ -3,7 +3,7 @@ package io.kvorum.etcdctl.wire;
 import java.time.Duration;
 import java.util.List;
 
-/** How to reach etcd. Empty file names mean: none. {@code secureByDefault} is about endpoints without a scheme. */
+/** The settings for connecting to etcd. An empty file name means none. {@code secureByDefault} applies to endpoints without a scheme. */
 public record WireSettings(
         List<String> endpoints,
         String cacert,

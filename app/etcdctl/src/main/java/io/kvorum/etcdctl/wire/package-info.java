@@ -1,4 +1,4 @@
-/** Connections to etcd's endpoints: choice, fail-over, TLS, authentication. */
+/** Connections to etcd: endpoint selection, failover, TLS and authentication. */
 @NullMarked
 package io.kvorum.etcdctl.wire;
 

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 
 class TableTextTest {
     @Test
-    void headingsStandInTheMiddleAndCellsOnTheRight() {
+    void headingsAreCenteredAndCellsRightAligned() {
         String table = TableText.of(
                 List.of("endpoint", "hash"), List.of(List.of("127.0.0.1:2379", "1"), List.of("x", "3060690342")));
 

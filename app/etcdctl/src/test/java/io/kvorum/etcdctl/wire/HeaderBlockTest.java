@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 final class HeaderBlockTest {
     private static final int ALWAYS_COMPRESSED = 0;
 
-    /** As a server writes them for whom allows it no table, in Huffman's code. */
+    /** Huffman-encoded headers, as a server writes them when the table size is zero. */
     private static byte[] written(Http2Headers headers) throws Exception {
         var encoder = new DefaultHttp2HeadersEncoder((name, value) -> false, false, 16, ALWAYS_COMPRESSED);
         encoder.maxHeaderTableSize(0);
@@ -49,7 +49,7 @@ final class HeaderBlockTest {
     }
 
     @Test
-    void headersThatEndTooEarlyAreAFailureOfTheConnection() throws Exception {
+    void truncatedHeadersFailTheConnection() throws Exception {
         byte[] whole = written(new DefaultHttp2Headers().status("200").add("grpc-status", "14"));
         for (int length = 3; length < whole.length; length++) {
             byte[] part = java.util.Arrays.copyOf(whole, length);

@@ -29,7 +29,7 @@ class PrivateKeyFileTest {
     }
 
     @Test
-    void aFileWithoutAKeyIsRefused() throws Exception {
+    void aFileWithoutAKeyIsRejected() throws Exception {
         Path file = Files.writeString(folder.resolve("client.key"), "nothing");
 
         assertThatThrownBy(() -> PrivateKeyFile.read(file))

@@ -40,7 +40,7 @@ class ServerTrustTest {
     }
 
     @Test
-    void aServerIsBelievedByEachNameAndPatternOfItsCertificate() {
+    void aServerIsTrustedForEachNameAndWildcardOfItsCertificate() {
         Identity server = authority.issue(LeafProfile.server("etcd", NAMES));
 
         for (String dialled : List.of("127.0.0.1", "etcd.example", "ETCD.example", "till.shop.example", "etcd1")) {
@@ -49,7 +49,7 @@ class ServerTrustTest {
     }
 
     @Test
-    void aServerOfAnotherNameOrAuthorityIsRefused() {
+    void aServerWithAnotherNameOrCaIsRejected() {
         Identity server = authority.issue(LeafProfile.server("etcd", NAMES));
         Identity foreign = CertificateAuthority.openOrCreate(folder, "other", "other-ca", InstantSource.system())
                 .issue(LeafProfile.server("etcd", NAMES));
@@ -70,7 +70,7 @@ class ServerTrustTest {
         assertThat(ServerTrust.holds(server, "")).isFalse();
     }
 
-    /** Shakes hands with a server of the loopback as if the name led there. */
+    /** Runs a TLS handshake with a loopback server as if the name resolved to it. */
     private void connect(String dialled, Identity identity) throws IOException, GeneralSecurityException {
         var context = SSLContext.getInstance("TLS");
         context.init(new KeyManager[] {new ReloadableKeyManager(identity)}, null, null);
@@ -94,7 +94,7 @@ class ServerTrustTest {
         try (var socket = (SSLSocket) door.accept()) {
             socket.startHandshake();
         } catch (IOException refused) {
-            // the client says so too
+            // the client reports it too
         }
     }
 

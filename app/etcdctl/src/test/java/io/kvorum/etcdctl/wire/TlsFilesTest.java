@@ -22,9 +22,9 @@ class TlsFilesTest {
     @TempDir
     private Path folder;
 
-    /** Go's clients take such a file, as K3s writes it after an exchange of authorities. */
+    /** Go clients accept such a file, which K3s writes after a CA rotation. */
     @Test
-    void furtherAuthoritiesMayStandBehindTheChain() throws IOException {
+    void additionalCasMayFollowTheChain() throws IOException {
         CertificateAuthority before =
                 CertificateAuthority.openOrCreate(folder, "ca", "etcd-server-ca", InstantSource.system());
         CertificateAuthority other =
@@ -39,7 +39,7 @@ class TlsFilesTest {
     }
 
     @Test
-    void aFileWithoutACertificateIsRefused() throws IOException {
+    void aFileWithoutACertificateIsRejected() throws IOException {
         CertificateAuthority authority =
                 CertificateAuthority.openOrCreate(folder, "ca", "etcd-server-ca", InstantSource.system());
         Identity leaf = authority.issue(LeafProfile.client("root"));

@@ -35,7 +35,7 @@ final class UnaryChannelTest {
     private Server server;
     private Endpoint endpoint;
 
-    /** Answers a put with what was put; fails with the value's text for the key "fail", and holds the key "hold" back. */
+    /** Echoes a put. Fails with the value as the message for the key "fail", and does not respond for the key "hold". */
     private final class Echo extends KVGrpc.KVImplBase {
         @Override
         public void put(PutRequest request, StreamObserver<PutResponse> answer) {
@@ -45,7 +45,7 @@ final class UnaryChannelTest {
                             .withDescription(request.getValue().toStringUtf8())
                             .asRuntimeException());
                 case "hold" -> {
-                    // never answered
+                    // never responds
                     held.countDown();
                 }
                 default -> {
@@ -94,7 +94,7 @@ final class UnaryChannelTest {
     }
 
     @Test
-    void messagesBeyondEveryWindowAndFrameArriveWholeBothWays() {
+    void messagesLargerThanWindowsAndFramesArriveIntactInBothDirections() {
         for (int size : new int[] {0, 65_535, 5_000_000, 1}) {
             ByteString value = ByteString.copyFrom(new byte[size]);
             assertThat(kv(PATIENCE).put(put("a", value)).getPrevKv().getValue()).isEqualTo(value);
@@ -102,7 +102,7 @@ final class UnaryChannelTest {
     }
 
     @Test
-    void aRefusalKeepsItsTextAndTheConnectionItsUse() {
+    void anErrorKeepsItsMessageAndTheConnectionStaysUsable() {
         ByteString text = ByteString.copyFromUtf8("etcdserver: 100 % für nichts");
 
         assertThatThrownBy(() -> kv(PATIENCE).put(put("fail", text)))
@@ -114,7 +114,7 @@ final class UnaryChannelTest {
     }
 
     @Test
-    void aCallEndsAtItsDeadlineAndTheNextOneConnectsAnew() {
+    void aCallFailsAtItsDeadlineAndTheNextOneReconnects() {
         assertThatThrownBy(() -> kv(Duration.ofMillis(200)).put(put("hold", ByteString.EMPTY)))
                 .isInstanceOfSatisfying(
                         StatusRuntimeException.class,
@@ -123,7 +123,7 @@ final class UnaryChannelTest {
     }
 
     @Test
-    void anInterruptEndsACallAndOthersAreAnsweredMeanwhile() throws Exception {
+    void anInterruptCancelsACallAndConcurrentCallsSucceed() throws Exception {
         var outcome = new java.util.concurrent.CompletableFuture<Throwable>();
         var stub = kv(PATIENCE);
         Thread caller = Thread.ofPlatform().start(() -> {
@@ -143,8 +143,8 @@ final class UnaryChannelTest {
     }
 
     @Test
-    void whereNobodyListensThereIsNoQuickWay() throws Exception {
-        try (Socket bound = new Socket()) { // which keeps others from listening there
+    void aClosedPortYieldsNoUnaryChannel() throws Exception {
+        try (Socket bound = new Socket()) { // prevents other processes from listening there
             bound.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
             assertThat(endpoint(bound.getLocalPort()).quick(System.nanoTime() + PATIENCE.toNanos()))
                     .isEmpty();
@@ -152,11 +152,11 @@ final class UnaryChannelTest {
     }
 
     @Test
-    void aConnectionThatNoServerAnswersOnIsNoQuickWay() throws Exception {
+    void aSilentServerYieldsNoUnaryChannel() throws Exception {
         try (ServerSocket proxy = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             Thread.ofVirtual().start(() -> {
                 try {
-                    proxy.accept().close(); // as a proxy does that finds nobody behind it
+                    proxy.accept().close(); // like a proxy without a backend
                 } catch (IOException e) {
                     throw new UncheckedIOException(e);
                 }
@@ -167,7 +167,7 @@ final class UnaryChannelTest {
     }
 
     @Test
-    void aServerThatHasGoneSinceTheLastCallIsNoticedBeforeTheNextOne() throws Exception {
+    void aServerThatStoppedSinceTheLastCallIsDetectedBeforeTheNext() throws Exception {
         assertThat(kv(PATIENCE).put(put("a", ByteString.EMPTY))).isNotNull();
 
         server.shutdownNow();
@@ -186,7 +186,7 @@ final class UnaryChannelTest {
     }
 
     @Test
-    void anEndpointWhosePortIsNoNumberIsRefused() {
+    void anEndpointWithANonNumericPortIsRejected() {
         var none = new Credentials("", "");
         var settings =
                 new WireSettings(List.of(), "", "", "", false, false, PATIENCE, PATIENCE, PATIENCE, PATIENCE, none);

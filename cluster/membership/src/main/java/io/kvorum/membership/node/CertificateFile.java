@@ -9,13 +9,13 @@ import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Certificates on disk that a server can give again. Stateless. */
+/** Reads cached certificates that can be fetched from a server again. Stateless. */
 final class CertificateFile {
     private static final Logger LOG = LoggerFactory.getLogger(CertificateFile.class);
 
     private CertificateFile() {}
 
-    /** None when the file is missing, or when a power cut left it empty or damaged. */
+    /** Empty if the file is missing, or was emptied or damaged by a power failure. */
     static List<X509Certificate> read(Path file) {
         if (!Files.exists(file)) {
             return List.of();

@@ -7,16 +7,16 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * What a node must see as its servers do, from the document that a server gives to nodes.
+ * The cluster-wide settings that a node fetches from a server.
  *
  * @param clusterCidr such as {@code 10.42.0.0/16}
- * @param flannelBackend how packets get from node to node: {@code vxlan}, {@code host-gw} or {@code none}
- * @param enforcesPolicies whether nodes enforce NetworkPolicies
- * @param leadsServices whether nodes lead Services' addresses to pods
- * @param hasCloudController whether the cluster's servers do what a cloud's controller does for nodes
- * @param isEdgeFailOver whether pods of a dead node are to run elsewhere within half a minute
- * @param isTunnelled whether servers reach kubelets by tunnels that nodes open
- * @param sharesImages whether nodes give each other the images that they have
+ * @param flannelBackend {@code vxlan}, {@code host-gw} or {@code none}
+ * @param enforcesPolicies true if nodes enforce NetworkPolicies
+ * @param leadsServices true if nodes run the service proxy
+ * @param hasCloudController true if the servers run the built-in cloud controller
+ * @param isEdgeFailOver true if the pods of a failed node are to be rescheduled within half a minute
+ * @param isTunnelled true if servers reach kubelets through tunnels that the nodes open
+ * @param sharesImages true if nodes serve their images to each other
  */
 public record ClusterSettings(
         String clusterCidr,
@@ -31,8 +31,8 @@ public record ClusterSettings(
         boolean isTunnelled,
         boolean sharesImages) {
     /**
-     * @param document with K3s's names
-     * @throws IllegalArgumentException when it is something else
+     * @param document with K3s's field names
+     * @throws IllegalArgumentException if it is invalid
      */
     static ClusterSettings parse(String document) {
         try {
@@ -66,7 +66,7 @@ public record ClusterSettings(
         return text;
     }
 
-    /** As Go writes a network: {@code {"IP":"10.42.0.0","Mask":"//8AAA=="}}. */
+    /** Parses Go's JSON for a network: {@code {"IP":"10.42.0.0","Mask":"//8AAA=="}}. */
     private static String range(JsonNode tree, String name) {
         JsonNode range = tree.path(name);
         String address = text(range, "IP");

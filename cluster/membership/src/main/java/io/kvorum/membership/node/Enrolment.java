@@ -32,8 +32,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes this machine a node: what is on disk and still good is used without asking anybody, the rest is asked of the
- * servers, for as long as it takes. One thread at a time.
+ * Obtains a node's certificates and the cluster settings. Uses valid files on disk without contacting a server, and requests the rest,
+ * retrying indefinitely. Not thread-safe.
  */
 public final class Enrolment {
     private static final Logger LOG = LoggerFactory.getLogger(Enrolment.class);
@@ -48,9 +48,9 @@ public final class Enrolment {
     private final CountDownLatch closing;
 
     /**
-     * @param authorities the cluster's, of its servers
-     * @param balancer the node's own way to servers
-     * @param closing ends the waiting for servers
+     * @param authorities the cluster's server CAs
+     * @param balancer the node's local load balancer
+     * @param closing stops the wait for servers
      */
     public Enrolment(
             JoiningNode node,
@@ -60,9 +60,9 @@ public final class Enrolment {
             InstantSource clock,
             CountDownLatch closing) {
         this.node = node;
-        this.token = token.as("node"); // which the servers take with either of their tokens
+        this.token = token.as("node"); // the servers accept it with the server token or the agent token
         this.serverAuthorities = List.copyOf(authorities);
-        // the given address first: a load balancer's becomes known to its cluster by being asked for
+        // the configured address first, so that the servers add a load balancer's address to their SANs
         this.servers = List.of(node.server(), balancer);
         this.clock = clock;
         this.closing = closing;
@@ -87,7 +87,7 @@ public final class Enrolment {
         return new Leaf("serving-kubelet", "serving-kubelet.crt", node.name(), node.addresses());
     }
 
-    /** @throws JoinRefused when a server says no for good */
+    /** @throws JoinRefused if a server rejects the node permanently */
     public NodeCredentials credentials() throws InterruptedException {
         try (SupervisorClient client = client(null)) {
             List<X509Certificate> clientAuthorities = clientAuthorities(client);
@@ -124,7 +124,7 @@ public final class Enrolment {
         return Pem.certificates(file);
     }
 
-    /** @param kubelet by which the servers know this node already; null before that */
+    /** @param kubelet the node's existing client certificate; null if it has none */
     private Identity identity(
             SupervisorClient client, Leaf leaf, X509Certificate authority, @Nullable KeyManager kubelet)
             throws InterruptedException {
@@ -143,7 +143,7 @@ public final class Enrolment {
         return fresh;
     }
 
-    /** A node that has another address needs one long after it joined, when its token may have ended or been rotated. */
+    /** A node whose address changed needs a certificate long after it joined, when its token may have expired or been rotated. */
     private Identity missing(SupervisorClient client, Leaf leaf, @Nullable KeyManager kubelet) throws IOException {
         try {
             return signed(client, leaf, withToken());
@@ -157,12 +157,12 @@ public final class Enrolment {
         }
     }
 
-    /** Whether another proof of who asks may help. */
+    /** Returns true if other credentials may succeed. */
     private static boolean isOfCaller(SupervisorRefused refusal) {
         return refusal.status() == 401 || refusal.status() == 403;
     }
 
-    /** The key stays here: a server sees the request alone. */
+    /** The private key stays on the node; the server sees only the certificate request. */
     private Identity signed(SupervisorClient client, Leaf leaf, SortedMap<String, String> headers) throws IOException {
         KeyPair keys = CertificateAuthority.newKeys();
         headers.put("k3s-Node-Name", node.name());
@@ -179,7 +179,7 @@ public final class Enrolment {
         return headers;
     }
 
-    /** As the servers say, or as they said last when none answers. */
+    /** Fetches the settings, or uses the cached ones if no server responds. */
     public ClusterSettings settings(NodeCredentials credentials) throws InterruptedException {
         try (SupervisorClient client = client(credentials.kubelet())) {
             Optional<ClusterSettings> kept = lastSettings(node);
@@ -208,7 +208,7 @@ public final class Enrolment {
         }
     }
 
-    /** What the servers said last; empty on a node that has never joined. */
+    /** The cached settings; empty on a node that has never joined. */
     public static Optional<ClusterSettings> lastSettings(JoiningNode node) {
         try {
             return Files.exists(node.settings())
@@ -222,11 +222,11 @@ public final class Enrolment {
     }
 
     /**
-     * Renews those certificates whose end is near; new handshakes show the new ones.
+     * Renews the certificates that expire soon. New handshakes use the new ones.
      *
-     * @return how many
-     * @throws IOException when no server answers
-     * @throws SupervisorRefused when one says no
+     * @return the number renewed
+     * @throws IOException if no server responds
+     * @throws SupervisorRefused if a server rejects the request
      */
     int renew(NodeCredentials credentials) throws IOException {
         int renewed = 0;
@@ -253,7 +253,7 @@ public final class Enrolment {
         return 1;
     }
 
-    /** By the certificate that the node has, so that a token which was rotated since does not matter. */
+    /** Authenticates with the current certificate, so that a token rotation does not matter. */
     private Identity renewed(SupervisorClient client, Leaf leaf) throws IOException {
         try {
             return signed(client, leaf, new TreeMap<>());

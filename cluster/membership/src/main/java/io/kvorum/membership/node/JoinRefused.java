@@ -1,6 +1,6 @@
 package io.kvorum.membership.node;
 
-/** This node cannot join, and trying again will not help; the text says what the operator can do. */
+/** Thrown when this node cannot join and a retry will not help. The message tells the operator what to do. */
 public final class JoinRefused extends RuntimeException {
     JoinRefused(String message) {
         super(message);

@@ -4,18 +4,18 @@ import io.kvorum.membership.RepeatedRequest;
 import io.kvorum.membership.SupervisorRefused;
 import java.util.concurrent.CountDownLatch;
 
-/** Asks the servers for what a node needs to join, for as long as it takes. */
+/** Retries a joining node's requests indefinitely. */
 final class JoinRetry {
     private final RepeatedRequest requests;
 
-    /** @param closing ends the insistence */
+    /** @param closing stops the retries */
     JoinRetry(CountDownLatch closing) {
         this.requests = RepeatedRequest.until(closing);
     }
 
     /**
-     * @param what is asked for, for the log
-     * @throws JoinRefused when a server said no for good, or the asking was ended
+     * @param what describes the request in the log
+     * @throws JoinRefused if a server rejected it permanently, or the retries were stopped
      */
     <T> T until(String what, RepeatedRequest.Request<T> request) throws InterruptedException {
         try {

@@ -5,10 +5,10 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * Who joins, and where it keeps what it gets.
+ * A joining node, and the locations of its files.
  *
- * @param addresses that the API server reaches this node by
- * @param server the address to join by
+ * @param addresses the addresses at which the API server reaches this node
+ * @param server the URL to join
  * @param folder such as {@code /var/lib/rancher/k3s/agent}
  * @param passwordFile such as {@code /etc/rancher/node/password}
  */

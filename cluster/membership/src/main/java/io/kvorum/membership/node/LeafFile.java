@@ -19,10 +19,10 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A certificate that a server signed for this node, and its key, in two files. One thread. */
+/** A certificate that a server signed for this node, and its key, in two files. Not thread-safe. */
 final class LeafFile {
     private static final Logger LOG = LoggerFactory.getLogger(LeafFile.class);
-    /** As K3s: a leaf that lives a year is renewed in its last four months. */
+    /** As in K3s, a one-year certificate is renewed in its last four months. */
     private static final Duration RENEW_BEFORE_END = Duration.ofDays(120);
 
     private final Path certificateFile;
@@ -41,7 +41,7 @@ final class LeafFile {
         return keyFile;
     }
 
-    /** What is on disk, if this authority vouches for it, it names this node in this way, and it has not ended. */
+    /** The identity on disk, if this CA signed it, it has these names, and it has not expired. */
     Optional<Identity> present(X509Certificate authority, String commonName, List<String> names, Instant now) {
         if (!Files.exists(certificateFile) || !Files.exists(keyFile)) {
             return Optional.empty();
@@ -83,13 +83,13 @@ final class LeafFile {
         }
     }
 
-    /** Whether so little of its life is left that it is time for another one. */
+    /** Returns true if the certificate is due for renewal. */
     static boolean isDue(Identity identity, Instant now) {
         Instant end = identity.certificate().getNotAfter().toInstant();
         return now.plus(RENEW_BEFORE_END).isAfter(end);
     }
 
-    /** The key first: a certificate without its key would be useless, a key without certificate is only replaced. */
+    /** Writes the key first: a certificate without its key is useless, but a key without a certificate is simply replaced. */
     void write(Identity identity) {
         AtomicFile.write(keyFile, Pem.encode(identity.key()), "rw-------");
         AtomicFile.write(certificateFile, Pem.encode(identity.chain()), "rw-r--r--");

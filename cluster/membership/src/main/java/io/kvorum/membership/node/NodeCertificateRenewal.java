@@ -7,7 +7,7 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Renews a node's certificates long before they end, on a thread of its own until it is closed. */
+/** Renews a node's certificates well before they expire, on a dedicated thread, until it is closed. */
 public final class NodeCertificateRenewal implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NodeCertificateRenewal.class);
     private static final Duration LOOK = Duration.ofHours(1);

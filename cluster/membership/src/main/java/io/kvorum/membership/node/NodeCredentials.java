@@ -5,8 +5,8 @@ import java.security.cert.X509Certificate;
 import java.util.List;
 
 /**
- * What a node has once it has joined: who it is to servers, in three roles, and to those who call it; and whom it believes.
- * The key managers show renewed certificates by themselves.
+ * The credentials of a joined node: three client identities, its serving identity, and the CAs it trusts. The key managers pick up
+ * renewed certificates automatically.
  */
 public record NodeCredentials(
         ReloadableKeyManager kubelet,

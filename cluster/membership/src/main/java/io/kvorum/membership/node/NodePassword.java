@@ -8,13 +8,13 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.HexFormat;
 
-/** What proves that this machine is the one that took this node's name first; kept where K3s keeps it. */
+/** The node password, which proves that this host first registered the node name. Stored at K3s's path. */
 public final class NodePassword {
     private static final int BYTES = 16;
 
     private NodePassword() {}
 
-    /** Reads it, or makes it up. */
+    /** Reads the password, or generates it. */
     public static String ensure(Path file) {
         try {
             if (Files.exists(file)) {

@@ -12,8 +12,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Registers the password of this server's own node, so that nobody with an agent's token can join under its name. Done once
- * after the start, on a virtual thread.
+ * Registers the password of this server's own node, so that a holder of the agent token cannot join under its name. Runs once after
+ * startup, on a virtual thread.
  */
 public final class OwnNodePassword implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(OwnNodePassword.class);
@@ -46,7 +46,7 @@ public final class OwnNodePassword implements AutoCloseable {
         try {
             String password = NodePassword.ensure(file);
             if (!passwords.admits(nodeName, password)) {
-                // a server is trusted with every name: this machine was set up anew
+                // the host was reinstalled; a server is trusted with any node name
                 passwords.replace(nodeName, password);
             }
             return true;

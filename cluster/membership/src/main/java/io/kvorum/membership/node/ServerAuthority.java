@@ -17,7 +17,7 @@ import java.util.concurrent.CountDownLatch;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Finds out which authority vouches for the cluster's servers: the one whose hash the token pins. */
+/** Finds the cluster's server CA and verifies it against the token's CA hash. */
 public final class ServerAuthority {
     private static final Logger LOG = LoggerFactory.getLogger(ServerAuthority.class);
 
@@ -25,7 +25,7 @@ public final class ServerAuthority {
     private final ServerToken token;
     private final CountDownLatch closing;
 
-    /** @param closing ends the waiting for servers */
+    /** @param closing stops the wait for servers */
     public ServerAuthority(JoiningNode node, ServerToken token, CountDownLatch closing) {
         this.node = node;
         this.token = token;
@@ -33,9 +33,9 @@ public final class ServerAuthority {
     }
 
     /**
-     * From disk if the token does not say otherwise, else from a server, for as long as it takes.
+     * Reads the CA from disk if it matches the token, or else fetches it from a server, retrying indefinitely.
      *
-     * @throws JoinRefused when the server is not of the token's cluster
+     * @throws JoinRefused if the server is not in the token's cluster
      */
     public List<X509Certificate> find() throws InterruptedException {
         Optional<String> present = present();

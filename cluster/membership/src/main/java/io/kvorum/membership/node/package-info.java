@@ -1,4 +1,4 @@
-/** How a machine without a control plane becomes a node of a cluster. */
+/** Joins an agent to a cluster: node certificates, the node password and the cluster settings. */
 @NullMarked
 package io.kvorum.membership.node;
 

@@ -81,7 +81,7 @@ class EnrolmentTest {
     }
 
     @Test
-    void aNodeThatHasJoinedStartsFromItsDiskWhileNoServerAnswers() throws Exception {
+    void aJoinedNodeStartsFromItsDiskWhileNoServerResponds() throws Exception {
         Enrolment first = enrolment(server.token());
         NodeCredentials before = first.credentials();
         first.settings(before);
@@ -97,7 +97,7 @@ class EnrolmentTest {
     }
 
     @Test
-    void authoritiesThatAPowerCutLeftEmptyAreFetchedAnew() throws Exception {
+    void caFilesEmptiedByAPowerFailureAreFetchedAgain() throws Exception {
         enrolment(server.token()).credentials();
         var authority = new ServerAuthority(node("10.0.0.7"), server.token(), closing);
         authority.find();
@@ -110,7 +110,7 @@ class EnrolmentTest {
     }
 
     @Test
-    void aServerThatIsNotReadyIsAskedAgain() throws Exception {
+    void aServerThatIsNotReadyIsRetried() throws Exception {
         server.refuse(1);
 
         assertThat(name(enrolment(server.token()).credentials().kubelet().identity()))
@@ -119,7 +119,7 @@ class EnrolmentTest {
     }
 
     @Test
-    void aWrongTokenIsRefusedForGood() {
+    void aWrongTokenIsRejectedWithoutRetry() {
         ServerToken wrong = new ServerToken(server.token().caHash(), "server", "guess");
 
         assertThatThrownBy(() -> enrolment(wrong).credentials())
@@ -129,7 +129,7 @@ class EnrolmentTest {
     }
 
     @Test
-    void whereTheGivenServerIsDeadTheNodesOwnWayToServersIsTried() throws Exception {
+    void theLocalLoadBalancerIsTriedWhenTheGivenServerIsDown() throws Exception {
         JoiningNode node =
                 new JoiningNode("a", List.of("10.0.0.7"), NOBODY, folder.resolve("agent"), folder.resolve("password"));
         var enrolment = new Enrolment(node, server.token(), server.serverCa().chain(), server.url(), clock, closing);
@@ -156,7 +156,7 @@ class EnrolmentTest {
     }
 
     @Test
-    void aNodeThatWasOffUntilItsCertificatesEndedAsksWithItsToken() throws Exception {
+    void aNodeWithExpiredCertificatesAuthenticatesWithItsToken() throws Exception {
         NodeCredentials credentials = enrolment(server.token()).credentials();
         now = end(credentials.kubelet().identity()).plus(Duration.ofDays(30));
 
@@ -166,7 +166,7 @@ class EnrolmentTest {
     }
 
     @Test
-    void aNodeWithANewAddressGetsANewServingCertificateAlone() throws Exception {
+    void aNodeWithANewAddressRenewsOnlyItsServingCertificate() throws Exception {
         NodeCredentials before = enrolment(server.token()).credentials();
 
         NodeCredentials after = new Enrolment(
@@ -178,9 +178,9 @@ class EnrolmentTest {
                 .isEqualTo(before.kubelet().identity().certificate());
     }
 
-    /** As after a change of --flannel-iface, on a node that joined by a token for a day. */
+    /** Simulates a change of --flannel-iface on a node that joined with a one-day token. */
     @Test
-    void aNodeWithANewAddressNeedsNoTokenThatIsStillGood() throws Exception {
+    void aNodeWithANewAddressNeedsNoValidToken() throws Exception {
         ServerToken former = server.token();
         enrolment(former).credentials();
         server.rotateToken("another");
@@ -193,7 +193,7 @@ class EnrolmentTest {
     }
 
     @Test
-    void theAuthorityIsBelievedByTheTokensHashAlone() throws Exception {
+    void theCaIsTrustedOnlyIfItMatchesTheTokensHash() throws Exception {
         assertThat(new ServerAuthority(node("10.0.0.7"), server.token(), closing).find())
                 .isEqualTo(server.serverCa().chain());
 
@@ -204,7 +204,7 @@ class EnrolmentTest {
     }
 
     @Test
-    void onceKnownTheAuthorityNeedsNoServer() throws Exception {
+    void aCachedCaNeedsNoServer() throws Exception {
         var authority = new ServerAuthority(node("10.0.0.7"), server.token(), closing);
         List<X509Certificate> authorities = authority.find();
         server.close();
@@ -213,7 +213,7 @@ class EnrolmentTest {
     }
 
     @Test
-    void aNodeThatIsStoppedWhileItWaitsForServersEnds() {
+    void aNodeCanBeStoppedWhileItWaitsForServers() {
         var authority = new ServerAuthority(node("10.0.0.7"), server.token(), closing);
         server.close();
         closing.countDown();

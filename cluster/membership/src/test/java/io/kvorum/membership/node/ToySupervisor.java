@@ -25,7 +25,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** The joining pages of a server, with keys and a door as real ones; remembers who asked for what. */
+/** A supervisor that serves the join endpoints with real keys over TLS, and records each request and its caller. */
 final class ToySupervisor implements AutoCloseable {
     private static final String SETTINGS = """
             {"ClusterIPRange":{"IP":"10.42.0.0","Mask":"//8AAA=="},
@@ -65,7 +65,7 @@ final class ToySupervisor implements AutoCloseable {
         password = fresh;
     }
 
-    /** The next requests are told that the server is not ready. */
+    /** Responds to the next requests that the server is not ready. */
     void refuse(int requests) {
         refusals.set(requests);
     }
@@ -74,7 +74,7 @@ final class ToySupervisor implements AutoCloseable {
         return serverCa;
     }
 
-    /** By whom and for which page, since the last time. */
+    /** The caller and path of each request since the last call. */
     List<String> asked() {
         List<String> all = List.copyOf(asked);
         asked.clear();

@@ -18,8 +18,8 @@ import java.util.Random;
 import java.util.UUID;
 
 /**
- * A program: writes a snapshot that holds what another one holds and so many further keys; ConfigMaps where the keys are to
- * be objects. Arguments: the old file, the new one, how many, bytes of each value, {@code objects} or {@code keys}.
+ * A program that copies a snapshot and adds keys or ConfigMaps to it. Arguments: the input file, the output file, the count, the bytes
+ * per value, and {@code objects} or {@code keys}.
  */
 public final class GrownSnapshot {
     private GrownSnapshot() {}
@@ -33,7 +33,7 @@ public final class GrownSnapshot {
         }
     }
 
-    /** What the old one holds, then the further keys, each in a revision of its own. */
+    /** The content of the input snapshot, followed by the added keys, each in a separate revision. */
     private record Grown(SnapshotFile old, int count, int bytes, boolean areObjects) implements SnapshotContent {
         @Override
         public void scan(EtcdBucket bucket, Visitor visitor) {

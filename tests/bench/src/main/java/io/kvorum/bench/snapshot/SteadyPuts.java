@@ -16,9 +16,9 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 
 /**
- * A program: four clients put small values through etcd's API and tell how long that took. Arguments: a server's address,
- * the folder of its etcd certificates, and for how many seconds; or, without that, counted is what begins between a line
- * on the standard input and its end.
+ * A program in which four clients put small values through the etcd API and report the latency. Arguments: a server's address, its etcd
+ * certificate directory, and the duration in seconds. Without a duration, it measures from the first line on standard input until that
+ * closes.
  */
 public final class SteadyPuts {
     private static final int CLIENTS = 4;

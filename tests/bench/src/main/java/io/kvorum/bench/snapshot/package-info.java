@@ -1,4 +1,4 @@
-/** Programs that the measurement of snapshots is made of. */
+/** Programs used by the snapshot benchmark. */
 @NullMarked
 package io.kvorum.bench.snapshot;
 

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 class HealthCheckFuzzTest {
     @Test
-    void portAnswersOrClosesWhateverArrives() throws Exception {
+    void portRespondsOrClosesForAnyInput() throws Exception {
         var listener = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
         try (var _ = new HealthCheckDoor(listener, () -> new HealthCheck("shop", "web", 1))) {
             new Fuzzer(Fuzzer.texts("GET /healthz HTTP/1.1\r\nHost: node\r\n\r\n"), "\r", "\n", "\r\n", "x")

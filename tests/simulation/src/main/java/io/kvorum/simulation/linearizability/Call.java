@@ -3,11 +3,11 @@ package io.kvorum.simulation.linearizability;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One thing a client asked for and what it heard. Times are of any unit, as long as all calls share one clock. A call
- * that surely did nothing (it was refused) belongs in no history.
+ * A client's request and its response. Times may have any unit, but all calls must share one clock. A call that certainly had no effect
+ * (it was rejected) does not belong in a history.
  *
- * @param output null when the client never learnt how it ended: it may have happened at any time since, or never
- * @param answeredAt when the client learnt it; not looked at without an output
+ * @param output null if the outcome is unknown: the call may have taken effect at any later time, or never
+ * @param answeredAt the time of the response; ignored without an output
  */
 public record Call<I, O>(I input, @Nullable O output, long calledAt, long answeredAt) {
     public Call {

@@ -2,9 +2,9 @@ package io.kvorum.simulation.linearizability;
 
 import java.util.List;
 
-/** What the checker found about a history. */
+/** The checker's result for a history. */
 public sealed interface Finding<I, O> {
-    /** @param order the calls in an order that explains all of them */
+    /** @param order a valid linearization of the calls */
     record Linearizable<I, O>(List<Call<I, O>> order) implements Finding<I, O> {
         public Linearizable {
             order = List.copyOf(order);
@@ -12,10 +12,10 @@ public sealed interface Finding<I, O> {
     }
 
     /**
-     * No order explains the history.
+     * The history is not linearizable.
      *
-     * @param longest the longest explanation there is of a beginning of it
-     * @param stuck the answered calls of which one had to come next and none could
+     * @param longest the longest linearizable prefix
+     * @param stuck the completed calls, one of which had to come next but none could
      */
     record Violated<I, O>(List<Call<I, O>> longest, List<Call<I, O>> stuck) implements Finding<I, O> {
         public Violated {
@@ -24,6 +24,6 @@ public sealed interface Finding<I, O> {
         }
     }
 
-    /** The search was given up: says nothing about the history. */
+    /** The search was abandoned, so the result is unknown. */
     record Undecided<I, O>(long steps) implements Finding<I, O> {}
 }

@@ -9,15 +9,14 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Searches an order of calls that explains all answers and in which no call comes before one that was answered before it
- * was made (the search of Wing and Gong, with Lowe's memory of the states it has been in). Without state of its own; any
- * thread may call it.
+ * Searches for a linearization: an order of calls that explains all responses and respects real time. Uses the algorithm of Wing and
+ * Gong with Lowe's memoization. Stateless.
  */
 public final class LinearizabilityChecker<S, I, O> {
     private final Model<S, I, O> model;
     private final long mostSteps;
 
-    /** @param mostSteps calls tried before the search is given up; a thing that works needs little more than one a call */
+    /** @param mostSteps the number of calls tried before giving up; a correct history needs little more than one step per call */
     public LinearizabilityChecker(Model<S, I, O> model, long mostSteps) {
         this.model = model;
         this.mostSteps = mostSteps;
@@ -35,7 +34,7 @@ public final class LinearizabilityChecker<S, I, O> {
         private final BitSet done = new BitSet();
         private final int answered;
 
-        /** Calls before this one are all done, so that the scan for candidates need not look at them. */
+        /** All earlier calls are linearized, so the scan for candidates skips them. */
         private int firstOpen;
 
         private List<Call<I, O>> longest = List.of();
@@ -75,7 +74,7 @@ public final class LinearizabilityChecker<S, I, O> {
             return new Finding.Linearizable<>(order());
         }
 
-        /** The next call, at or behind the given place, that may come now and leads where the search has not been. */
+        /** The next call, at or after the given index, that may be linearized now and leads to an unvisited state. */
         private @Nullable Frame<S> takeNext(S state, int from) {
             long horizon = earliestEnd();
             for (int i = Math.max(from, firstOpen);
@@ -98,7 +97,7 @@ public final class LinearizabilityChecker<S, I, O> {
             return null;
         }
 
-        /** Whoever was called later than this cannot come next: somebody was answered before. */
+        /** A call that started after this time cannot be next, because another completed before it. */
         private long earliestEnd() {
             long earliest = Long.MAX_VALUE;
             for (int i = done.nextClearBit(firstOpen); i < calls.size(); i = done.nextClearBit(i + 1)) {

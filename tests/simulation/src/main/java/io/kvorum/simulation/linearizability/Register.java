@@ -3,19 +3,19 @@ package io.kvorum.simulation.linearizability;
 import java.util.Objects;
 import java.util.Optional;
 
-/** One key that is read, written, deleted, and written if it holds something expected; an empty value means no key. */
+/** The model of one key with read, write, delete and compare-and-set. An empty value means that the key does not exist. */
 public final class Register implements Model<Optional<String>, Register.Input, Register.Output> {
-    /** What is asked of it. */
+    /** An operation. */
     public sealed interface Input {
         record Read() implements Input {}
 
-        /** @param value empty deletes */
+        /** @param value empty to delete the key */
         record Write(Optional<String> value) implements Input {}
 
         record WriteIf(Optional<String> expected, String value) implements Input {}
     }
 
-    /** What it answers. */
+    /** The result of an operation. */
     public sealed interface Output {
         record Value(Optional<String> value) implements Output {}
 

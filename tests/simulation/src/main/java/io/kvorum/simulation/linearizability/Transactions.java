@@ -7,14 +7,14 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Several keys that are read and written together if all of some keys hold what is expected. */
+/** The model of several keys with conditional transactions. */
 public final class Transactions implements Model<SortedMap<String, String>, Transactions.Input, Transactions.Output> {
     /**
-     * A transaction: the writes happen if every key expected holds its value; then the reads, either way.
+     * A transaction: applies the writes if every expected key has its value, then does the reads in either case.
      *
-     * @param expected keys with the value each must hold; an empty one must be missing
-     * @param writes keys with their new values; an empty one is deleted
-     * @param reads keys to read, after the writes
+     * @param expected the required value of each key; empty if it must not exist
+     * @param writes the new value of each key; empty to delete it
+     * @param reads the keys to read after the writes
      */
     public record Input(
             Map<String, Optional<String>> expected, Map<String, Optional<String>> writes, List<String> reads) {
@@ -25,7 +25,7 @@ public final class Transactions implements Model<SortedMap<String, String>, Tran
         }
     }
 
-    /** @param values what was read, in the order asked */
+    /** @param values the values read, in the order requested */
     public record Output(boolean succeeded, List<Optional<String>> values) {
         public Output {
             values = List.copyOf(values);

@@ -1,4 +1,4 @@
-/** Judges whether what clients saw could have come from one store that does one thing at a time. */
+/** Checks client histories for linearizability. */
 @NullMarked
 package io.kvorum.simulation.linearizability;
 

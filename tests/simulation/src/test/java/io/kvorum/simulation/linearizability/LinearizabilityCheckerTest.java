@@ -22,7 +22,7 @@ class LinearizabilityCheckerTest {
     }
 
     @Test
-    void aReadAfterAnAnsweredWriteMustSeeIt() {
+    void aReadAfterAnAcknowledgedWriteMustSeeIt() {
         assertThat(checker.check(List.of(write("a", 0, 1), read(null, 2, 3)))).isInstanceOf(Finding.Violated.class);
     }
 
@@ -69,7 +69,7 @@ class LinearizabilityCheckerTest {
     }
 
     @Test
-    void aSearchThatTakesTooLongSaysSo() {
+    void aSearchThatTakesTooLongIsReported() {
         LinearizabilityChecker<?, Register.Input, Register.Output> hasty =
                 new LinearizabilityChecker<>(new Register(), 10);
         List<Call<Register.Input, Register.Output>> history = new ArrayList<>();
@@ -89,7 +89,7 @@ class LinearizabilityCheckerTest {
         }
     }
 
-    /** Calls that take effect one after the other and overlap in what their clients see. */
+    /** Calls that take effect sequentially but overlap in time for their clients. */
     private static List<Call<Register.Input, Register.Output>> played(Random random) {
         Register register = new Register();
         Optional<String> state = register.initial();
