@@ -48,10 +48,6 @@ final class Journal {
         return base;
     }
 
-    Membership baseMembership() {
-        return baseMembership;
-    }
-
     LogEntry entry(long index) {
         return entries.get((int) (index - firstIndex()));
     }
