@@ -8,7 +8,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>helm-controller</artifactId>
-  <description>The objects HelmChart and HelmChartConfig, installed by Helm.</description>
+  <description>The Helm controller for HelmChart and HelmChartConfig resources.</description>
 
   <dependencies>
     <dependency>

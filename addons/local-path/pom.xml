@@ -8,7 +8,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>local-path</artifactId>
-  <description>K3s's class local-path: volumes that are folders of a node.</description>
+  <description>The K3s-compatible local-path provisioner, whose volumes are directories on a node.</description>
 
   <dependencies>
     <dependency>

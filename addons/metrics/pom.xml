@@ -8,7 +8,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>metrics</artifactId>
-  <description>What nodes and pods use, for kubectl top and autoscalers.</description>
+  <description>The metrics.k8s.io API: resource usage of nodes and pods, for kubectl top and autoscalers.</description>
 
   <dependencies>
     <dependency>

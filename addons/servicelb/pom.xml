@@ -8,7 +8,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>servicelb</artifactId>
-  <description>Services of type LoadBalancer at the addresses of nodes, as K3s serves them.</description>
+  <description>ServiceLB: exposes LoadBalancer Services on node addresses or virtual IPs.</description>
 
   <dependencies>
     <dependency>

@@ -8,7 +8,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>crictl</artifactId>
-  <description>The container runtime's command line, bundled.</description>
+  <description>The bundled crictl, a command-line client for the container runtime.</description>
 
   <dependencies>
     <dependency>

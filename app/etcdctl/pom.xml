@@ -8,7 +8,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>etcdctl</artifactId>
-  <description>etcd's command line, bundled.</description>
+  <description>The bundled etcdctl, a command-line client for the etcd API.</description>
 
   <dependencies>
     <dependency>

@@ -8,7 +8,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>certificates</artifactId>
-  <description>Authorities, their rotation, renewal of certificates, and join tokens.</description>
+  <description>CA rotation, certificate renewal and join tokens.</description>
 
   <dependencies>
     <dependency>
@@ -94,7 +94,7 @@
   </dependencies>
 
   <properties>
-    <!-- Both: much is signed here. -->
+    <!-- Both JIT compilers, because these tests compute many signatures. -->
     <test.compilers/>
   </properties>
 </project>

@@ -8,7 +8,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>manifests</artifactId>
-  <description>Applies the files of server/manifests.</description>
+  <description>Applies the files in server/manifests.</description>
 
   <dependencies>
     <dependency>

@@ -8,7 +8,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>membership</artifactId>
-  <description>How servers and agents join a cluster, and who its members are.</description>
+  <description>Cluster membership: joining and removing servers and agents.</description>
 
   <dependencies>
     <dependency>

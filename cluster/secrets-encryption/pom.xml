@@ -8,7 +8,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>secrets-encryption</artifactId>
-  <description>Secrets that stand in the store encrypted, in the formats of Kubernetes and K3s.</description>
+  <description>Encryption of Secrets at rest, in the formats of Kubernetes and K3s.</description>
 
   <dependencies>
     <dependency>
@@ -85,7 +85,7 @@
   </dependencies>
 
   <properties>
-    <!-- Both: much is signed here. -->
+    <!-- Both JIT compilers, because these tests compute many signatures. -->
     <test.compilers/>
   </properties>
 </project>

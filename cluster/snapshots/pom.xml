@@ -8,7 +8,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>snapshots</artifactId>
-  <description>A server's snapshots: saved on demand and by schedule, on its disk and in a bucket; bundles of a whole cluster.</description>
+  <description>On-demand and scheduled snapshots, on disk and in S3, and cluster recovery bundles.</description>
 
   <dependencies>
     <dependency>

@@ -8,7 +8,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>bench</artifactId>
-  <description>Measures the store against Debian's etcd and its datastores against each other, in alternation on the same machine.</description>
+  <description>Benchmarks that compare the store with etcd, and the datastores with each other, on one host.</description>
 
   <dependencies>
     <dependency>

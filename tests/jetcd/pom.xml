@@ -8,10 +8,10 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>jetcd-judge</artifactId>
-  <description>etcd's own Java client against our members and real ones: it must see the same.</description>
+  <description>Runs etcd's Java client against Kvorum and etcd, and expects the same results.</description>
 
   <dependencies>
-    <!-- Only so that it is built first: its classes and jetcd's share names, so they run in processes of their own. -->
+    <!-- Only for the build order. Its class names clash with jetcd's, so it runs in separate processes. -->
     <dependency>
       <groupId>io.kvorum</groupId>
       <artifactId>member</artifactId>

@@ -8,7 +8,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>member</artifactId>
-  <description>One member of the store as a process of its own, started with etcd's flags: for torture and benchmarks.</description>
+  <description>One store member as a standalone process with etcd's flags, for fault injection and benchmarks.</description>
 
   <dependencies>
     <dependency>
@@ -69,7 +69,7 @@
 
   <build>
     <plugins>
-      <!-- For proofs that start members as processes without ./dev build. -->
+      <!-- For tests that start members as processes without ./dev build. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>

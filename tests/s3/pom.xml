@@ -8,11 +8,11 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>s3-judge</artifactId>
-  <description>Snapshots in the bucket of a real S3 server that checks every signature.</description>
+  <description>Snapshot tests against a real S3 server that verifies every signature.</description>
 
   <dependencyManagement>
     <dependencies>
-      <!-- There is none of the version that the others have. -->
+      <!-- This artifact is not published in the version that the related ones use. -->
       <dependency>
         <groupId>tools.jackson.dataformat</groupId>
         <artifactId>jackson-dataformat-xml</artifactId>
@@ -27,7 +27,7 @@
       <artifactId>snapshot</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- The server to be judged by; it runs in a process of its own. -->
+    <!-- The S3 server for the tests. It runs in a separate process. -->
     <dependency>
       <groupId>org.gaul</groupId>
       <artifactId>s3proxy</artifactId>

@@ -8,7 +8,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>simulation</artifactId>
-  <description>Whole clusters of the store in one seeded run, and the checker of client histories.</description>
+  <description>Deterministic simulation of store clusters, and the linearizability checker.</description>
 
   <dependencies>
     <dependency>

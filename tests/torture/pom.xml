@@ -8,7 +8,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>torture</artifactId>
-  <description>Clusters of real processes under faults and load, their clients' histories judged.</description>
+  <description>Injects faults into clusters of real processes under load, and checks the clients' histories.</description>
 
   <dependencies>
     <dependency>
@@ -81,7 +81,7 @@
 
   <profiles>
     <profile>
-      <!-- What the hosts run has to be there first. With -Ddistribution.built it is, and nothing is built again for it. -->
+      <!-- Builds the programs that the hosts run first, unless -Ddistribution.built is set. -->
       <id>distribution-first</id>
       <activation>
         <property>

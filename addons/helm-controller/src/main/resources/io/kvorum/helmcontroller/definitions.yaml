@@ -26,25 +26,25 @@ spec:
           spec:
             type: object
             properties:
-              chart: {type: string, description: 'Name of the chart in the repository, or the whole address of an archive, or oci://.'}
-              chartContent: {type: string, description: 'The archive itself, in base64; goes before chart.'}
-              version: {type: string, description: 'Version of the chart in the repository; the newest one if left out.'}
-              repo: {type: string, description: 'Address of the repository.'}
-              repoCA: {type: string, description: 'Certificates of authorities that the repository is trusted by, in PEM.'}
-              repoCAConfigMap: {type: object, properties: {name: {type: string}}, description: 'A ConfigMap with such certificates.'}
-              authSecret: {type: object, properties: {name: {type: string}}, description: 'A Secret of the type kubernetes.io/basic-auth or kubernetes.io/tls for the repository.'}
-              authPassCredentials: {type: boolean, description: 'Give these credentials to other hosts too that the repository refers to.'}
-              dockerRegistrySecret: {type: object, properties: {name: {type: string}}, description: 'A Secret of the type kubernetes.io/dockerconfigjson for oci://.'}
-              insecureSkipTLSVerify: {type: boolean, description: 'Do not check the repository''s certificate.'}
-              plainHTTP: {type: boolean, description: 'Ask the registry over HTTP.'}
-              targetNamespace: {type: string, description: 'Where the chart is installed; this object''s namespace if left out.'}
-              createNamespace: {type: boolean, description: 'Create that namespace if it is missing.'}
-              set: {type: object, additionalProperties: {x-kubernetes-int-or-string: true}, description: 'Single values; they go before all others.'}
-              values: {x-kubernetes-preserve-unknown-fields: true, description: 'Values of the chart; they go before those of valuesContent.'}
-              valuesContent: {type: string, description: 'Values of the chart, as a text in YAML.'}
+              chart: {type: string, description: 'Chart name in the repository, URL of a chart archive, or oci:// reference.'}
+              chartContent: {type: string, description: 'Base64-encoded chart archive. Overrides chart.'}
+              version: {type: string, description: 'Chart version in the repository. Defaults to the latest.'}
+              repo: {type: string, description: 'URL of the chart repository.'}
+              repoCA: {type: string, description: 'PEM-encoded CA certificates used to verify the repository.'}
+              repoCAConfigMap: {type: object, properties: {name: {type: string}}, description: 'ConfigMap with CA certificates used to verify the repository.'}
+              authSecret: {type: object, properties: {name: {type: string}}, description: 'Secret of type kubernetes.io/basic-auth or kubernetes.io/tls for the repository.'}
+              authPassCredentials: {type: boolean, description: 'Also send the credentials to other hosts that the repository refers to.'}
+              dockerRegistrySecret: {type: object, properties: {name: {type: string}}, description: 'Secret of type kubernetes.io/dockerconfigjson for oci://.'}
+              insecureSkipTLSVerify: {type: boolean, description: 'Do not verify the repository''s TLS certificate.'}
+              plainHTTP: {type: boolean, description: 'Connect to the registry over plain HTTP.'}
+              targetNamespace: {type: string, description: 'Namespace to install the chart in. Defaults to this object''s namespace.'}
+              createNamespace: {type: boolean, description: 'Create the target namespace if it does not exist.'}
+              set: {type: object, additionalProperties: {x-kubernetes-int-or-string: true}, description: 'Individual chart values. They override all other values.'}
+              values: {x-kubernetes-preserve-unknown-fields: true, description: 'Chart values. They override valuesContent.'}
+              valuesContent: {type: string, description: 'Chart values as a YAML string.'}
               valuesSecrets:
                 type: array
-                description: Secrets with values of the chart, in the namespace of this object.
+                description: Secrets with chart values, in the namespace of this object.
                 items:
                   type: object
                   properties:
@@ -55,18 +55,18 @@ spec:
                 type: string
                 default: reinstall
                 enum: [abort, reinstall, retry]
-                description: What follows when Helm fails. abort leaves the release to you, reinstall removes it and installs it anew, retry upgrades it.
-              serverSide: {type: string, enum: ['true', 'false', auto], description: 'Whether the server merges the fields of objects. auto leaves it as it was when the chart was installed.'}
-              forceConflicts: {type: boolean, description: 'Take over fields that others own.'}
-              timeout: {type: string, description: 'How long Helm may take for one step, such as 300s.'}
-              backOffLimit: {type: integer, format: int32, description: 'How often a failed run is repeated.'}
-              bootstrap: {type: boolean, description: 'The cluster needs this chart to run pods, as it does a network of its own.'}
-              takeOwnership: {type: boolean, description: 'Take over objects that are there already.'}
+                description: Action when Helm fails. abort leaves the release as it is, reinstall uninstalls it and installs it again, and retry upgrades it.
+              serverSide: {type: string, enum: ['true', 'false', auto], description: 'Use server-side apply. auto keeps the method used when the chart was installed.'}
+              forceConflicts: {type: boolean, description: 'Take ownership of fields that other field managers own.'}
+              timeout: {type: string, description: 'Timeout for each Helm operation, such as 300s.'}
+              backOffLimit: {type: integer, format: int32, description: 'Number of retries after a failed run.'}
+              bootstrap: {type: boolean, description: 'The cluster needs this chart before it can run pods, as with a CNI plugin.'}
+              takeOwnership: {type: boolean, description: 'Take ownership of existing objects.'}
               jobImage: {type: string, description: 'Image that runs Helm.'}
-              podSecurityContext: {type: object, x-kubernetes-preserve-unknown-fields: true, description: 'Of the pod that runs Helm.'}
-              securityContext: {type: object, x-kubernetes-preserve-unknown-fields: true, description: 'Of its container.'}
-              driver: {type: string, enum: [secret, configmap], description: 'What Helm keeps its releases in.'}
-              helmVersion: {type: string, description: 'Does nothing; there is one version.'}
+              podSecurityContext: {type: object, x-kubernetes-preserve-unknown-fields: true, description: 'Security context of the pod that runs Helm.'}
+              securityContext: {type: object, x-kubernetes-preserve-unknown-fields: true, description: 'Security context of the container that runs Helm.'}
+              driver: {type: string, enum: [secret, configmap], description: 'Storage driver for Helm''s release records.'}
+              helmVersion: {type: string, description: 'Ignored, because only one Helm version is supported.'}
           status:
             type: object
             properties:
@@ -101,11 +101,11 @@ spec:
           spec:
             type: object
             properties:
-              values: {x-kubernetes-preserve-unknown-fields: true, description: 'Values of the chart; they go before those of valuesContent.'}
-              valuesContent: {type: string, description: 'Values of the chart, as a text in YAML.'}
+              values: {x-kubernetes-preserve-unknown-fields: true, description: 'Chart values. They override valuesContent.'}
+              valuesContent: {type: string, description: 'Chart values as a YAML string.'}
               valuesSecrets:
                 type: array
-                description: Secrets with values of the chart, in the namespace of this object.
+                description: Secrets with chart values, in the namespace of this object.
                 items:
                   type: object
                   properties:
@@ -115,6 +115,6 @@ spec:
               failurePolicy:
                 type: string
                 enum: [abort, reinstall, retry]
-                description: Goes before that of the HelmChart.
-              serverSide: {type: string, enum: ['true', 'false', auto], description: 'Goes before that of the HelmChart.'}
-              forceConflicts: {type: boolean, description: 'Goes before that of the HelmChart.'}
+                description: Overrides the same field of the HelmChart.
+              serverSide: {type: string, enum: ['true', 'false', auto], description: 'Overrides the same field of the HelmChart.'}
+              forceConflicts: {type: boolean, description: 'Overrides the same field of the HelmChart.'}

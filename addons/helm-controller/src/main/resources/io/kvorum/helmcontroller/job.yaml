@@ -21,7 +21,7 @@ spec:
           allowPrivilegeEscalation: false
           capabilities: {drop: [ALL]}
           readOnlyRootFilesystem: true
-        # These are the places where K3s's own image looks, so that jobImage may name that one.
+        # K3s's image uses these paths, so jobImage may name that image.
         volumeMounts:
         - {name: klipper-helm, mountPath: /home/klipper-helm/.helm}
         - {name: klipper-cache, mountPath: /home/klipper-helm/.cache}

@@ -16,7 +16,7 @@ spec:
     schema:
       openAPIV3Schema:
         type: object
-        description: A file of server/manifests as it was applied last.
+        description: The last applied version of a file in server/manifests.
         properties:
           spec:
             type: object

@@ -35,7 +35,7 @@ final class Unused extends ManagedChannel {
 
     @Override
     public <A, B> ClientCall<A, B> newCall(MethodDescriptor<A, B> method, CallOptions options) {
-        throw new IllegalStateException("nobody calls");
+        throw new IllegalStateException("this channel must not be used");
     }
 
     @Override

@@ -166,7 +166,7 @@ final class Administration {
     }
 
     private void restricted() {
-        seen.step("nobody reads", client.getKVClient().get(bytes("k1")), answer -> answer.getCount());
+        seen.step("anonymous read", client.getKVClient().get(bytes("k1")), answer -> answer.getCount());
         try (Client ann = as("ann", "word")) {
             KV kv = ann.getKVClient();
             seen.step("ann reads", kv.get(bytes("k1")), answer -> answer.getCount());

@@ -33,7 +33,7 @@ final class LeaseLedger {
 
     Promise of(LeaseId id) {
         Promise promise = promises.get(id.value());
-        Violation.unless(promise != null, "leases are asked for", "nobody asked for %s", id);
+        Violation.unless(promise != null, "leases are asked for", "no client requested %s", id);
         return Objects.requireNonNull(promise);
     }
 

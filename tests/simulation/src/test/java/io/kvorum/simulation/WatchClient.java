@@ -113,7 +113,7 @@ final class WatchClient {
 
     /** After a compaction, the client lists all keys and watches from that revision. */
     private void startAnew(SimulatedMember at, StoreException.Compacted e) {
-        Violation.unless(next < e.compacted().value(), "compaction answers", "%d is refused with %s", next, e);
+        Violation.unless(next < e.compacted().value(), "compaction answers", "%d is rejected with %s", next, e);
         stream = null;
         Answered<Answer.OfRange> all = at.store().range(new Operation.Range(range), Consistency.SERIALIZABLE);
         next = Math.max(next, all.revision().value() + 1);

@@ -83,7 +83,7 @@ class TortureTest {
     private static Path data(Seat seat) {
         Seat.Sitter sitter = seat.sitter();
         if (sitter == null) {
-            throw new IllegalStateException("nobody sits on host " + seat.host());
+            throw new IllegalStateException("no member on host " + seat.host());
         }
         return sitter.data();
     }
