@@ -215,7 +215,7 @@ class HelmChartsTest {
     }
 
     @Test
-    void theConfigurationDecidesHowFieldsAreMerged() {
+    void theHelmChartConfigControlsServerSideApply() {
         chart("chart: shop, forceConflicts: true, serverSide: auto");
         assertThat(arguments(installation())).containsExactly("install", "--server-side", "true", "--force-conflicts");
 
@@ -325,7 +325,7 @@ class HelmChartsTest {
     }
 
     @Test
-    void aChartWhoseFailureIsLeftToPeopleIsTriedOnWhileItCannotBeHadAndLeavesFewPods() {
+    void aChartWithFailurePolicyAbortIsRetriedWhileUnavailableAndLeavesFewPods() {
         chart("chart: shop, failurePolicy: abort");
         Job first = installation();
         assertThat(first.getSpec().getBackoffLimit()).isLessThan(10);

@@ -22,7 +22,7 @@ class K3sProvisionerTest {
     private final ObjectApi api = cluster.api;
 
     @Test
-    void theProvisionerThatCameWithASnapshotOfK3sIsReplaced() {
+    void theProvisionerFromAK3sSnapshotIsReplaced() {
         api.create(deployment("local-path-provisioner", "local-storage"));
         api.create(deployment("other", "local-storage"));
 

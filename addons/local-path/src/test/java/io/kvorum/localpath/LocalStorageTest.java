@@ -166,7 +166,7 @@ class LocalStorageTest {
     }
 
     @Test
-    void theDataOfAClaimThatIsThereIsNeverRemoved() {
+    void theDataOfAnExistingClaimIsNeverDeleted() {
         ObjectKey kept = cluster.volumeOf(api.create(claim("kept", "ReadWriteOnce")));
         ObjectKey other = cluster.volumeOf(api.create(claim("other", "ReadWriteOnce")));
         cluster.bind(new ObjectKey("default", "kept"), kept);

@@ -36,7 +36,7 @@ class VolumeFoldersTest {
     }
 
     @Test
-    void onAShareOfAllNodesAClaimIsServedForAllOfThem() {
+    void aClaimOnASharedFileSystemIsAvailableOnAllNodes() {
         cluster.configure("{'nodePathMap':[],'sharedFileSystemPath':'/mnt/share'}");
 
         ObjectKey name = cluster.volumeOf(api.create(claim("data", "ReadWriteMany")));
@@ -58,7 +58,7 @@ class VolumeFoldersTest {
     }
 
     @Test
-    void aClaimThatNoPodWaitsForIsTriedAgain() {
+    void aClaimWithoutAWaitingPodIsRetried() {
         cluster.configure("{'nodePathMap':[],'sharedFileSystemPath':'/mnt/share'}");
         api.create(new StorageClassBuilder(LocalPathClass.make())
                 .editMetadata()

@@ -98,7 +98,7 @@ class MetricsApiTest {
     }
 
     @Test
-    void useIsWhatWasAddedBetweenTwoReadings() throws IOException {
+    void usageIsTheDifferenceBetweenTwoSamples() throws IOException {
         JsonNode node = get("/nodes").path("items").path(0);
         assertThat(node.path("usage").toString()).isEqualTo("{\"cpu\":\"250000000n\",\"memory\":\"1024000Ki\"}");
 
@@ -119,7 +119,7 @@ class MetricsApiTest {
     }
 
     @Test
-    void whatIsNotThereIsNotFound() throws IOException {
+    void aMissingObjectIsNotFound() throws IOException {
         assertThat(get("/nodes/gone").path("message").asString(""))
                 .isEqualTo("nodemetrics.metrics.k8s.io \"gone\" not found");
         assertThat(get("/namespaces/other/pods").path("items").size()).isZero();

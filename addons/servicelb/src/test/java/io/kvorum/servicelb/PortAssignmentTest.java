@@ -33,7 +33,7 @@ class PortAssignmentTest {
     }
 
     @Test
-    void everyReadyNodeServesByItsAddress() {
+    void everyReadyNodeContributesItsAddress() {
         Node away = new NodeBuilder(Site.node("away", "10.0.0.11"))
                 .editStatus()
                 .editFirstCondition()
@@ -66,7 +66,7 @@ class PortAssignmentTest {
     }
 
     @Test
-    void aLocalServiceIsReachedByThatAddressOnceAllServersHaveItsPods() {
+    void aLocalServiceGetsTheVirtualIpOnceAllServersHaveItsPods() {
         Service local = new ServiceBuilder(Site.service("web", 80))
                 .editSpec()
                 .withExternalTrafficPolicy("Local")
@@ -90,7 +90,7 @@ class PortAssignmentTest {
     }
 
     @Test
-    void aNodeIsNamedByTheAddressThatOthersReachItBy() {
+    void aNodesExternalAddressIsPreferred() {
         Node outside = new NodeBuilder(TILL)
                 .editStatus()
                 .addNewAddress("192.0.2.7", "ExternalIP")
@@ -101,7 +101,7 @@ class PortAssignmentTest {
     }
 
     @Test
-    void theOlderOfTwoServicesHasThePortUnlessTheOtherHasItAlready() {
+    void theOlderServiceWinsAPortUnlessTheOtherAlreadyHasIt() {
         Service older = Site.service("older", 80);
         Service younger = new ServiceBuilder(Site.service("younger", 80))
                 .editMetadata()
@@ -126,7 +126,7 @@ class PortAssignmentTest {
     }
 
     @Test
-    void aPodsOwnPortIsLeftToIt() {
+    void aPodKeepsItsHostPort() {
         PortAssignment assignment = on(List.of(TILL, STORE));
         HostPorts.of(List.of(Site.podWithHostPort("proxy", "till", 80))).forEach(assignment::take);
 
@@ -210,7 +210,7 @@ class PortAssignmentTest {
     }
 
     @Test
-    void labelledNodesServeAloneAndPoolsKeepToThemselves() {
+    void labelsRestrictServicesToSelectedNodesAndPools() {
         Node first = Site.labelled(Site.labelled(TILL, "enablelb", "true"), "lbpool", "pool1");
         Node second = Site.labelled(Site.labelled(STORE, "enablelb", "true"), "lbpool", "pool2");
         Service pooled = new ServiceBuilder(Site.service("pooled", 443))
@@ -225,7 +225,7 @@ class PortAssignmentTest {
     }
 
     @Test
-    void aTaintKeepsServicesAwayUnlessItOnlyMarksServers() {
+    void aTaintExcludesANodeUnlessItOnlyMarksServers() {
         Node server = tainted(TILL, "node-role.kubernetes.io/control-plane");
         Node special = tainted(STORE, "example.com/camera");
 

@@ -90,7 +90,7 @@ class ServiceLoadBalancerTest {
     }
 
     @Test
-    void anotherLoadBalancerHasTheLastWord() {
+    void anotherLoadBalancerControllerIsNotOverwritten() {
         api.create(Site.node("till", "10.0.0.9"));
         api.create(Site.service("web", 80));
         eventually(() -> assertThat(addresses()).containsExactly("10.0.0.9"));

@@ -134,7 +134,7 @@ class VirtualAssignmentTest {
     }
 
     @Test
-    void aPoolIsWrittenAsForMetalLb() {
+    void aPoolUsesMetalLbSyntax() {
         AddressPool pool = AddressPool.of(List.of("10.0.0.8/30", "10.0.1.7", "10.0.2.1 - 10.0.2.2"));
 
         assertThat(pool.addresses()).containsExactly("10.0.0.9", "10.0.0.10", "10.0.1.7", "10.0.2.1", "10.0.2.2");

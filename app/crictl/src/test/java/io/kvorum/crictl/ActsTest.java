@@ -85,7 +85,7 @@ class ActsTest {
     }
 
     @Test
-    void oneFailureDoesNotKeepTheOthersFromBeingDone() {
+    void oneFailureDoesNotStopTheOtherOperations() {
         has("b", ContainerState.CONTAINER_EXITED, "");
 
         Player.Result result = player.run("rm", "a", "b");
@@ -163,7 +163,7 @@ class ActsTest {
     }
 
     @Test
-    void aSynchronousCommandPassesItsExitCodeOn() {
+    void aSynchronousCommandReturnsItsExitCode() {
         Player.Result result = player.run("exec", "-s", "c", "ls", "-l", "--color");
 
         assertThat(result.exitCode()).isEqualTo(3);

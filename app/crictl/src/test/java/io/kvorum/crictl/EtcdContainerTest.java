@@ -110,7 +110,7 @@ class EtcdContainerTest {
     }
 
     @Test
-    void itIsThereWhileTheRuntimeIsDown() throws Exception {
+    void itIsListedWhileTheRuntimeIsDown() throws Exception {
         String id = id();
         Player alone = new Player(folder, folder.resolve("nowhere.sock"));
 

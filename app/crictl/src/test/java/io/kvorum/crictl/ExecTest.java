@@ -57,7 +57,7 @@ class ExecTest {
     }
 
     @Test
-    void containersCanBeChosenInsteadOfNamed() throws Exception {
+    void containersCanBeSelectedByFilter() throws Exception {
         runtime.containers.add(Container.newBuilder()
                 .setId("abc")
                 .setMetadata(ContainerMetadata.newBuilder().setName("web"))

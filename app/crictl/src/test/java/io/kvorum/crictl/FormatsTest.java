@@ -101,7 +101,7 @@ class FormatsTest {
     }
 
     @Test
-    void containersAreChosenByWhatTheirNamesAreLike() {
+    void containersAreFilteredByNamePattern() {
         assertThat(player.out("ps", "-a", "-q", "--name", "^j")).isEqualTo(JOB + "\n");
         assertThat(player.out("ps", "-a", "-q", "--name", "^x")).isEmpty();
         assertThat(player.out("ps", "-q", "--namespace", "sho")).isEqualTo(WEB + "\n");
@@ -254,7 +254,7 @@ class FormatsTest {
     }
 
     @Test
-    void everyCommandExplainsItself() {
+    void everyCommandHasHelp() {
         assertThat(player.out("--help")).contains("COMMANDS:").contains("images, image, img  List images");
         player.out("completion", "fish")
                 .lines()

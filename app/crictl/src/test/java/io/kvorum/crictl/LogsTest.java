@@ -48,7 +48,7 @@ class LogsTest {
     }
 
     @Test
-    void outputAndErrorsGoWhereTheContainerSentThem() {
+    void stdoutAndStderrStaySeparate() {
         Player.Result result = player.run("logs", "c");
 
         assertThat(result.out()).isEqualTo("one\nhalf a line\n");

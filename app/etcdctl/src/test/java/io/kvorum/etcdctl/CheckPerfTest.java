@@ -14,7 +14,7 @@ class CheckPerfTest {
     private Path folder;
 
     @Test
-    void aCheckWritesAtItsRateJudgesAndLeavesNothingBehind() throws Exception {
+    void aCheckWritesAtItsRateReportsAndCleansUp() throws Exception {
         assumeTrue(RealEtcd.installed(), "no real etcd in /usr/bin to measure");
         try (RealEtcd etcd = new RealEtcd(folder, 1, false)) {
             Player ours = new Player(etcd, false, List.of("--endpoints=" + etcd.endpoints()));

@@ -14,7 +14,7 @@ class EtcdctlTest {
     private final ByteArrayOutputStream err = new ByteArrayOutputStream();
 
     @Test
-    void aFlagWinsOverItsVariableWithoutComplaint() {
+    void aFlagOverridesItsVariableWithoutAnError() {
         int exitCode = run(
                 Map.of("ETCDCTL_ENDPOINTS", "127.0.0.1:1", "ETCDCTL_WRITE_OUT", "json"),
                 "--endpoints",

@@ -29,27 +29,27 @@ class GoldenSessionTest {
     }
 
     @Test
-    void keysAndTransactionsReadTheSame() throws Exception {
+    void keysAndTransactionsMatchUpstream() throws Exception {
         compare("keys", 1, false);
     }
 
     @Test
-    void leasesWatchesAndLocksReadTheSame() throws Exception {
+    void leasesWatchesAndLocksMatchUpstream() throws Exception {
         compare("leases", 1, false);
     }
 
     @Test
-    void usersAndRolesReadTheSame() throws Exception {
+    void usersAndRolesMatchUpstream() throws Exception {
         compare("users", 1, false);
     }
 
     @Test
-    void maintenanceReadsTheSame() throws Exception {
+    void maintenanceMatchesUpstream() throws Exception {
         compare("maintenance", 1, false);
     }
 
     @Test
-    void threeMembersReadTheSame() throws Exception {
+    void threeMembersMatchUpstream() throws Exception {
         try (RealEtcd both = new RealEtcd(folder.resolve("both"), 3, false)) {
             // one cluster for both: the order of members depends on their ids
             Player real = new Player(both, true, always(both, false));
@@ -59,7 +59,7 @@ class GoldenSessionTest {
     }
 
     @Test
-    void mutualTlsReadsTheSame() throws Exception {
+    void mutualTlsMatchesUpstream() throws Exception {
         compare("tls", 1, true);
     }
 

@@ -30,7 +30,7 @@ class SnapshotCommandsTest {
     }
 
     @Test
-    void aSavedSnapshotIsWholeAndForItsOwnerOnlyAndReadsAsTheRealOneReadsIt() throws Exception {
+    void aSavedSnapshotIsCompleteAndPrivateAndItsStatusMatchesUpstream() throws Exception {
         Path file = folder.resolve("saved.db");
         try (RealEtcd etcd = new RealEtcd(folder.resolve("etcd"), 1, false)) {
             for (int i = 0; i < 20; i++) {
@@ -65,7 +65,7 @@ class SnapshotCommandsTest {
     }
 
     @Test
-    void aSnapshotThatCannotBeFetchedLeavesTheOlderOne() throws Exception {
+    void aFailedSaveKeepsThePreviousSnapshot() throws Exception {
         Path file = Files.writeString(folder.resolve("saved.db"), "an older one");
         assertThat(run("--endpoints", "127.0.0.1:1", "--command-timeout", "200ms", "snapshot", "save", file.toString()))
                 .isEqualTo(1);

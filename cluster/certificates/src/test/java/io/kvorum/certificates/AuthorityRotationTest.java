@@ -164,7 +164,7 @@ class AuthorityRotationTest {
     }
 
     @Test
-    void aServerThatJoinsLaterHasThemAlready() throws IOException {
+    void aServerThatJoinsLaterAlreadyHasTheNewCas() throws IOException {
         put(successorOfServerCa(), "");
         StagedAuthorities.takeOver(first, first.resolve("agent"), NOW);
         Path third = folder.resolve("third");
@@ -177,7 +177,7 @@ class AuthorityRotationTest {
     }
 
     @Test
-    void aStartThatWasCutOffIsFinishedByTheNext() throws IOException {
+    void anInterruptedStartIsFinishedByTheNext() throws IOException {
         put(successorOfServerCa(), "");
         Files.move(first.resolve("tls"), first.resolve("tls-cut-off"));
 

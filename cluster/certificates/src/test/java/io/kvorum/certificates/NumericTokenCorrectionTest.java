@@ -26,13 +26,13 @@ class NumericTokenCorrectionTest {
     }
 
     @Test
-    void aServerStartsByTheTokenThatYamlReadAsANumber() {
+    void aServerStartsWithATokenThatYamlParsedAsANumber() {
         server.startWith("Infinity");
         assertThat(server.startWith("12e4567").password()).isEqualTo("Infinity");
     }
 
     @Test
-    void theKeysInTheStoreMoveToTheTokenAsItWasTyped() throws IOException {
+    void theBootstrapDataIsReencryptedWithTheTokenAsTyped() throws IOException {
         TokenRotation rotation = server.rotation(server.startWith("Infinity"));
         rotation.rotate("Infinity");
 
@@ -56,7 +56,7 @@ class NumericTokenCorrectionTest {
     }
 
     @Test
-    void onlyNumbersThatAreWrittenOtherwiseDiffer() {
+    void onlyNumbersThatParsingChangesAreCorrected() {
         assertThat(NumericTokenCorrection.numberIn("12e4567")).contains("Infinity");
         assertThat(NumericTokenCorrection.numberIn("1.50")).contains("1.5");
         assertThat(List.of("12345678", "secret", "12e4567f", "a: [b", "true"))

@@ -42,7 +42,7 @@ class ManifestFolderTest {
     }
 
     @Test
-    void anEndingMayBeInCapitals() throws IOException {
+    void anExtensionMayBeUpperCase() throws IOException {
         file("manifests/UPPER.YAML");
         file("manifests/Mixed.Json");
         assertThat(found()).containsExactly("Mixed.Json", "UPPER.YAML");
@@ -68,7 +68,7 @@ class ManifestFolderTest {
     }
 
     @Test
-    void aFileThatWasJustWrittenMayBeHalfOfIt() throws IOException {
+    void aRecentlyWrittenFileIsTreatedAsIncomplete() throws IOException {
         Path file = file("manifests/fresh.yaml");
         var folder = new ManifestFolder(file.getParent(), Set.of(), Duration.ofSeconds(5));
         assertThat(folder.read(file, Instant.now())).isEmpty();
@@ -76,7 +76,7 @@ class ManifestFolderTest {
     }
 
     @Test
-    void eachFileHasAnAddonWhoseNameIsAllowedAndItsOwn() throws IOException {
+    void eachFileHasAnAddonWithAValidUniqueName() throws IOException {
         file("manifests/My_Shop.yaml");
         file("manifests/a.yaml");
         file("manifests/below/a.yaml");

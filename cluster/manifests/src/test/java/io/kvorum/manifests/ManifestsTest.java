@@ -122,7 +122,7 @@ class ManifestsTest {
     }
 
     @Test
-    void aSkippedOrDisabledFileIsAsIfItWereNotThere() throws IOException {
+    void aSkippedOrDisabledFileIsIgnored() throws IOException {
         write("skipped.yaml", settings("skipped", "1"));
         write("skipped.yaml.skip", "");
         write("traefik.yaml", settings("traefik", "1"));
@@ -178,7 +178,7 @@ class ManifestsTest {
     }
 
     @Test
-    void filesThatAreNoManifestsHoldNoDeletionBack() throws IOException {
+    void filesThatAreNotManifestsDoNotBlockPruning() throws IOException {
         write("shop.yaml", settings("a", "1") + "---\n" + settings("b", "1"));
         write("values.yaml", "replicas: 2\n");
         write("kustomization.yaml", "kind: Kustomization\nresources: [shop.yaml]\n");
@@ -192,7 +192,7 @@ class ManifestsTest {
 
     /** Deleting and recreating it would lose the data of a volume claim, a namespace or a Helm release. */
     @Test
-    void whatMovesToAnotherFileIsNeverDeleted() throws IOException {
+    void anObjectThatMovesToAnotherFileIsNeverDeleted() throws IOException {
         write("a.yaml", settings("moved", "1") + "---\n" + settings("out", "1") + "---\n" + settings("a", "1"));
         start();
         await(() -> told.contains("applied a"));
@@ -347,7 +347,7 @@ class ManifestsTest {
     }
 
     @Test
-    void whatIsDisabledLeavesTheCluster() throws IOException {
+    void objectsOfADisabledFileAreDeleted() throws IOException {
         write("packed/inner.yaml", settings("a", "1"));
         write("own.yaml", settings("b", "1"));
         start();

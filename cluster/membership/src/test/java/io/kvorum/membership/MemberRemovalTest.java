@@ -33,7 +33,7 @@ class MemberRemovalTest {
     }
 
     @Test
-    void aNodeThatOthersWriteToAsWellIsHeldAtOnce() {
+    void aNodeGetsItsFinalizerDespiteConcurrentWrites() {
         try (KubernetesClient client = Clients.inProcess(this::answer, List.of());
                 var informers = new Informers(client);
                 var removal = new MemberRemoval(client, informers, MemberRemoval.Departure.none())) {

@@ -75,7 +75,7 @@ class MemberSearchTest {
     }
 
     @Test
-    void theWholeNetworkIsCalledWhateverItsSize() throws Exception {
+    void theBroadcastAddressCoversANetworkOfAnySize() throws Exception {
         assertThat(broadcast("10.84.0.41", 24)).isEqualTo("10.84.0.255");
         assertThat(broadcast("192.168.17.5", 20)).isEqualTo("192.168.31.255");
         assertThat(broadcast("10.1.2.3", 8)).isEqualTo("10.255.255.255");

@@ -33,7 +33,7 @@ class SupervisorClientTest {
     }
 
     @Test
-    void aServerThatBreaksOffIsNamed() {
+    void aServerThatDropsTheConnectionIsNamedInTheError() {
         Thread.ofVirtual().start(this::hangUp);
 
         assertThatThrownBy(() -> client.get("/ping", Map.of()))

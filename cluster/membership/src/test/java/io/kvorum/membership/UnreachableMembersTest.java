@@ -59,7 +59,7 @@ class UnreachableMembersTest {
     }
 
     @Test
-    void aJoinThatWasNeverFinishedLeavesAGhost() {
+    void anUnfinishedJoinLeavesAStaleMember() {
         members.add(member(3, ""));
 
         lookFor(Duration.ofMinutes(10));

@@ -106,7 +106,10 @@ public final class SecretsAtRest implements ValueSeal {
         }
         if (!keys.canOpen(stored)) {
             try {
-                look(Consistency.SERIALIZABLE); // the value came from this replica, which therefore has the state with its key
+                look(
+                        Consistency
+                                .SERIALIZABLE); // the value came from this replica, which therefore has the state with
+                                                // its key
             } catch (StoreException e) {
                 LOG.atWarn()
                         .addKeyValue("reason", e.getMessage())

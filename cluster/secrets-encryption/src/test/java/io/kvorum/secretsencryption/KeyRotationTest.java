@@ -90,7 +90,7 @@ class KeyRotationTest {
     }
 
     @Test
-    void keysAreRotatedInOneGo() throws IOException {
+    void keysAreRotatedWithOneCommand() throws IOException {
         begin("aescbc");
         createAll(1100);
         Revision before = cluster.revisionOf("secret-0001");
@@ -149,7 +149,7 @@ class KeyRotationTest {
 
     /** The rotating server crashes after any write, and another process resumes. */
     @Test
-    void whereverARotationIsCutOffEverySecretCanBeReadAndItCanBeFinished() throws IOException {
+    void aRotationInterruptedAnywhereKeepsSecretsReadableAndCanResume() throws IOException {
         boolean isCut = true;
         for (int writes = 0; isCut; writes++) {
             folder = Files.createDirectories(folder.resolve("cut"));
@@ -180,7 +180,7 @@ class KeyRotationTest {
     }
 
     @Test
-    void aServerThatIsOffIsNamedAndNothingIsWrittenByTheNewKey() {
+    void aServerThatIsDownIsNamedAndTheNewKeyStaysUnused() {
         begin("aescbc");
         createAll(2);
         ClusterMember third = EncryptedCluster.member(3, "h3");
@@ -229,7 +229,7 @@ class KeyRotationTest {
     }
 
     @Test
-    void whatADroppedKeyWroteIsStillReadByThisProcessForWatchesThatLagBehind() {
+    void valuesOfARemovedKeyStayReadableForLaggingWatches() {
         begin("aescbc");
         createAll(1);
         Bytes old = cluster.stored().getFirst().value();
@@ -241,7 +241,7 @@ class KeyRotationTest {
     }
 
     @Test
-    void aWriteInBetweenIsNotOverwritten() {
+    void aConcurrentWriteIsNotOverwritten() {
         begin("aescbc");
         createAll(1);
         boolean[] isDone = {false};
@@ -329,7 +329,7 @@ class KeyRotationTest {
     }
 
     @Test
-    void keysAreNamedByTheSecondAndNeverTwice() {
+    void keyNamesAreUniqueTimestamps() {
         begin("aescbc");
         whileItLooks(h2, h1.changes()::rotateKeys);
         whileItLooks(h2, h1.changes()::rotateKeys);

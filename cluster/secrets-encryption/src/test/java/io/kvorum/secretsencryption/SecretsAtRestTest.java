@@ -59,7 +59,7 @@ class SecretsAtRestTest {
     }
 
     @Test
-    void nothingButSecretsIsEncryptedAndWhatIsPlainIsRead() {
+    void onlySecretsAreEncryptedAndPlainValuesStayReadable() {
         try (var cluster = new EncryptedCluster(folder, "aescbc")) {
             SecretsAtRest secrets = cluster.start("h1").secrets();
 
@@ -131,7 +131,7 @@ class SecretsAtRestTest {
     }
 
     @Test
-    void whatNoKeyOpensIsLeftAsItIs() {
+    void anUndecryptableValueIsUnchanged() {
         Bytes foreign = Bytes.utf8("k8s:enc:kms:v2:vault:whatever");
         Bytes broken = Bytes.utf8("k8s:enc:aescbc:v1:aescbckey:short");
         try (var cluster = new EncryptedCluster(folder, "aescbc")) {

@@ -44,7 +44,7 @@ class BundleContentTest {
     }
 
     @Test
-    void aFileThatIsThereAndDiffersStays() throws IOException {
+    void anExistingFileThatDiffersIsKept() throws IOException {
         BundleContent.Folders to = folders("to");
         write(to.config().resolve("registries.yaml"), "mine");
         List<String> notes = new ArrayList<>();

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 
 class IdlePriorityThreadTest {
     @Test
-    void theKernelPrefersAllOtherThreads() {
+    void theWorkRunsWithIdlePriority() {
         int before = policy();
 
         int during = IdlePriorityThread.call("background", IdlePriorityThreadTest::policy);

@@ -76,7 +76,7 @@ class NamespaceRestoreTest {
     }
 
     @Test
-    void whatIsThereStaysAsItIsAndADryRunChangesNothing() {
+    void existingObjectsAreKeptAndADryRunChangesNothing() {
         assertThat(restore.run(snapshot, "shop", true).created()).hasSize(5);
         assertThat(cluster.objects).isEmpty();
 

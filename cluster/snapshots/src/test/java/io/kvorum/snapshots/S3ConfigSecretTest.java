@@ -36,7 +36,7 @@ class S3ConfigSecretTest {
     }
 
     @Test
-    void theAuthoritysCertificatesMayBeInAConfigMap() {
+    void theCaCertificatesMayBeInAConfigMap() {
         put("etcd-s3-bucket", "backups");
         put("etcd-s3-endpoint-ca-name", "s3-ca");
         ObjectNode map = JsonMapper.shared().createObjectNode();

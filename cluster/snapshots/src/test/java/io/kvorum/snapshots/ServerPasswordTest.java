@@ -25,18 +25,18 @@ class ServerPasswordTest {
 
     /** Simulates a config.yaml that was not updated. */
     @Test
-    void aSnapshotSinceTheRotationOpensThoughTheSettingsHaveTheFormerToken() {
+    void aSnapshotAfterARotationOpensDespiteAnOldConfiguredToken() {
         assertThat(ServerPassword.fitting(sealedTo("present"), folder, "former"))
                 .contains("present");
     }
 
     @Test
-    void aSnapshotFromBeforeOpensByTheTokenOfThatTime() {
+    void aSnapshotBeforeARotationOpensWithTheOldToken() {
         assertThat(ServerPassword.fitting(sealedTo("former"), folder, "former")).contains("former");
     }
 
     @Test
-    void whereNeitherFitsTheGivenOneIsTheWrongOne() {
+    void ifNeitherTokenMatchesTheGivenOneIsReported() {
         assertThat(ServerPassword.fitting(sealedTo("another"), folder, "former"))
                 .contains("former");
         assertThat(ServerPassword.fitting(sealedTo("another"), folder, null)).contains("present");

@@ -90,7 +90,7 @@ class SnapshotRecordsTest {
     }
 
     @Test
-    void whatIsDeletedLosesItsObjectButThoseOfOthersStay() {
+    void onlyTheObjectOfADeletedSnapshotIsDeleted() {
         here.add(local("etcd-snapshot-h1-1"));
         records.saved(here.getFirst(), TOOK);
         await(() -> names().size() == 1);

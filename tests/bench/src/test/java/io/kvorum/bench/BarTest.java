@@ -12,7 +12,7 @@ class BarTest {
             .orElseThrow();
 
     @Test
-    void aBarIsJudgedByTheMedianOfTheRounds() {
+    void aTargetIsCheckedAgainstTheMedianOfTheRounds() {
         Results results = Results.of(List.of(PUTS));
         add(results.ours(), 1000, 2600, 3000);
         add(results.theirs(), 1000);
@@ -25,7 +25,7 @@ class BarTest {
     }
 
     @Test
-    void whatWasNotMeasuredIsNotMet() {
+    void anUnmeasuredTargetIsNotMet() {
         assertThat(Bar.all(Results.of(List.of(PUTS)))).isNotEmpty().noneMatch(Bar::isMet);
     }
 

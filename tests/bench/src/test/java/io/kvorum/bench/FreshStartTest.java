@@ -16,7 +16,7 @@ class FreshStartTest {
     }
 
     @Test
-    void onePutThatFailedMissesABar() {
+    void oneFailedPutMissesATarget() {
         Results results = Results.of(STAGES.stream().map(FreshStart.Stage::cell).toList());
         STAGES.forEach(stage -> add(results.ours(), stage, 0));
         STAGES.forEach(stage -> add(results.theirs(), stage, 0));

@@ -17,12 +17,12 @@ class JudgedByJetcdTest {
     private Path folder;
 
     @Test
-    void oneMemberIsLikeOneOfEtcd() throws Exception {
+    void oneMemberBehavesLikeEtcd() throws Exception {
         compare(1);
     }
 
     @Test
-    void threeMembersAreLikeThreeOfEtcd() throws Exception {
+    void threeMembersBehaveLikeEtcd() throws Exception {
         compare(3);
     }
 

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 class InitialClusterTest {
     @Test
-    void allMembersWorkOutTheSameIdsAndNoTwoAreTheSame() {
+    void allMembersDeriveTheSameUniqueIds() {
         var one = InitialCluster.parse(List.of("a=http://127.0.0.1:1", "b=http://127.0.0.1:2"), "t");
         var other = InitialCluster.parse(List.of("b=http://127.0.0.1:2", "a=http://127.0.0.1:1"), "t");
 

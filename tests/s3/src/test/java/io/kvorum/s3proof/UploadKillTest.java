@@ -37,7 +37,7 @@ class UploadKillTest {
     private Path folder;
 
     @Test
-    void anUploadThatIsKilledLeavesTheOldSnapshotOrTheNewOneAndItsPartsGoWithTheNextUpload() throws Exception {
+    void aKilledUploadLeavesACompleteSnapshotAndTheNextUploadDeletesItsParts() throws Exception {
         Path old = file("old", 1 << 20);
         Path fresh = file("fresh", BYTES);
         try (S3Server server = S3Server.start(folder);

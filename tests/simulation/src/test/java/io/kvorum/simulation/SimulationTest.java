@@ -16,7 +16,7 @@ class SimulationTest {
     private static final int FRESH_SEEDS = 3;
 
     @Test
-    void noSeedBreaksAPromise(TestReporter reporter) {
+    void noSeedViolatesAnInvariant(TestReporter reporter) {
         List<Simulation.Report> reports = new ArrayList<>();
         for (long seed : seeds(reporter)) {
             reports.add(Simulation.run(seed, Mutant.NONE));

@@ -52,7 +52,7 @@ class JudgeTest {
     }
 
     @Test
-    void aReadOfWhatTheHistoryNeverHadIsFound() {
+    void aReadOfAValueThatWasNeverWrittenIsDetected() {
         happened(5, "a", "v1");
         write("a", "v1", 5);
         read("a", "v9", 5, 5);

@@ -11,7 +11,7 @@ final class MembershipTest {
     private static final Member LEARNER = Member.newBuilder().setIsLearner(true).build();
 
     @Test
-    void aClusterSparesAMemberOnlyWhenTheOthersAreAMajorityOfItsVoters() {
+    void aMemberIsExpendableOnlyIfTheOthersHaveQuorum() {
         assertThat(Membership.canSpareOne(List.of(VOTER))).isFalse();
         assertThat(Membership.canSpareOne(List.of(VOTER, VOTER))).isFalse();
         assertThat(Membership.canSpareOne(List.of(VOTER, VOTER, LEARNER))).isFalse();

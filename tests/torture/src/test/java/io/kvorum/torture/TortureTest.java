@@ -25,7 +25,7 @@ class TortureTest {
     }
 
     @Test
-    void nothingPromisedIsBrokenUnderFaults() throws InterruptedException {
+    void noGuaranteeIsViolatedUnderFaults() throws InterruptedException {
         String given = System.getProperty("torture.seed", "");
         long seed = given.isEmpty() ? new SecureRandom().nextInt(Integer.MAX_VALUE) : Long.parseLong(given);
         System.err.println("torture: seed " + seed + " (again: -Dtorture.seed=" + seed + ")");
@@ -42,7 +42,7 @@ class TortureTest {
 
     /** No store survives a rollback of a majority's data, so the test must detect it. */
     @Test
-    void aMajorityThatForgetsWhatItAcknowledgedIsReported() throws InterruptedException {
+    void aMajorityThatLosesAcknowledgedWritesIsReported() throws InterruptedException {
         List<String> output = new ArrayList<>();
         List<String> broken = new Torture(7, output::add).run(LENGTH, TortureTest::rollBackMost);
 

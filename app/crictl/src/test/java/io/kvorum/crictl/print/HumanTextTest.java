@@ -26,7 +26,7 @@ class HumanTextTest {
         "P70D, 2 months ago",
         "P800D, 2 years ago"
     })
-    void ageIsRough(Duration age, String text) {
+    void ageIsApproximate(Duration age, String text) {
         Instant now = Instant.parse("2026-01-01T00:00:00Z");
 
         assertThat(HumanText.ago(now.minus(age), now)).isEqualTo(text);
@@ -44,13 +44,13 @@ class HumanTextTest {
         "100500, 100kB, 100.5kB",
         "1245000, 1.25MB, 1.245MB"
     })
-    void sizesAreInThousands(long bytes, String three, String four) {
+    void sizesUseDecimalUnits(long bytes, String three, String four) {
         assertThat(HumanText.size(bytes, 3)).isEqualTo(three);
         assertThat(HumanText.size(bytes)).isEqualTo(four);
     }
 
     @Test
-    void momentsHaveAsManyDecimalsAsNeeded() {
+    void timestampsHaveAsManyDecimalsAsNeeded() {
         Instant moment = Instant.parse("2026-01-02T03:04:05.120Z");
 
         assertThat(HumanText.timestamp(moment, ZoneOffset.UTC)).isEqualTo("2026-01-02T03:04:05.12Z");

@@ -93,7 +93,7 @@ class RemoteCommandTest {
     }
 
     @Test
-    void theVerdictOnACommandIsRead() {
+    void theExitStatusIsParsed() {
         assertThat(RemoteCommand.exitCode("{\"status\":\"Success\"}")).isZero();
         assertThatThrownBy(() -> RemoteCommand.exitCode("{\"status\":\"Failure\",\"message\":\"no such file: foo\"}"))
                 .hasMessage("no such file: foo");
@@ -101,7 +101,7 @@ class RemoteCommandTest {
     }
 
     @Test
-    void twoKeysLeaveATerminal() throws Exception {
+    void theDetachKeysDetachFromATerminal() throws Exception {
         boolean[] left = {false};
         byte[] keys = {'a', 16, 'b', 16, 17, 'c'};
 

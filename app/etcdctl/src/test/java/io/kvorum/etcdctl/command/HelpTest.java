@@ -21,7 +21,7 @@ class HelpTest {
     private static final PrintStream NOWHERE = new PrintStream(OutputStream.nullOutputStream(), true, UTF_8);
 
     @Test
-    void everyCommandsHelpNamesItsFlagsAndIsNoFailure() {
+    void everyCommandsHelpListsItsFlagsAndSucceeds() {
         Root root = new Root(Map.of());
         List<String> seen = new ArrayList<>();
         try (Session session =

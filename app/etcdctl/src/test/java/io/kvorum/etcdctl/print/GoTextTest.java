@@ -8,7 +8,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class GoTextTest {
     @Test
-    void anIdWithZerosBeforeItReadsAsEtcdctlWritesIt() {
+    void anIdWithLeadingZerosIsFormattedAsUpstream() {
         long id = 0x0123456789abcdefL;
 
         assertThat(GoText.shortId(id)).isEqualTo("123456789abcdef");
@@ -18,7 +18,7 @@ class GoTextTest {
 
     @ParameterizedTest
     @CsvSource({"9, 9 B", "4500, 4.5 kB", "20480, 20 kB", "192512, 192 kB", "193500, 194 kB", "21500000, 22 MB"})
-    void aSizeHalfwayBetweenTwoNumbersReadsAsTheEvenOneAsInEtcdctl(long bytes, String text) {
+    void sizesAreRoundedHalfToEvenAsUpstream(long bytes, String text) {
         assertThat(GoText.size(bytes)).isEqualTo(text);
     }
 }

@@ -15,7 +15,7 @@ class PrivateKeyFileTest {
     private Path folder;
 
     @Test
-    void theOlderFormOfEllipticKeysIsRead() throws Exception {
+    void aSec1EllipticCurveKeyIsRead() throws Exception {
         Path file = folder.resolve("client.key");
         Files.writeString(file, """
                 -----BEGIN EC PRIVATE KEY-----

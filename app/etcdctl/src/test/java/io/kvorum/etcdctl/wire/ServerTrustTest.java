@@ -61,7 +61,7 @@ class ServerTrustTest {
     }
 
     @Test
-    void onlyTheVeryNameSavesJavaTheComparison() throws Exception {
+    void onlyAnExactNameSkipsTheJdkHostNameCheck() throws Exception {
         var server = authority.issue(LeafProfile.server("etcd", NAMES)).certificate();
 
         assertThat(ServerTrust.holds(server, "127.0.0.1")).isTrue();

@@ -177,7 +177,7 @@ final class UnaryChannelTest {
     }
 
     @Test
-    void aProxysWordThatItLacksItsServerSendsTheCallElsewhere() throws IOException {
+    void aProxyWithoutABackendCausesFailover() throws IOException {
         var answer = new UnaryAnswer();
         answer.headers(new HeaderBlock.Headers("503", List.of()), false);
         answer.data("<html>".getBytes(StandardCharsets.US_ASCII), true);

@@ -68,7 +68,7 @@ class EnrolmentTest {
     }
 
     @Test
-    void itsFilesAreThoseOfK3sAndItsKeysAreItsOwn() throws Exception {
+    void aNodeUsesK3sFilesAndGeneratesItsOwnKeys() throws Exception {
         enrolment(server.token()).credentials();
 
         for (String leaf : List.of("client-kubelet", "client-kube-proxy", "client-k3s-controller", "serving-kubelet")) {

@@ -27,7 +27,7 @@ class LinearizabilityCheckerTest {
     }
 
     @Test
-    void whatOneReadSawALaterReadCannotUnsee() {
+    void aLaterReadCannotSeeAnOlderValue() {
         assertThat(checker.check(List.of(write("a", 0, 10), read("a", 2, 4), read(null, 5, 6))))
                 .isInstanceOf(Finding.Violated.class);
     }
@@ -44,7 +44,7 @@ class LinearizabilityCheckerTest {
     }
 
     @Test
-    void twoCannotWinTheSameComparison() {
+    void twoCompareAndSetsOfOneValueCannotBothSucceed() {
         assertThat(checker.check(List.of(
                         writeIf(Optional.empty(), "a", true, 0, 5), writeIf(Optional.empty(), "b", true, 1, 6))))
                 .isInstanceOf(Finding.Violated.class);
