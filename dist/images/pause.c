@@ -1,4 +1,4 @@
-/* Holds a pod's namespaces: waits, and reaps what is left over when it is the pod's first process. */
+/* Holds a pod's namespaces. As PID 1 of the pod, it also reaps orphaned processes. */
 #include <signal.h>
 #include <stdlib.h>
 #include <sys/wait.h>

@@ -4,23 +4,23 @@
 #   curl -sfL ADDRESS | sh -s - server --cluster-init
 #   curl -sfL ADDRESS | K3S_URL=https://10.0.0.1:6443 K3S_TOKEN=... sh -
 #
-# Arguments are the command (server or agent) and its flags; without a command it is agent when K3S_URL is set, else
+# Arguments are the command (server or agent) and its flags. The default command is agent if K3S_URL is set, otherwise
 # server. Environment variables:
 #
-#   K3S_*                       kept in the service's environment file (mode 0600), such as K3S_TOKEN and K3S_URL
+#   K3S_*                       stored in the service's environment file (mode 0600), such as K3S_TOKEN and K3S_URL
 #   GITHUB_URL                  base URL or directory of the releases: GITHUB_URL/download/VERSION/k3s
-#   INSTALL_K3S_VERSION         the version; else what GITHUB_URL's file CHANNEL (INSTALL_K3S_CHANNEL, stable) names
-#   INSTALL_K3S_SKIP_DOWNLOAD   true: the binary is at BIN_DIR/k3s already
-#   INSTALL_K3S_EXEC            command and flags, put before the arguments; quotes and backslashes keep words together as in
-#                               a shell, all else is text
-#   INSTALL_K3S_NAME            service name behind "k3s-"
-#   INSTALL_K3S_TYPE            exec or notify
-#   INSTALL_K3S_BIN_DIR         /usr/local/bin, or /opt/bin when that cannot be written
-#   INSTALL_K3S_BIN_DIR_READ_ONLY  true: write nothing there (and so download nothing)
+#   INSTALL_K3S_VERSION         version to install (default: that of the channel INSTALL_K3S_CHANNEL, or stable)
+#   INSTALL_K3S_SKIP_DOWNLOAD   true: use the existing binary BIN_DIR/k3s
+#   INSTALL_K3S_EXEC            command and flags, inserted before the arguments; quotes and backslashes work as in
+#                               a shell, but nothing is expanded
+#   INSTALL_K3S_NAME            names the service k3s-NAME
+#   INSTALL_K3S_TYPE            systemd service type: exec or notify
+#   INSTALL_K3S_BIN_DIR         /usr/local/bin, or /opt/bin if that is not writable
+#   INSTALL_K3S_BIN_DIR_READ_ONLY  true: do not write to BIN_DIR, and skip the download
 #   INSTALL_K3S_SYSTEMD_DIR     /etc/systemd/system
 #   INSTALL_K3S_SYMLINK         skip, or force to replace commands named kubectl, crictl, ctr, etcdctl
-#   INSTALL_K3S_SKIP_ENABLE, INSTALL_K3S_SKIP_START, INSTALL_K3S_FORCE_RESTART   true or not; what is not enabled is not
-#                               started either
+#   INSTALL_K3S_SKIP_ENABLE, INSTALL_K3S_SKIP_START, INSTALL_K3S_FORCE_RESTART   true or false; SKIP_ENABLE implies
+#                               SKIP_START
 set -e
 set -o noglob
 
@@ -154,7 +154,7 @@ decide_command() {
   esac
   case ${K3S_URL:-https://} in
     https://*) ;;
-    *) fatal "K3S_URL must begin with https://, but is $K3S_URL" ;;
+    *) fatal "K3S_URL must start with https://, but is $K3S_URL" ;;
   esac
   if [ "$command" = agent ] && [ -z "${K3S_URL:-}" ] && ! has_flag --server -s "$@" && [ ! -e /etc/rancher/k3s/config.yaml ] &&
     [ ! -d /etc/rancher/k3s/config.yaml.d ]; then
@@ -289,12 +289,12 @@ install_program() {
   wanted=$(echo "$sums" | awk -v name="k3s$suffix" '$2 == name || $2 == "*" name { print $1 }')
   [ -n "$wanted" ] || fatal "the checksum file of $version has no entry for k3s$suffix"
   if [ "$(as_root sha256sum "$bin/k3s" 2>/dev/null | cut -d' ' -f1)" = "$wanted" ]; then
-    info "$bin/k3s is this version already"
+    info "$bin/k3s is already at this version"
     return
   fi
   trap 'as_root rm -f "$bin/.k3s.new"' EXIT
   trap 'exit 1' INT TERM
-  # Not through /tmp, which may be small or in memory.
+  # Avoid /tmp, which may be small or in memory.
   fetch "$releases/download/$version/k3s$suffix" | as_root sh -c 'cat >"$0"' "$bin/.k3s.new" ||
     fatal "cannot write $bin/.k3s.new; it needs 300 MB"
   found=$(as_root sha256sum "$bin/.k3s.new" | cut -d' ' -f1)
@@ -483,7 +483,7 @@ tell_what_to_type() {
   kubeconfig=/etc/rancher/k3s/k3s.yaml
   [ "$command" = server ] && [ -e "$kubeconfig" ] || return 0
   if [ -r "$kubeconfig" ] && [ -z "${SUDO_USER:-}" ]; then as=; else as='sudo '; fi
-  info "$service runs; see the cluster: ${as}k3s kubectl get nodes"
+  info "$service is running; to list the nodes, run: ${as}k3s kubectl get nodes"
 }
 
 is_running() {

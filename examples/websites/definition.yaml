@@ -1,4 +1,4 @@
-# A kind of your own: Website, a set of pages.
+# The custom resource Website, which holds a set of pages.
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata: {name: websites.example.com}

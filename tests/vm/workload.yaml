@@ -40,7 +40,7 @@ kind: PriorityClass
 metadata: {name: high}
 value: 1000
 ---
-# Both pods record their SIGTERM. The till takes a second over it, so only the priority order lets it finish first.
+# Both pods record their SIGTERM. The pod till takes a second to do so, so it finishes first only if pods stop in priority order.
 apiVersion: v1
 kind: Pod
 metadata: {name: database}

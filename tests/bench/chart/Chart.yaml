@@ -1,4 +1,4 @@
 apiVersion: v2
 name: site
-description: What charts commonly hold, such as programs, settings and rights
+description: A typical chart with workloads, configuration and RBAC
 version: 1.0.0
