@@ -1,4 +1,4 @@
-"""One API server, reached through a kubeconfig with a client certificate or a token."""
+"""Client for one API server, configured by a kubeconfig with a client certificate or a token."""
 import base64
 import contextlib
 import fcntl
@@ -19,8 +19,8 @@ JSON = "application/json"
 
 @dataclass
 class Answer:
-    code: int  # 0: no answer came
-    body: object  # a JSON tree, or text where the answer is no JSON
+    code: int  # 0 if there was no response
+    body: object  # parsed JSON, or text if the response is not JSON
     warnings: list = field(default_factory=list)
     headers: dict = field(default_factory=dict)
 
@@ -54,7 +54,7 @@ class Server:
         if body is not None:
             sent["Content-Type"] = content_type
             body = body if isinstance(body, bytes) else json.dumps(body).encode()
-        for _ in range(2):  # a closed connection or a time-out counts only when it happens twice
+        for _ in range(2):  # retry once after a closed connection or a timeout
             try:
                 self.connection.request(method, path, body, sent)
                 response = self.connection.getresponse()
@@ -70,7 +70,7 @@ class Server:
         return self.ask("GET", path, **options)
 
     def shared_get(self, path):
-        """A GET whose recorded response all sections share."""
+        """Sends a GET whose recorded response all sections share."""
         return self.get(path)
 
     def wait(self, condition, seconds=60):
@@ -91,7 +91,7 @@ class Server:
         return self._locked(fcntl.LOCK_SH)
 
     def exclusive(self):
-        """Keeps other runs that use this kubeconfig waiting."""
+        """Locks out other runs that use this kubeconfig."""
         return self._locked(fcntl.LOCK_EX)
 
     @contextlib.contextmanager

@@ -1,4 +1,4 @@
-"""Reads intended.yaml, the differences from upstream that are not bugs, and known-bugs.yaml, those that are."""
+"""Reads intended.yaml (intended differences from upstream) and known-bugs.yaml (unintended ones)."""
 import pathlib
 import re
 

@@ -8,11 +8,11 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>e2e</artifactId>
-  <description>Foreign clients against a running Kvorum on lab hosts.</description>
+  <description>End-to-end tests with third-party clients against Kvorum on lab hosts.</description>
 
   <dependencyManagement>
     <dependencies>
-      <!-- There is none of the version that the others have. -->
+      <!-- This artifact is not published in the version of the other Jackson artifacts. -->
       <dependency>
         <groupId>tools.jackson.dataformat</groupId>
         <artifactId>jackson-dataformat-xml</artifactId>
@@ -27,13 +27,13 @@
       <artifactId>pki</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- A bucket for lab hosts; it runs in a process of its own. -->
+    <!-- An S3 server for lab hosts. It runs in a separate process. -->
     <dependency>
       <groupId>org.gaul</groupId>
       <artifactId>s3proxy</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- Clients that people use, each with its defaults. -->
+    <!-- Common clients, each with its default settings. -->
     <dependency>
       <groupId>io.fabric8</groupId>
       <artifactId>kubernetes-client</artifactId>
@@ -98,8 +98,8 @@
             <KVORUM_RELEASE_LEVEL>1</KVORUM_RELEASE_LEVEL>
           </environmentVariables>
           <properties>
-            <!-- Few suites at a time, each on hosts of its own: most of a suite's time is waiting. The usual pool would start
-                 another one whenever a suite waits. -->
+            <!-- Run a few suites at a time, each on its own hosts, because suites mostly wait. The default pool would start
+                 another suite whenever one waits. -->
             <configurationParameters>
               junit.jupiter.execution.parallel.enabled = true
               junit.jupiter.execution.parallel.mode.default = same_thread
@@ -122,17 +122,17 @@
     <!-- The long suites: ./dev ha, ./dev clients, ./dev runbook, ./dev pages and ./dev traefik run them. -->
     <e2e.excluded>ha | languages | runbook | pages | traefik</e2e.excluded>
     <e2e.quiet>true</e2e.quiet>
-    <!-- Servers here live for minutes and are never measured: C2 would take half of their CPU time. -->
+    <!-- Test servers run for minutes and are not benchmarked. C2 would take half of their CPU time. -->
     <e2e.jvm>-XX:TieredStopAtLevel=1</e2e.jvm>
     <e2e.suites>3</e2e.suites>
     <test.limit>20 m</test.limit>
-    <!-- Steps build on each other. -->
+    <!-- Tests depend on earlier tests of their class. -->
     <surefire.rerunFailingTestsCount>0</surefire.rerunFailingTestsCount>
   </properties>
 
   <profiles>
     <profile>
-      <!-- What the hosts run has to be there first. With -Ddistribution.built it is, and nothing is built again for it. -->
+      <!-- Builds the distribution that the hosts run. -Ddistribution.built skips that. -->
       <id>distribution-first</id>
       <activation>
         <property>

@@ -25,7 +25,7 @@ type bench struct {
 	labels   runLabels
 	pids     []string
 	hook     string
-	duration time.Duration // of a timed load
+	duration time.Duration // duration of each timed load
 	failed   bool
 }
 
@@ -58,7 +58,7 @@ func (b *bench) runCase(loads func(*bench) error) error {
 	return nil
 }
 
-// settle waits for the end of work that was started earlier. A cluster that stays busy is measured as it is.
+// settle waits until earlier work has finished. A cluster that stays busy is measured anyway.
 func (b *bench) settle() {
 	for begun := time.Now(); time.Since(begun) < settleTimeout; {
 		before := b.usage()

@@ -27,7 +27,7 @@ const (
 )
 
 // client sends the i-th request of a load on the i-th of its connections, round-robin. Safe for concurrent use.
-// Methods that return a bool add the reason for a false to failures.
+// Methods that return false record the reason in failures.
 type client struct {
 	connections []connection
 	encoding    encoding

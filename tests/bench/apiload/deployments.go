@@ -16,7 +16,7 @@ const (
 // rollout describes a set of Deployments. The last one has the remainder of the pods.
 type rollout struct {
 	pods, replicas int
-	constraints    func(app string) object // further fields of the pod spec
+	constraints    func(app string) object // additional fields of the pod spec
 }
 
 func plainPods(count int) rollout {

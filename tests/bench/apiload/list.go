@@ -69,7 +69,7 @@ func (c *client) list(path string) (itemList, error) {
 	return list, nil
 }
 
-// awaitItems polls until so many items are in the named state.
+// awaitItems polls until count items are in the named state.
 func (c *client) awaitItems(path string, count int, state string, matches func(item) bool) error {
 	for deadline := time.Now().Add(preparationTimeout); ; time.Sleep(pollInterval) {
 		list, err := c.list(path)

@@ -13,7 +13,7 @@ const (
 	nodePrefix         = "n"
 	registeringClients = 16
 	zones              = 5
-	// As with a kubelet's defaults.
+	// These match the kubelet's defaults.
 	leaseSeconds  = 40
 	renewInterval = 10 * time.Second
 	microTime     = "2006-01-02T15:04:05.000000Z"
@@ -23,7 +23,7 @@ const (
 type nodeSet struct {
 	count  int
 	zoned  bool
-	target string // of the registration
+	target string // performance target for the registration
 }
 
 func nodeName(i int) string { return fmt.Sprint(nodePrefix, i) }

@@ -18,7 +18,7 @@ const (
 	wireBytes    = 2
 )
 
-// Numbers of the fields on the way from a watch event to a pod's name and conditions.
+// Field numbers on the path from a watch event to a pod's name and conditions.
 const (
 	eventTypeField       = 1
 	eventObjectField     = 2

@@ -1,4 +1,4 @@
-"""Changes to valid objects, one field at a time, as upstream's OpenAPI document suggests them."""
+"""Generates single-field changes to valid objects from upstream's OpenAPI document."""
 import copy
 import functools
 import pathlib
@@ -12,7 +12,7 @@ from api.compare import differences, normal
 SEED = 1
 REMOVE = object()
 DRY = "?dryRun=All"
-OWNERS = {".metadata.managedFields"}  # compared for the unchanged object alone
+OWNERS = {".metadata.managedFields"}  # compared only for the unchanged object
 SCALARS = {"Quantity": "quantity", "IntOrString": "int-or-string", "Time": "time", "MicroTime": "microtime"}
 GOOD = {"string": "other", "integer": 7, "number": 1.5, "boolean": True, "quantity": "3", "int-or-string": 3, "bytes": "b3RoZXI=",
         "time": "2020-02-02T02:02:02Z", "microtime": "2020-02-02T02:02:02.000002Z", "any": {"a": 1}}
@@ -39,7 +39,7 @@ class Schemas:
         return {"$ref": self.kinds[thing["apiVersion"], thing["kind"]]}
 
     def resolve(self, schema):
-        """The sort of value, the name of its type, and its schema."""
+        """Returns the category of the value, its type name and its resolved schema."""
         name = schema.get("$ref", "").split("/")[-1]
         schema, name = self.definitions.get(name, schema), name.split(".")[-1]
         if name in SCALARS:
@@ -103,7 +103,7 @@ class Schemas:
             rare["null item"] = value + [None]
         if sort == "object" and isinstance(value, dict):
             rare["unknown field"] = {**value, "unheardOf": 1}
-        return {**found, **{label: new for label, new in rare.items() if dice.random() < 0.15}}  # these try the decoder, not the field
+        return {**found, **{label: new for label, new in rare.items() if dice.random() < 0.15}}  # these test the decoder, not the field
 
     def _additions(self, schema):
         sort, _, _resolved = self.resolve(schema)
@@ -113,7 +113,7 @@ class Schemas:
 
 
 def changed(thing, path, new):
-    """A copy of the object with one value replaced or removed."""
+    """Returns a copy of the object with one value replaced or removed."""
     result = holder = copy.copy(thing)
     for step in path[:-1]:
         holder[step] = copy.copy(holder[step])
@@ -143,7 +143,7 @@ def seeds(pattern="seeds*.yaml"):
 
 
 def sections():
-    """One for each kind."""
+    """Returns one section per kind."""
     titles = dict.fromkeys(title for title, *_ in seeds())
     return [(f"kind {title}", functools.partial(_kind, title)) for title in titles]
 
@@ -204,7 +204,7 @@ def _updates(pair, verb, title, target, subresource, overlay, changes):
     current = {}
 
     def put(server, change):
-        for _ in range(4):  # a controller may have written meanwhile
+        for _ in range(4):  # retry if a controller has updated the object
             if server not in current:
                 current[server] = server.get(target).body
             thing = {**current[server], **overlay}
@@ -214,7 +214,7 @@ def _updates(pair, verb, title, target, subresource, overlay, changes):
                 break
             del current[server]
         if answer.ok and not subresource:
-            answer.body.pop("status", None)  # the controllers' work
+            answer.body.pop("status", None)  # written by controllers
         return answer
 
     answers = pair.each(lambda server: put(server, None))
@@ -224,7 +224,7 @@ def _updates(pair, verb, title, target, subresource, overlay, changes):
         try:
             answers = pair.each(lambda server: put(server, (path, new)))
         except (KeyError, IndexError, TypeError):
-            continue  # a field that the server did not keep
+            continue  # the server dropped this field
         pair.count(f"{verb} {title}: {dotted(path)} {label}", answers, known, _shown(new))
 
 

@@ -1,20 +1,20 @@
-"""What counts as the same answer."""
+"""Rules for comparing the responses of the two servers."""
 import re
 
 SAME, ACCEPTED, REFUSED = "same", "accepted only by Kvorum", "rejected only by Kvorum"
 ABSENT = "<absent>"
 
-# Values that each server makes up for itself: only their presence is compared.
+# Server-generated values: only their presence is compared.
 OWN_VALUES = {"uid", "resourceVersion", "continue", "token", "clusterIP", "clusterIPs", "nodePort", "healthCheckNodePort",
               "controller-uid", "batch.kubernetes.io/controller-uid", "authentication.kubernetes.io/credential-id", "error"}
 OWN_TEXTS = [(re.compile(pattern), replacement) for pattern, replacement in [
-    (r"\b20(2[5-9]|[3-9]\d)-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d{6})?Z", "<time>"),  # the cases' own times are earlier
+    (r"\b20(2[5-9]|[3-9]\d)-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d{6})?Z", "<time>"),  # timestamps in the test cases are earlier
     (r"\b[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}\b", "<uid>"),
     (r"kube-api-access-\w{5}", "kube-api-access-<random>"),
     (r"^(kubernetes-super-admin|kubernetes-admin|system:admin)$", "<administrator>"),
     (r"\b10\.43\.\d+\.\d+", "<address>"),
 ]]
-WRITERS = ("apidiff", "before-first-apply")  # managedFields of controllers are left out
+WRITERS = ("apidiff", "before-first-apply")  # managedFields of controllers are ignored
 
 
 def normal(value, key=None):
@@ -58,7 +58,7 @@ def refusal(answer):
 
 
 def judge(theirs, ours, ignored=lambda difference: False):
-    """The verdict and its details. The wording of messages and warnings is not compared."""
+    """Returns the verdict and its details. The wording of messages and warnings is not compared."""
     if theirs.ok != ours.ok:
         return (ACCEPTED if ours.ok else REFUSED), []
     if theirs.code != ours.code:

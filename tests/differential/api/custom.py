@@ -1,4 +1,4 @@
-"""Custom resources: schemas that a definition may have, values under them, and rules in CEL. The cases stand in custom.yaml."""
+"""Custom resources: CRD schemas, values validated against them, and CEL rules. The cases are in custom.yaml."""
 import json
 import pathlib
 
@@ -112,7 +112,7 @@ def _behaviour(pair):
     stricter = definition("Widget", {**fields, "size": {"type": "integer", "maximum": 3}, "shape": {"type": "string", "default": "round"}, "tags": {"type": "string"}}, **extras)
     del stricter["spec"]["versions"][0]["schema"]["openAPIV3Schema"]["properties"]["spec"]["properties"]["fixed"]
     pair.both("PATCH", pair.path(first), {"spec": stricter["spec"]}, MERGE)
-    pair.define(definition("Later", {}))  # by now both have seen the change
+    pair.define(definition("Later", {}))  # ensures that both servers have processed the patch
     pair.case("custom read after its definition gained a default and lost a field", "GET", path, view=spec_of)
     for patch in ({"colour": "blue"}, {"size": 4}):
         pair.case(f"custom patch {patch} under a stricter schema", "PATCH", path + DRY, {"spec": patch}, MERGE, view=spec_of)

@@ -1,4 +1,4 @@
-"""Scalars in JSON and YAML bodies, and the form that objects have after upstream's Go types."""
+"""Scalars in JSON and YAML bodies, and the normalization of objects by upstream's Go types."""
 from api.pair import NAMESPACE
 
 CORE, DRY, YAML = f"/api/v1/namespaces/{NAMESPACE}", "?dryRun=All", "application/yaml"

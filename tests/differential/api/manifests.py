@@ -1,4 +1,4 @@
-"""Manifests from a directory: each is created and applied as a dry run. Their definitions are stored, so that their custom resources can be tried."""
+"""Creates and applies each manifest of a directory as a dry run. CRDs are stored, so that their custom resources can be tested."""
 import json
 import pathlib
 
@@ -10,7 +10,7 @@ APPLY = "application/apply-patch+yaml"
 
 
 class Loader(getattr(yaml, "CSafeLoader", yaml.SafeLoader)):
-    """Reads times and a lone `=` as text, as kubectl does."""
+    """Reads timestamps and a lone `=` as text, as kubectl does."""
 
 
 for tag in ("timestamp", "value"):
@@ -42,7 +42,7 @@ def run(pair, directory):
         answers = pair.case(f"create {title}", "POST", pair.collection(thing) + "?dryRun=All", thing)
         if thing["kind"] == "CustomResourceDefinition":
             if all(answer.ok for answer in answers) and (thing["spec"]["group"], thing["spec"]["names"]["kind"]) in kinds:
-                thing["spec"].pop("conversion", None)  # nobody is to be called
+                thing["spec"].pop("conversion", None)  # avoid calls to a conversion webhook
                 pair.define(thing)
         elif str(thing["metadata"].get("name", " ")).replace("-", "").replace(".", "").replace(":", "").isalnum():
             pair.case(f"apply {title}", "PATCH", pair.path(thing) + "?dryRun=All&fieldManager=apidiff", thing, APPLY)

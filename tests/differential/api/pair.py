@@ -1,4 +1,4 @@
-"""Both servers, what they serve, and the tally of their answers."""
+"""Sends requests to upstream and Kvorum, and counts the matching and differing responses."""
 import collections
 import concurrent.futures
 import json
@@ -29,7 +29,7 @@ class Pair:
         self._thread = concurrent.futures.ThreadPoolExecutor(1)
 
     def resources(self, api_version):
-        """Upstream's resources and subresources of one group and version."""
+        """Returns upstream's resources and subresources of one group and version."""
         if not self._resources.get(api_version):
             answer = self.upstream.get(prefix(api_version))
             self._resources[api_version] = answer.body.get("resources", []) if answer.ok else []
@@ -46,7 +46,7 @@ class Pair:
         return f"{self.collection(thing)}/{thing['metadata']['name']}"
 
     def each(self, ask):
-        """Calls `ask` with either server, at the same time."""
+        """Calls `ask` for both servers concurrently."""
         theirs = self._thread.submit(ask, self.upstream)
         try:
             ours = ask(self.kvorum)
@@ -58,7 +58,7 @@ class Pair:
         return self.each(lambda server: server.ask(*request, **options))
 
     def case(self, name, *request, view=None, **options):
-        """Asks both the same; `view` picks from a good answer what is to be compared."""
+        """Sends the same request to both servers. `view` selects the part of a successful response to compare."""
         answers = self.both(*request, **options)
         self.count(name, [viewed(answer, view) for answer in answers], sent=request)
         return answers
@@ -67,7 +67,7 @@ class Pair:
         self.count(name, [Answer(200, theirs), Answer(200, ours)])
 
     def count(self, name, answers, known=(), sent=None):
-        """Counts one case and returns its differences; those at and below the paths in `known` have been counted before."""
+        """Counts one case and returns its differences; those at or below the paths in `known` are already counted."""
         if intended.explains_case(name, *answers):
             self.left_out += 1
             return []
@@ -81,7 +81,7 @@ class Pair:
         return details
 
     def store(self, thing):
-        """Creates the object for real on both, until `clear`."""
+        """Creates the object on both servers, without a dry run. `clear` deletes it."""
         answers = self.both("POST", self.collection(thing), thing)
         self._stored += [(server, self.path(thing)) for server, answer in zip(self.servers, answers) if answer.ok]
         return answers
@@ -100,7 +100,7 @@ class Pair:
         self.each(lambda server: server.wait(condition, seconds))
 
     def settle(self, path):
-        """Waits until controllers and admission caches have had the object unchanged for half a second."""
+        """Waits until the object has been unchanged for half a second, so that controllers and admission caches are up to date."""
         seen = {}
 
         def is_unchanged(server):
@@ -117,7 +117,7 @@ class Pair:
         self._resources.clear()
 
     def run(self, section, step):
-        """A section removes what it stores, so that it can be recorded and run alone."""
+        """Deletes the objects that a section stored, so that each section can be recorded and run on its own."""
         self.section = section
         self.upstream.begin(section)
         self.wait(_provide_namespace)

@@ -1,4 +1,4 @@
-"""Upstream's responses, stored in one file per section, so that a comparison needs no upstream programs."""
+"""Upstream's responses, stored in one file per section, so that a comparison needs no running upstream."""
 import collections
 import contextlib
 import hashlib
@@ -32,7 +32,7 @@ def _without_descriptions(value):
 
 
 def _stored_body(path, body):
-    """Leaves out upstream's documentation and metric samples, which are not compared."""
+    """Removes upstream's documentation and metric samples, which are not compared."""
     if path.startswith("/openapi"):
         return body[:4] if isinstance(body, str) else _without_descriptions(body)
     if path.startswith("/metrics"):
@@ -76,7 +76,7 @@ class Recorder(Server):
 
 
 class Replay:
-    """Stands in for upstream. Equal requests get their responses in the recorded order."""
+    """Replays upstream's responses. Identical requests get their responses in the recorded order."""
 
     def begin(self, section):
         if not _file(section).exists():

@@ -1,4 +1,4 @@
-# More seeds for the core and storage kinds, in the form of seeds.yaml.
+# More seeds for the core and storage kinds, in the format of seeds.yaml.
 parts:
   - &volume {accessModes: [ReadWriteOnce], storageClassName: unused, capacity: {storage: 1Gi}}
   - &secret {name: one, namespace: apidiff}

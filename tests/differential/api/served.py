@@ -1,4 +1,4 @@
-"""What a server offers: discovery, OpenAPI, built-in objects, tables, field selectors, health checks and metrics."""
+"""Discovery, OpenAPI, built-in objects, tables, field selectors, health checks and metrics."""
 import functools
 import re
 import urllib.parse
@@ -18,7 +18,7 @@ FIELDS = {
     "replicasets": "status.replicas", "replicationcontrollers": "status.replicas", "jobs": "status.successful", "statefulsets": "status.successful",
     "certificatesigningrequests": "spec.signerName", "resourceslices": "spec.nodeName spec.driver",
 }
-# What alerts and dashboards commonly ask an API server for.
+# API server metrics that alerts and dashboards commonly use.
 METRICS = """apiserver_request_total apiserver_request_duration_seconds apiserver_request_sli_duration_seconds apiserver_current_inflight_requests
 apiserver_longrunning_requests apiserver_response_sizes apiserver_storage_objects apiserver_storage_size_bytes apiserver_request_terminations_total
 apiserver_requested_deprecated_apis apiserver_client_certificate_expiration_seconds apiserver_admission_controller_admission_duration_seconds
@@ -41,7 +41,7 @@ def _with_versions(step, pair):
 
 
 def _each(pair, title, theirs, ours):
-    """A case for each entry that upstream has."""
+    """Adds a case for each of upstream's entries."""
     for name, value in theirs.items():
         pair.fact(f"{title} {name}", value, ours.get(name, ABSENT))
 

@@ -1,4 +1,4 @@
-"""Handwritten changes to the seeds, for rules that a change to one field does not reach."""
+"""Explicit changes to the seeds, for validation rules that single-field changes do not cover."""
 import functools
 import pathlib
 
@@ -16,7 +16,7 @@ def sections():
 
 
 def _merged(value, patch):
-    """A JSON merge patch. The text "N*x" stands for N times x."""
+    """Applies a JSON merge patch. The text "N*x" expands to x repeated N times."""
     if isinstance(patch, dict):
         result = {**(value if isinstance(value, dict) else {})}
         result.update({name: _merged(result.get(name), inner) for name, inner in patch.items()})

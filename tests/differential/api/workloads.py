@@ -1,4 +1,4 @@
-"""Rules of pods and workloads that involve several fields, which changes to one field at a time do not reach."""
+"""Validation rules of pods and workloads that involve several fields, which single-field changes do not cover."""
 import functools
 import json
 import pathlib
@@ -18,7 +18,7 @@ def _document():
 
 
 def merged(value, patch):
-    """A JSON merge patch, in which a map with integer keys changes those items of a list."""
+    """Applies a JSON merge patch, in which a map with integer keys changes those items of a list."""
     if not isinstance(patch, dict):
         return patch
     if isinstance(value, list):
@@ -33,7 +33,7 @@ def merged(value, patch):
 
 
 def nested(path, value):
-    """The value below a dotted path, as a patch."""
+    """Returns a patch that sets the value at a dotted path."""
     for step in reversed(path.split(".") if path else []):
         value = {int(step) if step.isdigit() else step: value}
     return value

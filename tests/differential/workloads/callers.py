@@ -3,7 +3,7 @@ from workloads.cluster import APPLY, at, parse
 
 
 def brief(answer):
-    """The code, the message of a rejection, and the warnings."""
+    """Returns the status code, the message of a rejection, and the warnings."""
     return [answer.code, *([] if answer.ok else [at(answer.body, "message")]), *answer.warnings]
 
 
@@ -30,7 +30,7 @@ def apply(c, manager, thing, query="", subresource="", headers=None):
 
 
 def owners(thing, *managers):
-    """The managedFields of these managers."""
+    """Returns the managedFields of these managers."""
     return sorted(([entry["manager"], entry["operation"], entry["apiVersion"], entry.get("subresource", ""), entry.get("fieldsV1")]
                    for entry in at(thing, "metadata.managedFields", []) if entry["manager"] in managers), key=lambda entry: entry[:4])
 

@@ -1,4 +1,4 @@
-"""One scenario's view of a cluster: a namespace of its own, requests, waits and observations."""
+"""One scenario's view of a cluster: its own namespace, requests, waits and observations."""
 import functools
 import json
 import os
@@ -17,7 +17,7 @@ from client import Server
 KUBECTL = pathlib.Path(__file__).parents[3] / "dist/target/kvorum/tools/kubectl"
 MERGE, STRATEGIC = "application/merge-patch+json", "application/strategic-merge-patch+json"
 JSON_PATCH, APPLY = "application/json-patch+json", "application/apply-patch+yaml"
-# Multiplies every timeout, for a slow or busy machine.
+# Multiplies every timeout, for a slow or busy host.
 PATIENCE = float(os.environ.get("DIFFERENTIAL_PATIENCE", "1"))
 FOREVER = "trap 'exit 0' TERM; while :; do sleep 3600 & wait; done"
 VERSIONS = ("v1 apps/v1 batch/v1 policy/v1 autoscaling/v2 networking.k8s.io/v1 discovery.k8s.io/v1 storage.k8s.io/v1 scheduling.k8s.io/v1 node.k8s.io/v1 "
@@ -30,12 +30,12 @@ class Rejected(Exception):
 
 
 def parse(thing):
-    """Objects and patches are given as YAML text or as Python values."""
+    """Accepts an object or patch as YAML text or as a Python value."""
     return yaml.safe_load(thing) if isinstance(thing, str) else thing
 
 
 def at(value, path, default=None):
-    """The value at a path such as status.containerStatuses.0.ready."""
+    """Returns the value at a path such as status.containerStatuses.0.ready."""
     for step in path.split("."):
         try:
             value = value[int(step)] if isinstance(value, list) else value[step]
@@ -53,7 +53,7 @@ def container(script=FOREVER, fields=None, name="c"):
 
 
 def pod_spec(script=FOREVER, spec=None, fields=None):
-    """One busybox container; `spec` overrides fields of the pod, and `fields` those of the container."""
+    """Returns a pod with one busybox container. `spec` overrides fields of the pod, and `fields` those of the container."""
     return {"containers": [container(script, fields)], "terminationGracePeriodSeconds": 2, **(parse(spec) or {})}
 
 
@@ -72,7 +72,7 @@ def _prefix(version):
 
 
 class Cluster:
-    """Used by one thread. Objects outside the namespace need names that contain `namespace`; they are deleted afterwards."""
+    """Not thread-safe. Objects outside the namespace need names that contain `namespace`; they are deleted afterwards."""
 
     def __init__(self, kubeconfig):
         self.kubeconfig, self.server = kubeconfig, Server(kubeconfig)
@@ -99,7 +99,7 @@ class Cluster:
         self._cleanups.append(cleanup)
 
     def serve(self, kind, version, plural, namespaced=True):
-        """Makes a custom kind, or another version of a kind, known to the other methods."""
+        """Registers a custom kind, or another version of a kind, for use by the other methods."""
         self._kinds[kind] = (version, plural, namespaced)
 
     def path(self, kind, name="", subresource=""):
@@ -107,7 +107,7 @@ class Cluster:
         return "/".join(filter(None, (_prefix(version), namespaced and f"namespaces/{self.namespace}", plural, name, subresource)))
 
     def try_create(self, thing):
-        """Returns the response. The apiVersion may be left out."""
+        """Returns the response. The apiVersion may be omitted."""
         thing = parse(thing)
         kind = thing["kind"]
         answer = self.server.ask("POST", self.path(kind), {"apiVersion": self._kinds[kind][0], **thing})
@@ -120,7 +120,7 @@ class Cluster:
         return _accepted(self.try_create(thing))
 
     def get(self, kind, name, subresource=""):
-        """The object, or None if it does not exist."""
+        """Returns the object, or None if it does not exist."""
         answer = self.server.get(self.path(kind, name, subresource))
         return None if answer.code == 404 else _accepted(answer)
 
@@ -132,7 +132,7 @@ class Cluster:
         return _accepted(self.server.ask("PATCH", self.path(kind, name, subresource), parse(patch), form))
 
     def update(self, kind, name, change, subresource=""):
-        """Reads the object, lets `change` modify it in place, and writes it; again after a conflict."""
+        """Reads the object, lets `change` modify it in place, and writes it. Retries after a conflict."""
         for _ in range(20):
             thing = self.get(kind, name, subresource)
             change(thing)
@@ -152,7 +152,7 @@ class Cluster:
         return self.create({"kind": "Pod", "metadata": {"name": name, **(parse(metadata) or {})}, "spec": pod_spec(script, spec, fields)})
 
     def output(self, script, spec=None, fields=None, name="output"):
-        """Runs a script in a pod to its end and returns its log."""
+        """Runs a script in a pod to completion and returns its log."""
         self.pod(name, script, {"restartPolicy": "Never", **(parse(spec) or {})}, fields)
         self.phase(name, "Succeeded", "Failed")
         return self.logs(name)
@@ -183,7 +183,7 @@ class Cluster:
         return value
 
     def holds(self, check, seconds):
-        """True if `check` stays true that long; for observing that something does not happen."""
+        """Returns true if `check` stays true for the whole period. Used to verify that something does not happen."""
         end = time.monotonic() + seconds
         while check():
             if time.monotonic() > end:
@@ -210,7 +210,7 @@ class Cluster:
 
     def observe(self, name, value):
         if name in self.observations:
-            raise ValueError(f"the observation {name} exists already")
+            raise ValueError(f"the observation {name} already exists")
         text = json.dumps(value)
         for own in sorted(self._aliases, key=len, reverse=True):
             text = re.sub(rf"(?:(?<=\\n)|(?<![0-9A-Za-z])){re.escape(own)}(?![0-9A-Za-z])", self._aliases[own], text)

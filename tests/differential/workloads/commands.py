@@ -7,7 +7,7 @@ from workloads.cluster import KUBECTL, PATIENCE, Rejected
 
 
 def run(c, *arguments, stdin=None):
-    """The output of a command that must succeed."""
+    """Returns the output of a command that must succeed."""
     result = c.kubectl(*arguments, stdin=stdin)
     if result.returncode:
         raise Rejected(f"kubectl {' '.join(arguments)}: {result.stderr}")
@@ -21,7 +21,7 @@ def outcome(c, *arguments, stdin=None):
 
 @contextlib.contextmanager
 def background(c, *arguments):
-    """A command that runs until the block ends, or for a minute at most."""
+    """Runs a command until the block exits, for at most a minute."""
     command = [KUBECTL, "--kubeconfig", c.kubeconfig, "--cache-dir", c.kubeconfig + ".cache", "-n", c.namespace, *arguments]
     with subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL, text=True, bufsize=1) as process:
         deadline = threading.Timer(60 * PATIENCE, process.kill)

@@ -86,7 +86,7 @@ def remove(c, pod):
 
 
 def summary(thing):
-    """The status without times, revision names and UIDs. Conditions are keyed by type."""
+    """Returns the status without timestamps, revision names and UIDs. Conditions are keyed by type."""
     status = {key: value for key, value in (thing.get("status") or {}).items() if not key.endswith(("Time", "Revision"))}
     status.pop("terminatingReplicas", None)  # added in 1.35
     if "conditions" in status:
@@ -95,7 +95,7 @@ def summary(thing):
 
 
 def await_status(c, kind, name="w", check=lambda thing: True, **counts):
-    """Waits until the status is of the latest generation and has these counts, and returns its summary."""
+    """Waits until the status reflects the latest generation and has these counts, and returns its summary."""
     def reached(thing):
         current = kind in ("Job", "CronJob") or at(thing, "status.observedGeneration") == at(thing, "metadata.generation")
         return current and all(at(thing, "status." + key, 0) == value for key, value in counts.items()) and check(thing)

@@ -1,4 +1,4 @@
-"""Helpers for scenarios that extend the API: definitions of custom resources, and an HTTPS server for webhooks."""
+"""Helpers for scenarios that extend the API: CRDs, and an HTTPS server for webhooks."""
 import base64
 import http.server
 import json
@@ -29,7 +29,7 @@ def definition(c, kind, *versions, prefix="", **spec):
 
 
 def define(c, kind, *versions, **spec):
-    """Creates a definition, waits until its first version is served, and returns its name."""
+    """Creates a CRD, waits until its first version is served, and returns its name."""
     created = c.create(definition(c, kind, *versions, **spec))
     name, spec = created["metadata"]["name"], created["spec"]
     c.wait_for(CRD, name, lambda thing: condition(thing, "Established").get("status") == "True")
@@ -54,7 +54,7 @@ def outcome(answer):
 
 
 def events(c, kind, resource_version, count, query=""):
-    """The first events after a resourceVersion, as pairs of type and object."""
+    """Returns the first events after a resourceVersion, as pairs of type and object."""
     connection = c.server.connect()
     try:
         connection.request("GET", f"{c.path(kind)}?watch=true&timeoutSeconds=60&resourceVersion={resource_version}&{query}", None, c.server.credentials)
@@ -103,7 +103,7 @@ class Webhooks:
         c.afterwards(server.shutdown)
 
     def client(self, handler):
-        """The clientConfig of a webhook that `handler` implements: it maps a review's request to the response."""
+        """Returns the clientConfig of a webhook. `handler` maps the request of a review to its response."""
         self._handlers.append(handler)
         return {"url": f"https://{self._address}/{len(self._handlers) - 1}", "caBundle": self._certificate}
 

@@ -34,7 +34,7 @@ def outcome(answer):
 
 
 class Watch:
-    """A watch on a connection of its own, which ends with the scenario."""
+    """A watch on a separate connection, which is closed when the scenario finishes."""
 
     def __init__(self, c, kind, query):
         server = Server(c.kubeconfig)
@@ -43,5 +43,5 @@ class Watch:
         c.afterwards(server.connection.close)
 
     def take(self, count):
-        """Fewer events if the watch ends first."""
+        """Returns fewer events if the watch closes first."""
         return [json.loads(line) for _ in range(count) if (line := self._response.readline())]

@@ -32,27 +32,27 @@ class Agent:
         return self.c.server.get(path, accept="*/*", raw=True).body
 
     def dial(self, host, port, protocol="tcp", times=1, path="/"):
-        """The distinct responses, sorted."""
+        """Returns the distinct responses, sorted."""
         return sorted(set(json.loads(self._get("dial", host=host, port=port, protocol=protocol, times=times, path=path))))
 
     def expect(self, name, responses, *target, **options):
-        """Observes the responses once they are the given ones, because proxies follow the API with a delay."""
+        """Waits for the expected responses and observes them, because proxies apply API changes with a delay."""
         seen = []
         self.c.until(lambda: seen.append(self.dial(*target, **options)) or seen[-1] == responses, 40)
         self.c.observe(name, seen[-1])
 
     def resolve(self, name):
-        """The addresses that the C library finds."""
+        """Returns the addresses that the C library resolves."""
         return self._get("resolve", name=name).split()
 
     def lookup(self, name, record_type):
-        """The answer lines of nslookup, sorted."""
+        """Returns the answer lines of nslookup, sorted."""
         lines = self._get("lookup", name=name, type=record_type).splitlines()[2:]
         return sorted(" ".join(line.split()) for line in lines if line.strip() and not line.startswith(("Name:", "Non-auth", "Authoritative")))
 
 
 def agents(c, *placements):
-    """Starts agents for pairs of name and node index at the same time."""
+    """Starts agents concurrently, one for each pair of name and node index."""
     return [agent.ready() for agent in [Agent(c, name, node) for name, node in placements]]
 
 

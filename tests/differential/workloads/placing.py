@@ -18,7 +18,7 @@ def submit(c, name, spec=None, on=None, labels=None, fields=None, claims=(), fin
 
 
 def outcome(c, name):
-    """The pod's node, or the reason why it has none."""
+    """Returns the pod's node, or the reason why it is unschedulable."""
     pod = c.wait_for("Pod", name, lambda thing: condition(thing, "PodScheduled"), 20)
     return at(pod, "spec.nodeName") or condition(pod, "PodScheduled").get("message")
 

@@ -6,7 +6,7 @@ from workloads.cluster import at
 
 STATUS_LISTS = ("initContainerStatuses", "containerStatuses", "ephemeralContainerStatuses")
 HELD = "finalizers: [a.example/hold]"
-# An HTTP server on port 8080. It logs each request's head to /tmp/requests and responds as the path says.
+# An HTTP server on port 8080. It logs each request line and its headers to /tmp/requests and responds as the path says.
 SERVER = r"""cat >/tmp/serve <<'END'
 read -r method path version
 head="$method $path"
@@ -65,7 +65,7 @@ def stopped(c, pod):
 
 
 def events(c, pod, reason, count=1, container=""):
-    """Type, field path and message of the distinct events with this reason, once there are that many."""
+    """Waits for that many distinct events with this reason, and returns their type, field path and message."""
     def found():
         all_found = {(each["type"], at(each, "involvedObject.fieldPath", ""), without_ids(each["message"])) for each in c.events(pod, reason)}
         return sorted(each for each in all_found if not container or each[1].endswith("{" + container + "}"))
@@ -80,7 +80,7 @@ def held_pod(c, name, *arguments, **options):
 
 
 def outputs(c, containers, spec=None, name="outputs", metadata=None):
-    """Runs the containers in one pod to their end and returns their logs by name."""
+    """Runs the containers in one pod to completion and returns their logs by name."""
     c.pod(name, spec={"restartPolicy": "Never", "containers": containers, **(spec or {})}, metadata=metadata)
     c.phase(name, "Succeeded", "Failed")
     return {each["name"]: c.logs(name, container=each["name"]) for each in containers}

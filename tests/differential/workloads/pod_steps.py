@@ -1,4 +1,4 @@
-"""Building blocks for scenarios that steer a running pod."""
+"""Building blocks for scenarios that control a running pod."""
 import itertools
 import json
 
@@ -53,18 +53,18 @@ def synced(c, check, pod="p"):
 
 
 def waiting(c, name="c", pod="p"):
-    """The container's waiting state, once it has a message."""
+    """Returns the container's waiting state once it has a message."""
     return without_ids(at(container_status(wait_for_container(c, pod, "state.waiting.message", name=name), name), "state.waiting"))
 
 
 def log_error(c, name="c"):
-    """The message with which a request for the log fails, or else the log."""
+    """Returns the container's log, or the error message if the request fails."""
     body = c.logs("p", container=name)
     return json.loads(body)["message"] if body.startswith("{") else body
 
 
 def summary(pod):
-    """The phase, and for each container its state, reason, exit code, restart count and readiness."""
+    """Returns the phase, and for each container its state, reason, exit code, restart count and readiness."""
     def one(status):
         (state, details), = status["state"].items()
         return [state, details.get("reason"), details.get("exitCode"), status["restartCount"], status["ready"]]

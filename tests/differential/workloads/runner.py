@@ -80,7 +80,7 @@ def _recorded(result):
 
 
 def record(results):
-    """A scenario that fails or times out on upstream is not recorded, because it would expect whatever came first."""
+    """A scenario that fails or times out on upstream is not recorded, because its observations would be arbitrary."""
     rejected = 0
     for result in results:
         print(f"{result.name} ({result.seconds:.0f} s): {json.dumps(result.observations)}")
@@ -92,7 +92,7 @@ def record(results):
         area = {name: seen for name, seen in {**_recorded(result), result.name: result.observations}.items() if name in known}
         _file(result).parent.mkdir(exist_ok=True)
         _file(result).write_text("{\n" + ",\n".join(f"{json.dumps(name)}: {_lines(area[name])}" for name in sorted(area)) + "\n}\n")
-    print(f"{len(results) - rejected} scenarios recorded, {rejected} not")
+    print(f"{len(results) - rejected} scenarios recorded, {rejected} not recorded")
     return 1 if rejected else 0
 
 

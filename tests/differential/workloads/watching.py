@@ -3,7 +3,7 @@ import json
 
 
 def changes(c, kind, since, count, selector=""):
-    """The first `count` watch events after a resourceVersion, as [type, name]."""
+    """Returns the first `count` watch events after a resourceVersion, as [type, name]."""
     connection = c.server.connect()
     try:
         connection.request("GET", f"{c.path(kind)}?watch=true&timeoutSeconds=30&resourceVersion={since}&{selector}", headers=c.server.credentials)

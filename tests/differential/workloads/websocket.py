@@ -55,7 +55,7 @@ class WebSocket:
                 yield kind, payload
 
     def channels(self, is_complete=lambda received: False):
-        """The text received on each channel of a channel.k8s.io protocol."""
+        """Returns the text received on each channel of a channel.k8s.io protocol."""
         received = {}
         for _, payload in self.messages():
             channel, data = (payload[0] - ord("0"), base64.b64decode(payload[1:])) if "base64" in self.protocol else (payload[0], payload[1:])

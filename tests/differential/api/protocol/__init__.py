@@ -1,4 +1,4 @@
-"""How requests are understood: lists, watches, patches, server-side apply, deletion, encodings and subresources."""
+"""API request semantics: lists, watches, patches, server-side apply, deletion, encodings and subresources."""
 import functools
 
 from api.protocol import allocation, applies, bodies, deletions, ownership, patches, reads, subresources

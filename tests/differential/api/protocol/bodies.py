@@ -52,7 +52,7 @@ def bodies(pair):
 
 
 def zeros(pair):
-    """A manifest spells out zero values; then a client with Go's types, which leaves them out, writes the object back."""
+    """Sends a manifest with explicit zero values, then writes the object back like a typed Go client, which omits them."""
     def without_zeros(value):
         if isinstance(value, dict):
             return {name: without_zeros(inner) for name, inner in value.items() if name not in zeros}

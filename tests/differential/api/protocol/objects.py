@@ -30,7 +30,7 @@ def names(answer):
 
 
 def intent(answer):
-    """An object without what controllers write to it."""
+    """Returns the object without the fields that controllers write."""
     metadata = answer.body["metadata"]
     return {**answer.body, "status": None, "metadata": {name: metadata.get(name) for name in ("labels", "finalizers", "generation", "deletionTimestamp")}}
 
@@ -40,5 +40,5 @@ def owners(answer):
 
 
 def each(pair, name, ask, view=None):
-    """A case whose request depends on the server's earlier answers."""
+    """Runs a case whose request depends on the server's earlier responses."""
     pair.count(name, [viewed(answer, view) for answer in pair.each(ask)])

@@ -1,4 +1,4 @@
-"""managedFields: how applies merge and prune, and who owns what after each kind of write."""
+"""managedFields: how applies merge and prune, and field ownership after each kind of write."""
 import json
 
 from api.changes import seeds
@@ -8,7 +8,7 @@ from client import Answer
 
 
 def _tracked(answer):
-    """Also which entries have a time."""
+    """Returns the field owners, and the managers whose entries have a timestamp."""
     entries = answer.body["metadata"].get("managedFields", [])
     return {**owners(answer), "timed": sorted(entry["manager"] for entry in entries if "time" in entry and entry["manager"].startswith("apidiff"))}
 
@@ -135,7 +135,7 @@ def custom_merges(pair):
 
 
 def status_metadata(pair):
-    """Which metadata a write to /status changes, for one object of each kind."""
+    """Compares the metadata that a write to /status changes, for one object of each kind."""
     patch = {"metadata": {"labels": {"added": "a"}, "annotations": {"added": "a"}, "finalizers": ["example.com/added"], "generateName": "added",
                           "ownerReferences": [{"apiVersion": "v1", "kind": "Node", "name": "added", "uid": "1"}]}}
     seen = set()

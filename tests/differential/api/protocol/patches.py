@@ -40,7 +40,7 @@ def patches(pair):
 
 
 def patch_requests(pair):
-    """What surrounds a patch: parameters, malformed documents, and the identity of the result."""
+    """Tests patch parameters, malformed patches, and patches that change the object's identity."""
     path = MAPS + "/m1" + DRY
     for validation in ("Ignore", "Warn", "Strict"):
         for content_type, body in ((MERGE, '{"data":{"b":"1","b":"2"}}'), (STRATEGIC, '{"data":{"b":"1","b":"2"}}'), (STRATEGIC, '{"more":1}'),

@@ -54,7 +54,7 @@ def lists(pair):
 
 
 def _watch(server, path, accept=JSON):
-    """Upstream answers 504 while its watch cache is behind etcd, and the cache only advances with a write of the same resource."""
+    """Upstream returns 504 while its watch cache is behind etcd, and the cache only advances with a write of the same resource."""
     for _ in range(8):
         server.ask("POST", "/api/v1/namespaces/default/configmaps", config_map("apidiff"))
         server.ask("DELETE", "/api/v1/namespaces/default/configmaps/apidiff")
@@ -70,7 +70,7 @@ def _watch(server, path, accept=JSON):
         return Answer(response.code, json.loads(data))
     events = [(event["type"], event["object"].get("kind"), event["object"].get("code") or event["object"]["metadata"].get("name"),
                event["type"] == "BOOKMARK" and event["object"]["metadata"].get("annotations")) for event in map(json.loads, data.splitlines())]
-    events = [list(event) for event in events if event[0] != "BOOKMARK" or event[3]]  # plain bookmarks come when the server likes
+    events = [list(event) for event in events if event[0] != "BOOKMARK" or event[3]]  # periodic bookmarks are not deterministic
     return Answer(200, events if "{" in path or any(event[0] == "DELETED" for event in events) else sorted(events, key=str))
 
 

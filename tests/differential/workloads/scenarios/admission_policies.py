@@ -24,7 +24,7 @@ def deployment(replicas):
 
 
 def enforce(c, spec, **bound):
-    """Waits until the policy rejects, or warns of, a Deployment with one replica."""
+    """Waits until the policy rejects, or warns about, a Deployment with one replica."""
     c.create(policy(c, spec))
     c.create(binding(c, **bound))
     c.until(lambda: not (answer := dry_run(c, deployment(1))).ok or answer.warnings)

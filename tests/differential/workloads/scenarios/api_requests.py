@@ -1,4 +1,4 @@
-"""Watches, chunked lists, field validation, flow control objects and eviction, through the API alone."""
+"""Watches, chunked lists, field validation, flow control objects and eviction, using only the API."""
 import base64
 import json
 

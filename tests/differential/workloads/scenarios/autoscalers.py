@@ -11,7 +11,7 @@ QUEUE = {"type": "External", "external": {"metric": {"name": "queue"}, "target":
 
 
 def target(c, name, replicas, requests="{cpu: 100m, memory: 100Mi}", labels=None, spec=None):
-    """A StatefulSet, because the names of its pods are known."""
+    """Uses a StatefulSet, because its pod names are predictable."""
     labels = labels or {"app": name}
     pod = {"containers": [{"name": "c", "image": "one", "resources": {"requests": parse(requests)}}], **(parse(spec) or {})}
     c.create({"kind": "StatefulSet", "metadata": {"name": name}, "spec": {
@@ -138,7 +138,7 @@ def resource_metrics(c):
 
 
 def external(number, selector=None, **target_value):
-    """The adapter answers with the number in the metric's name."""
+    """The adapter returns the number in the metric's name."""
     kind = "Value" if "value" in target_value else "AverageValue"
     metric = {"name": f"is-{number}", **({"selector": {"matchLabels": selector}} if selector else {})}
     return {"type": "External", "external": {"metric": metric, "target": {"type": kind, **target_value}}}

@@ -18,7 +18,7 @@ def make_due(c, day, suspend=False):
 
 
 def run(c, day):
-    """Returns the Job of this day of January."""
+    """Returns the Job scheduled for this day in January."""
     make_due(c, day)
     job = c.until(lambda: next((job for job in c.list("Job") if scheduled(job).startswith(f"01-0{day}")), None), 40)
     c.wait_for("CronJob", "w", lambda thing: name_of(job) in listed(thing), 40)

@@ -1,4 +1,4 @@
-"""CustomResourceDefinitions: life cycle, defaults, versions, field validation and published schemas."""
+"""CustomResourceDefinitions: lifecycle, defaults, versions, field validation and published schemas."""
 import json
 
 from workloads.cluster import APPLY, MERGE, at, condition
@@ -191,7 +191,7 @@ def field_validation(c):
 
 
 def _published(c, prefix=""):
-    """The custom schemas of a group in the OpenAPI v2 document, by version and kind."""
+    """Returns the custom schemas of a group in the OpenAPI v2 document, by version and kind."""
     start = f"com.example.{prefix}{c.namespace}."
     return {name.removeprefix(start): schema for name, schema in c.server.get("/openapi/v2").body["definitions"].items()
             if name.startswith(start) and not name.endswith("List")}

@@ -101,7 +101,7 @@ def kubectl_rollout_undo(c):
 
 
 def tainted_node(c):
-    """A node without a kubelet. Returns a function that sets its taints."""
+    """Creates a node without a kubelet. Returns a function that sets its taints."""
     c.create({"kind": "Node", "metadata": {"name": c.namespace, "labels": {"own": c.namespace}}})
     c.patch("Node", c.namespace, {"status": {"conditions": [{"type": "Ready", "status": "True", "lastHeartbeatTime": ago(0)}]}}, "status")
     c.wait_for("Node", c.namespace, lambda node: not at(node, "spec.taints"), 40)

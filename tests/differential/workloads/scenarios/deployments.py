@@ -27,7 +27,7 @@ CAUSE = "kubernetes.io/change-cause"
 
 
 def sizes(c, **expected):
-    """Waits for ReplicaSets of these sizes, by image, and returns their annotations."""
+    """Waits for ReplicaSets with these sizes, by image, and returns their annotations."""
     c.until(lambda: {image_of(each): (each["spec"]["replicas"], at(each, "status.replicas")) for each in c.list("ReplicaSet")}
             == {image: (count, count) for image, count in expected.items()}, 40)
     return {image_of(each): [each["spec"]["replicas"], each["metadata"].get("annotations")] for each in c.list("ReplicaSet")}

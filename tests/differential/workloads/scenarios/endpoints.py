@@ -28,7 +28,7 @@ def subsets(c, name):
 
 
 def observe(c, title, name, in_slices, in_endpoints, ready=None):
-    """Observes both forms once they hold these numbers of addresses, of which `ready` are ready."""
+    """Observes the Endpoints and EndpointSlices once they have these numbers of addresses, of which `ready` are ready."""
     if ready:
         c.until(lambda: sum(endpoint["conditions"]["ready"] for each in slices(c, name) for endpoint in each["endpoints"]) == ready
                 and at(subsets(c, name), "0.addresses"))

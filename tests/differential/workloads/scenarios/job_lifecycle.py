@@ -145,7 +145,7 @@ def parse_time(text):
 
 @scenario
 def schedule_syntax(c):
-    """Each schedule comes with a test for the days on which it runs."""
+    """Each schedule has a predicate for the days on which it runs."""
     schedules = {"0 0 13 * fri": lambda day: day.day == 13 or day.weekday() == 4, "0 0 */2 * 1": lambda day: day.day % 2 or day.weekday() == 0,
                  "0 0 ? JAN-MAR,Apr-12 sun": lambda day: day.weekday() == 6, "0 0 5/10 * *": lambda day: day.day % 10 == 5,
                  "0 0 */1 * 2": lambda day: day.weekday() == 1, "0 0 1-31 * 2": lambda day: True, "0 0 * * 0-4/2": lambda day: day.weekday() in (6, 1, 3),

@@ -247,7 +247,7 @@ def failure_policy_fails_job(c):
 @scenario
 def ignored_failure_backs_off(c):
     job(c, IGNORE_DISRUPTIONS)
-    # A finish time in the future keeps the back-off running however slow the machine is.
+    # A finish time in the future keeps the back-off active even on a slow host.
     finish(c, await_pods(c, 1)[0], 137, -600, [{"type": "DisruptionTarget", "status": "True"}])
     c.observe("status", counts(c, lambda thing: not at(c.list("Pod")[0], "metadata.finalizers"), active=0))
     c.observe("no replacement yet", c.holds(lambda: not active(c), 3))

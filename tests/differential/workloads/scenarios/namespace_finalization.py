@@ -1,4 +1,4 @@
-"""Namespaces whose deletion has to wait. Upstream begins five seconds after the request."""
+"""Namespaces whose deletion is blocked. Upstream starts deleting five seconds after the request."""
 from workloads.cluster import at, condition
 from workloads.runner import scenario
 from workloads.scenarios.claims import in_phase

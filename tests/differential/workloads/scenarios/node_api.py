@@ -1,4 +1,4 @@
-"""The API operations that the conformance tests of sig-node require, and eviction by taints."""
+"""The API operations that the conformance tests of sig-node require, and taint-based eviction."""
 import json
 
 from workloads.cluster import at, condition, pod_spec
@@ -8,7 +8,7 @@ UNSCHEDULED = {"schedulerName": "nobody"}
 
 
 def given_part(value, given):
-    """Leaves out the fields that controllers add, such as a node's pod CIDR."""
+    """Omits the fields that controllers add, such as a node's pod CIDR."""
     return {key: value[key] for key in given} if isinstance(given, dict) else value
 
 

@@ -27,7 +27,7 @@ def foreground_deletion_of_a_cycle(c):
 
 
 def await_collector(c):
-    """The garbage collector has seen all earlier ConfigMaps once it deletes one whose owner never existed."""
+    """The garbage collector has processed all earlier ConfigMaps once it deletes one whose owner never existed."""
     config_map(c, "marker", {"apiVersion": "v1", "kind": "ConfigMap", "name": "absent", "uid": "00000000-0000-0000-0000-000000000000"})
     c.gone("ConfigMap", "marker")
 

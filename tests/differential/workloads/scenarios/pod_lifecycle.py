@@ -1,4 +1,4 @@
-"""Phases, container states, conditions and events from a pod's creation to its end."""
+"""Phases, container states, conditions and events from a pod's creation to its termination."""
 from workloads.cluster import FOREVER, STRATEGIC, at, condition, container
 from workloads.pod_status import conditions, container_status, events, held_pod, observe_status, stopped, wait_for_container, without_ids
 from workloads.runner import scenario
@@ -138,7 +138,7 @@ def label_with_a_name_of_the_runtime(c):
 
 @scenario
 def sandbox_is_recreated(c):
-    """In a shared process namespace, a container can end the sandbox's process."""
+    """In a shared process namespace, a container can kill the sandbox's process."""
     inits = [container("echo init >>/v/runs", MOUNT, "init")]
     for name, policy in (("always", "Always"), ("on-failure", "OnFailure"), ("never", "Never")):
         c.pod(name, spec={"restartPolicy": policy, "shareProcessNamespace": True, "initContainers": inits, **SHARED}, fields=MOUNT)

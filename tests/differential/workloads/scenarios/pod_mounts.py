@@ -9,7 +9,7 @@ from workloads.runner import scenario
 
 
 def volumes(**sources):
-    """Fields of the pod and of its container that mount each source at /NAME."""
+    """Returns the pod and container fields that mount each source at /NAME."""
     return ({"volumes": [{"name": name, **source} for name, source in sources.items()]},
             {"volumeMounts": [{"name": name, "mountPath": "/" + name} for name in sources]})
 
@@ -20,7 +20,7 @@ def config_map(c, name="m", **data):
 
 
 def mount_failures(c, count):
-    """Leaves out the timeouts of upstream's cache on a busy host."""
+    """Ignores the timeouts of upstream's cache on a busy host."""
     def found():
         return sorted({each["message"] for each in c.events("p", "FailedMount") if "timed out" not in each["message"]})
     c.until(lambda: len(found()) >= count, 20)

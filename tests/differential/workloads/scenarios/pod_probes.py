@@ -21,7 +21,7 @@ def get(path, port=8080, **fields):
 
 
 def requests(c, pod, path):
-    """The request line and the sorted headers of the first request for this path."""
+    """Returns the request line and the sorted headers of the first request for this path."""
     line = c.until(lambda: c.exec(pod, f"grep -m1 '^GET {path}' /tmp/requests", "server")).strip()
     first, *headers = re.sub(r"/1\.\d+", "/VERSION", re.sub(r"10\.42\.\d+\.\d+", "POD", line)).split("|")
     return [first, *sorted(headers)]

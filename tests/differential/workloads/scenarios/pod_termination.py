@@ -1,4 +1,4 @@
-"""Grace periods, hooks, deadlines and the status of pods whose containers end."""
+"""Grace periods, hooks, deadlines and the status of pods whose containers exit."""
 from workloads.cluster import FOREVER, STRATEGIC, at, condition, container
 from workloads.pod_status import conditions, container_status, events, held_pod, observe_status, stopped, wait_for_container, without_ids
 from workloads.pod_steps import (

@@ -12,7 +12,7 @@ def _quota(c, hard, name="quota", **spec):
 
 
 def _used(c, resource, amount, name="quota"):
-    """All usage, once that of one resource is as expected."""
+    """Returns the quota's usage once one resource has the expected value."""
     return at(c.wait_for(QUOTA, name, lambda quota: at(quota, "status.used", {}).get(resource) == amount, 40), "status.used")
 
 

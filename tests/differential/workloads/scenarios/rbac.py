@@ -120,7 +120,7 @@ def limited_impersonation(c):
 
 
 def as_token(c, token, *arguments):
-    """kubectl with a token in place of the kubeconfig's credentials."""
+    """Runs kubectl with a token in place of the kubeconfig's credentials."""
     return c.kubectl("--user", "", "--kubeconfig", "/dev/null", "--server", "https://" + c.server.address, "--insecure-skip-tls-verify", "--token", token, *arguments)
 
 

@@ -38,7 +38,7 @@ class Pool:
                 "containers": [container], **(parse(spec) or {})}
 
     def place(self, name, spec=None, labels=None, **options):
-        """Creates a pod and returns its node, or the reason why it has none."""
+        """Creates a pod and returns its node, or the reason why it is unschedulable."""
         bare_pod(self.c, name, {"labels": labels or {}}, self.spec(spec, **options))
         return outcome(self.c, name)
 

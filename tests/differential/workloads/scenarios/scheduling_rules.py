@@ -18,7 +18,7 @@ def spread(**fields):
 
 
 def shape(event):
-    """The fields that tell the two event APIs apart."""
+    """Returns the fields that differ between the two event APIs."""
     return {**{key: event.get(key) for key in ("type", "action", "reportingComponent", "source", "count", "firstTimestamp", "lastTimestamp", "eventTime")},
             "instance": event.get("reportingInstance", "").startswith("default-scheduler-"), "related": [at(event, "related.kind"), at(event, "related.name")]}
 

@@ -1,4 +1,4 @@
-"""The service proxy's choice of endpoints, and DNS records of hand-written EndpointSlices."""
+"""The service proxy's endpoint selection, and DNS records of custom EndpointSlices."""
 import json
 
 from workloads.network import Agent, agents, service
@@ -17,7 +17,7 @@ def endpoint_slice(c, name, endpoints, family="IPv4", ports=({"name": "", "port"
 
 
 def balancer(c, name, **spec):
-    """With a class, so that no built-in load balancer acts on it."""
+    """Sets a loadBalancerClass, so that the built-in load balancer ignores the Service."""
     return service(c, name, {"type": "LoadBalancer", "loadBalancerClass": "example.com/none", "selector": {"app": "agent"}, "ports": PORTS, **spec})["spec"]
 
 

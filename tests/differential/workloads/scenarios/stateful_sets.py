@@ -34,7 +34,7 @@ def images(c):
 
 
 def stable(c):
-    """The pods' images, or False if they change within two seconds."""
+    """Returns the pods' images, or False if they change within two seconds."""
     before = images(c)
     return c.holds(lambda: images(c) == before, 2) and before
 

@@ -21,7 +21,7 @@ def sources(c, name="data", value="one"):
 
 
 def mounting(volumes, spec=None, fields=None):
-    """The pod's and the container's fields that mount each volume below /v."""
+    """Returns the pod and container fields that mount each volume below /v."""
     volumes = parse(volumes)
     return ({"volumes": [{"name": name, **source} for name, source in volumes.items()], **(parse(spec) or {})},
             {"volumeMounts": [{"name": name, "mountPath": "/v/" + name} for name in volumes], **(fields or {})})

@@ -1,4 +1,4 @@
-# The Job before a release reads what a hook of lower weight made.
+# The Job that runs before a release reads an object that a hook with a lower weight created.
 apiVersion: v1
 kind: ConfigMap
 metadata:

@@ -1,4 +1,4 @@
-// Uses a cluster through Go's client library as it comes, and names what fails.
+// Tests a cluster with client-go's default settings and reports the checks that fail.
 package main
 
 import (
@@ -40,7 +40,7 @@ const (
 	poll      = 100 * time.Millisecond
 )
 
-// The clients of two groups alone: those of all take Go a minute to compile.
+// Only the clients of two API groups: the full clientset takes a minute to compile.
 type cluster struct {
 	config *rest.Config
 	core   *coreclient.CoreV1Client
@@ -61,11 +61,11 @@ func main() {
 		run  func(context.Context) error
 	}{
 		{"discovery lists every group", c.discover},
-		{"an informer sees objects come, change and go", c.inform},
+		{"an informer receives add, update and delete events", c.inform},
 		{"a pod starts", c.startPod},
-		{"a command reads its input to the end", c.execute},
+		{"exec passes stdin until EOF", c.execute},
 		{"a port is forwarded", c.forward},
-		{"a budget refuses an eviction at once, and none allows it", c.evict},
+		{"an eviction fails at once with a PodDisruptionBudget and succeeds without", c.evict},
 	} {
 		ctx, cancel := context.WithTimeout(context.Background(), deadline)
 		if err := check.run(ctx); err != nil {
@@ -112,7 +112,7 @@ func (c cluster) inform(ctx context.Context) error {
 	}
 	go informer.Run(ctx.Done())
 	if !cache.WaitForCacheSync(ctx.Done(), informer.HasSynced) {
-		return errors.New("the informer never had its first list")
+		return errors.New("the informer did not sync")
 	}
 	maps := c.core.ConfigMaps(namespace)
 	object := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Name: name}, Data: map[string]string{"open": "9"}}
@@ -219,7 +219,7 @@ func (c cluster) forward(ctx context.Context) error {
 	select {
 	case <-ready:
 	case err := <-ended:
-		return fmt.Errorf("nothing is forwarded: %v", err)
+		return fmt.Errorf("port forwarding failed: %v", err)
 	}
 	ports, err := forwarder.GetPorts()
 	if err != nil {
@@ -240,7 +240,7 @@ func (c cluster) forward(ctx context.Context) error {
 	return nil
 }
 
-// The library obeys a Retry-After by itself, ten times: a refusal with one looks like a server that hangs.
+// client-go automatically retries ten times after a Retry-After header, so a rejection with that header looks like a hang.
 func (c cluster) evict(ctx context.Context) error {
 	budgets := c.policy.PodDisruptionBudgets(namespace)
 	one := intstr.FromInt32(1)
@@ -258,11 +258,11 @@ func (c cluster) evict(ctx context.Context) error {
 		budget, err := budgets.Get(ctx, name, metav1.GetOptions{})
 		return err == nil && budget.Status.CurrentHealthy == 1, err
 	}); err != nil {
-		return fmt.Errorf("the budget never counted its pod: %w", err)
+		return fmt.Errorf("the PodDisruptionBudget did not count its pod: %w", err)
 	}
 	eviction := &policyv1.Eviction{ObjectMeta: metav1.ObjectMeta{Name: name, Namespace: namespace}}
 	if err := c.policy.Evictions(namespace).Evict(ctx, eviction); !apierrors.IsTooManyRequests(err) {
-		return fmt.Errorf("wanted a refusal for the budget's sake, got %v", err)
+		return fmt.Errorf("expected a rejection by the PodDisruptionBudget, got %v", err)
 	}
 	if err := budgets.Delete(ctx, name, metav1.DeleteOptions{}); err != nil {
 		return err

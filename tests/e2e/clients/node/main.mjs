@@ -1,4 +1,4 @@
-// Uses a cluster through the official Node.js client as it comes, and names what fails.
+// Tests a cluster with the default settings of the official Node.js client and reports the checks that fail.
 import assert from 'node:assert/strict';
 import { PassThrough, Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
@@ -21,7 +21,7 @@ const config = new KubeConfig();
 config.loadFromDefault();
 const core = config.makeApiClient(CoreV1Api);
 
-/** Resolves once an informer has told of an event that the condition holds for. */
+/** Resolves once an informer reports an event that satisfies the condition. */
 function awaitEvent(informer, event, condition = () => true) {
   return new Promise((resolve, reject) => {
     informer.on('error', reject);
@@ -31,7 +31,7 @@ function awaitEvent(informer, event, condition = () => true) {
   });
 }
 
-/** Reads a stream that may stay open until the words have come. */
+/** Reads a stream, which may stay open, until it contains the text. */
 async function readUntil(stream, words) {
   let read = '';
   for await (const chunk of stream) {
@@ -121,11 +121,11 @@ async function deletesThePod() {
   await deleted;
 }
 
-/** Fails where a check is not done in time, since a promise that nobody keeps would end the program without a word. */
+/** Fails if a check times out. Otherwise a promise that never settles would let the program exit silently. */
 async function inTime(check) {
   let timer;
   const late = new Promise((_, reject) => {
-    timer = setTimeout(() => reject(new Error(`not done within ${deadlineSeconds} s`)), deadlineSeconds * 1000);
+    timer = setTimeout(() => reject(new Error(`timed out after ${deadlineSeconds} s`)), deadlineSeconds * 1000);
   });
   await Promise.race([check(), late]).finally(() => clearTimeout(timer));
 }

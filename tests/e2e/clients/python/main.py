@@ -1,4 +1,4 @@
-"""Uses a cluster through the official Python client as it comes, and names what fails."""
+"""Tests a cluster with the default settings of the official Python client and reports the checks that fail."""
 
 import signal
 import sys
@@ -96,7 +96,7 @@ def sees_the_pod_go(core):
 
 
 def too_late(*_):
-    raise TimeoutError(f"not done within {DEADLINE_SECONDS} s")
+    raise TimeoutError(f"timed out after {DEADLINE_SECONDS} s")
 
 
 def main():
