@@ -288,7 +288,7 @@ class AgentsTest {
         String addressOfThird = server.kubectl("get", "pod", webPodOf("h3"), "-o", "jsonpath={.status.podIP}");
         server.kill("TERM");
         third.restart();
-        third.awaitLog("starting with those of last time");
+        third.awaitLog("starting with the cached settings");
         assertThat(lab.exec("h2", SOON, "curl", "-sf", "--max-time", "5", "http://" + addressOfThird + "/")
                         .expectSuccess())
                 .contains("Welcome to nginx!");

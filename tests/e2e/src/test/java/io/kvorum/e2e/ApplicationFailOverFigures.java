@@ -69,12 +69,12 @@ class ApplicationFailOverFigures {
     @BeforeAll
     static void start() {
         TABLE.remark(
-                "`./dev bench ha`: servers with `--virtual-ip` on lab hosts of one machine, which share its processors with");
+                "`./dev bench ha` runs three servers with `--virtual-ip` and a Deployment with a pod on each, on lab");
         TABLE.remark(
-                "the clients, and a Deployment with a pod on each. A request by a new connection to the virtual address begins");
+                "hosts that share one host's CPUs with the clients. Every 50 ms, a client opens a new connection to");
         TABLE.remark(
-                "every 50 ms and has half a second to connect and as long to be answered; what is told is the end of the last one");
-        TABLE.remark("that failed, counted from the order to cut the power.");
+                "the virtual IP, with timeouts of 500 ms for the connection and for the response. Each figure is the");
+        TABLE.remark("time from the power command to the end of the last failed request.");
         cluster.form(HOSTS);
         cluster.apply("h1", SHOP);
     }

@@ -112,16 +112,16 @@ final class BarTable {
     }
 
     private String markdown() {
-        var page = new StringBuilder("# What three servers survive\n\n");
+        var page = new StringBuilder("# High availability benchmark\n\n");
         surroundings().forEach((name, value) -> page.append("- %s: %s%n".formatted(name, value)));
         page.append("\n");
         remarks.forEach(sentence -> page.append(sentence).append("\n"));
-        page.append("\n| event | median | range | times | bar | |\n|---|---|---|---|---|---|\n");
+        page.append("\n| event | median | range | samples | target | |\n|---|---|---|---|---|---|\n");
         lines.values().forEach(line -> page.append(line.row()));
         if (asked > 0) {
-            page.append("| reads of the survivor without a quorum: answered | %d of %d | | | all | %s |%n"
+            page.append("| successful reads from the survivor without a quorum | %d of %d | | | all | %s |%n"
                     .formatted(answered, asked, answered == asked ? "met" : "**missed**"));
-            page.append("| the same once it knows: with a Warning | %d of %d | | | all | %s |%n"
+            page.append("| reads with a `Warning` header after it detects the loss | %d of %d | | | all | %s |%n"
                     .formatted(warned, due, warned == due ? "met" : "**missed**"));
         }
         return page.toString();
@@ -131,7 +131,7 @@ final class BarTable {
         Map<String, String> found = new LinkedHashMap<>();
         found.put("date", begun.toString());
         found.put("commit", commit());
-        found.put("processors", Integer.toString(Runtime.getRuntime().availableProcessors()));
+        found.put("CPUs", Integer.toString(Runtime.getRuntime().availableProcessors()));
         found.put("kernel", System.getProperty("os.version"));
         found.put("JDK", Runtime.version().toString());
         found.put("load average before, after", loadBefore + ", " + load());

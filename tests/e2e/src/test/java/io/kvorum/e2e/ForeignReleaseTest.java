@@ -83,7 +83,7 @@ final class ForeignReleaseTest {
 
         assertThat(release("--out", folder.resolve("release").toString(), "--add", more.toString())
                         .expectFailure())
-                .contains("tools/kubectl is no program for arm64");
+                .contains("tools/kubectl is not a binary for arm64");
     }
 
     @Test

@@ -51,16 +51,8 @@ class HighAvailabilityFigures {
 
     @BeforeAll
     static void start() {
-        TABLE.remark(
-                "`./dev bench ha`: servers on lab hosts of one machine, which share its processors with the clients.");
-        TABLE.remark("Writers go to the servers that stay, one write after the other; a gap is the time between two");
-        TABLE.remark(
-                "acknowledged writes. Through haproxy a read by a new connection begins four times a second and has 5 s;");
-        TABLE.remark(
-                "what is told is the end of the last one that failed. *Plain* is the configuration of plain TCP checks");
-        TABLE.remark(
-                "that guides show, *prompt* the one of [high-availability.md](../../../docs/operating/high-availability.md).");
-        TABLE.remark("Power-on begins with the first host's.");
+        TABLE.remark("`./dev bench ha` runs three servers on lab hosts that share one host's CPUs with the clients");
+        TABLE.remark("([method](../README.md#high-availability)).");
         cluster.begin("h1");
         cluster.awaitReady("h1");
         tls = Witness.tls(cluster.kubeconfig("h1"));
@@ -173,16 +165,16 @@ class HighAvailabilityFigures {
                 long begun = System.nanoTime();
                 Await.until("a while without it", SOON, () -> since(begun).compareTo(STRETCH) > 0);
                 Duration gap = witness.longestGap();
-                TABLE.add("the longest gap between writes of 3 s when nothing happens", usual);
+                TABLE.add("no failure: longest gap between writes in 3 s", usual);
                 TABLE.add("a follower loses power: longest gap between writes", gap);
                 Duration more = gap.compareTo(usual) > 0 ? gap.minus(usual) : Duration.ZERO;
-                TABLE.add("a follower loses power: how much longer than usual (the bar is 0)", NO_GAP_BAR, more);
+                TABLE.add("a follower loses power: increase of the longest gap (ideally 0)", NO_GAP_BAR, more);
                 witness.judge("a follower lost power");
                 cluster.powerOn(follower);
                 awaitAllReady();
             }
         }
-        TABLE.remark("Nothing was lost that had been acknowledged before or during a power cut.");
+        TABLE.remark("No write that was acknowledged before or during a power failure was lost.");
     }
 
     /** The longest gap of a while in which nothing happens. */
@@ -204,7 +196,7 @@ class HighAvailabilityFigures {
             cut.run();
             reads.awaitCalm(SOON);
             TABLE.add(
-                    "the leader loses power: reads by the virtual address all work again",
+                    "the leader loses power: reads fail through the virtual IP for",
                     VIRTUAL_ADDRESS_BAR,
                     reads.untilAllWorked());
         }
@@ -222,11 +214,11 @@ class HighAvailabilityFigures {
             plain.awaitCalm(SOON);
             prompt.awaitCalm(SOON);
             TABLE.add(
-                    "a server %s: reads through haproxy, plain, all work again".formatted(death),
+                    "a server %s: reads fail through HAProxy with default checks for".formatted(death),
                     BALANCER_BAR,
                     plain.untilAllWorked());
             TABLE.add(
-                    "a server %s: reads through haproxy, prompt, all work again".formatted(death),
+                    "a server %s: reads fail through HAProxy with fast checks for".formatted(death),
                     BALANCER_BAR,
                     prompt.untilAllWorked());
             System.out.printf("failed reads: %d plain, %d prompt%n", plain.failures(), prompt.failures());
@@ -267,7 +259,7 @@ class HighAvailabilityFigures {
             TABLE.addLoneRead(isRead(ask(survivor, STEADY)));
             return !isReady(survivor);
         });
-        TABLE.add("two of three lose power: the survivor says so", since(begun));
+        TABLE.add("two of three lose power: the survivor reports the loss of quorum", since(begun));
         long alone = System.nanoTime();
         while (since(alone).compareTo(LONE) < 0) {
             FreshRead.Outcome outcome = ask(survivor, STEADY);
@@ -292,6 +284,6 @@ class HighAvailabilityFigures {
                                         .exitCode()
                                 == 0,
                 () -> cluster.log("h2"));
-        TABLE.add("the whole site gets its power back: a write succeeds", SITE_BAR, since(begun));
+        TABLE.add("power returns to all servers: first successful write", SITE_BAR, since(begun));
     }
 }

@@ -152,9 +152,9 @@ final class InstallWordsTest {
 
         List<String> install = List.of(DASH, copy.toString());
         assertThat(starting.with("SUDO_USER", "").run(LIMIT, install).expectSuccess())
-                .contains("see the cluster: k3s kubectl get nodes");
+                .contains("to list the nodes, run: k3s kubectl get nodes");
         assertThat(starting.with("SUDO_USER", "admin").run(LIMIT, install).expectSuccess())
-                .contains("see the cluster: sudo k3s kubectl get nodes");
+                .contains("to list the nodes, run: sudo k3s kubectl get nodes");
     }
 
     @ParameterizedTest
