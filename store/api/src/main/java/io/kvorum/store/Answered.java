@@ -3,5 +3,5 @@ package io.kvorum.store;
 import io.kvorum.model.Revision;
 import io.kvorum.mvcc.Answer;
 
-/** An answer and the revision of the store when it was made (for a write: the revision it made). */
+/** A response with the store's revision at that time. For a write, this is the revision that it created. */
 public record Answered<A extends Answer>(Revision revision, A answer) {}

@@ -1,6 +1,6 @@
 package io.kvorum.store;
 
-/** What a read promises. */
+/** The consistency level of a read. */
 public enum Consistency {
     /** Sees every write acknowledged before the read began; needs a quorum. */
     LINEARIZABLE,

@@ -1,4 +1,7 @@
 package io.kvorum.store;
 
-/** The term a leader was elected in. A write under a fence fails with {@link StoreException.Deposed} once that term is over. */
+/**
+ * A fencing token: the term in which a leader was elected. A fenced write fails with {@link StoreException.Deposed} once that term has
+ * ended.
+ */
 public record Fence(long term) {}

@@ -10,7 +10,7 @@ import java.util.Iterator;
 import java.util.NoSuchElementException;
 import org.jspecify.annotations.Nullable;
 
-/** Reads a range of any size at one revision, in ascending order and in pages of about 1 MiB. Used by one thread. */
+/** Reads a range of any size at one revision, in ascending order and in pages of about 1 MiB. Not thread-safe. */
 public final class KeyScan implements Iterable<KeyValue> {
     private static final long PAGE_BYTES = 1 << 20;
     private static final int FIRST_PAGE_ITEMS = 16;

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Tells a store's listeners who leads, one after the other on a thread of its own. Any thread may tell and listen. */
+/** Notifies a store's listeners of leadership changes, sequentially on a dedicated thread. Thread-safe. */
 public final class LeadershipListeners implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(LeadershipListeners.class);
     private static final int MOST_WAITING = 256;

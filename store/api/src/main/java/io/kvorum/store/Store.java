@@ -12,8 +12,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The store's one door: a history of revisions over ordered keys, as etcd has it. Any thread may call; calls block until
- * answered and throw a {@link StoreException} when they cannot be. What is acknowledged is on stable storage at a majority.
+ * The datastore interface: a revisioned, ordered key-value store with etcd's semantics. Acknowledged writes are durable on a quorum.
+ * Thread-safe; calls block and throw a {@link StoreException} on failure.
  */
 public interface Store extends AutoCloseable {
     Answered<Answer.OfRange> range(Operation.Range range, Consistency consistency);
@@ -94,7 +94,7 @@ public interface Store extends AutoCloseable {
     /** Calls the listener now and at every change of leadership, in order, on a thread of the store; it must not block. */
     void onLeadership(LeadershipListener listener);
 
-    /** Hears who leads. */
+    /** Receives leadership changes. */
     @FunctionalInterface
     interface LeadershipListener {
         /** @param fence the fence to write under while this member leads; null while it does not */

@@ -5,13 +5,13 @@ import io.kvorum.mvcc.AuthProblem;
 import java.time.Duration;
 import java.time.Instant;
 
-/** The store did not do what was asked; each kind says whether anything changed and what can be done. */
+/** A failed store request. Each subclass documents whether anything changed and what the caller can do. */
 public abstract sealed class StoreException extends RuntimeException {
     private StoreException(String message) {
         super(message);
     }
 
-    /** The revision asked for has been compacted; history begins behind {@link #compacted()}. */
+    /** The requested revision has been compacted; history starts after {@link #compacted()}. */
     public static final class Compacted extends StoreException {
         private final Revision compacted;
 
@@ -25,14 +25,14 @@ public abstract sealed class StoreException extends RuntimeException {
         }
     }
 
-    /** The revision asked for is not there yet. */
+    /** The requested revision does not exist yet. */
     public static final class FutureRevision extends StoreException {
         public FutureRevision(Revision asked, Revision newest) {
             super("revision " + asked + " is in the future; the current revision is " + newest);
         }
     }
 
-    /** There is no quorum: nothing was written, and serializable reads go on. */
+    /** There is no quorum. Nothing was written, and serializable reads still work. */
     public static final class NoQuorum extends StoreException {
         private final Instant since;
 
@@ -58,21 +58,21 @@ public abstract sealed class StoreException extends RuntimeException {
         }
     }
 
-    /** No answer in time; a write may or may not have happened. */
+    /** The request timed out; a write may or may not have happened. */
     public static final class TimedOut extends StoreException {
         public TimedOut(String act, Duration limit) {
             super(act + " took longer than " + limit);
         }
     }
 
-    /** Too much is under way; nothing was written. */
+    /** Too many requests are in flight; nothing was written. */
     public static final class Busy extends StoreException {
         public Busy() {
             super("too many requests in flight; try again");
         }
     }
 
-    /** The quota is reached; only deletes and compaction are taken. */
+    /** The space quota is exceeded; only deletes and compaction are accepted. */
     public static final class Full extends StoreException {
         public Full(long usedBytes, long quotaBytes) {
             super("database space exceeded: %d of %d bytes; delete, compact and defragment"
@@ -91,7 +91,7 @@ public abstract sealed class StoreException extends RuntimeException {
         }
     }
 
-    /** The request reads more than one response may hold. The message says so if its writes were applied nevertheless. */
+    /** The request reads more than one response may contain. The message reports whether its writes were still applied. */
     public static final class ResponseTooLarge extends StoreException {
         public ResponseTooLarge(String message) {
             super(message);
@@ -105,7 +105,7 @@ public abstract sealed class StoreException extends RuntimeException {
         }
     }
 
-    /** The leader that asked is not the leader any more; nothing was written. */
+    /** The fenced write came from a former leader; nothing was written. */
     public static final class Deposed extends StoreException {
         public Deposed(Fence fence, long term) {
             super("term %d has ended; the current term is %d".formatted(fence.term(), term));
@@ -119,21 +119,21 @@ public abstract sealed class StoreException extends RuntimeException {
         }
     }
 
-    /** A lease of that id is there already. */
+    /** A lease with this ID already exists. */
     public static final class LeaseExists extends StoreException {
         public LeaseExists() {
             super("lease already exists");
         }
     }
 
-    /** An alarm says that the members' states differ; keys are not served until an operator has mended that. */
+    /** The CORRUPT alarm is active because the members' states differ. Keys are not served until an operator repairs the cluster. */
     public static final class Corrupt extends StoreException {
         public Corrupt() {
             super("corrupt cluster");
         }
     }
 
-    /** Users, roles or permissions stand against it. */
+    /** Authentication or authorization rejected the request. */
     public static final class AuthRefused extends StoreException {
         private final AuthProblem problem;
 
@@ -160,7 +160,7 @@ public abstract sealed class StoreException extends RuntimeException {
             return reason;
         }
 
-        /** What stood against it. */
+        /** The reason for the rejection. */
         public enum Reason {
             NOT_FOUND,
             BAD_ADDRESS,
@@ -173,21 +173,21 @@ public abstract sealed class StoreException extends RuntimeException {
         }
     }
 
-    /** Something else that takes long is under way; ask again later. */
+    /** Another long operation is in progress; retry later. */
     public static final class Occupied extends StoreException {
         public Occupied(String why) {
             super(why);
         }
     }
 
-    /** The disk has no room for a write; nothing was written, and serializable reads go on. */
+    /** The disk is full. Nothing was written, and serializable reads still work. */
     public static final class DiskFull extends StoreException {
         public DiskFull(String reason) {
             super("the datastore is not accepting writes: " + reason);
         }
     }
 
-    /** The store is stopped or broken. */
+    /** The store is stopped or has failed. */
     public static final class Stopped extends StoreException {
         public Stopped(String reason) {
             super("the datastore is unavailable: " + reason);

@@ -5,10 +5,10 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How far the store is.
+ * The current revision and quorum state of the store.
  *
  * @param quorumLostAt null while there is a quorum
- * @param lastContact when this replica last knew that it was up to date
+ * @param lastContact when this replica was last known to be up to date
  */
 public record StoreStatus(
         Revision revision, Revision compacted, @Nullable Instant quorumLostAt, Instant lastContact) {}

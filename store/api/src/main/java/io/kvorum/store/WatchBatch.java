@@ -5,9 +5,9 @@ import io.kvorum.mvcc.Event;
 import java.util.List;
 
 /**
- * All matching events of one or more whole revisions, in order; a revision is never split between batches.
+ * All matching events of one or more revisions, in order. A revision is never split between batches.
  *
- * @param upTo every event up to and including this revision has been handed over; an empty list is mere progress
+ * @param upTo all events up to and including this revision have been delivered; a batch without events is a progress notification
  */
 public record WatchBatch(Revision upTo, List<Event> events) {
     public WatchBatch {

@@ -4,9 +4,9 @@ import io.kvorum.model.KeyRange;
 import io.kvorum.model.Revision;
 
 /**
- * Which changes to see.
+ * The parameters of a watch.
  *
- * @param start the first revision to see; {@link Revision#ZERO} means what happens from now on
- * @param wantsPrevious whether events carry the key as it was before
+ * @param start the first revision to deliver; {@link Revision#ZERO} means only future changes
+ * @param wantsPrevious whether events include the previous key-value
  */
 public record WatchRequest(KeyRange range, Revision start, boolean wantsPrevious) {}

@@ -3,7 +3,7 @@ package io.kvorum.store;
 import java.time.Duration;
 import java.util.Optional;
 
-/** A cursor into the store's history; used by one thread, closed by any. A slow reader costs nobody else anything. */
+/** A cursor into the store's history. One thread reads it, and any thread may close it. A slow reader does not delay others. */
 public interface WatchStream extends AutoCloseable {
     /**
      * Waits for the next events.

@@ -1,4 +1,4 @@
-/** What the rest of the house asks a store for, whatever it keeps its data in. */
+/** The datastore interface, independent of the storage backend. */
 @NullMarked
 package io.kvorum.store;
 

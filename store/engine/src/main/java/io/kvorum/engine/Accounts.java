@@ -12,7 +12,7 @@ import java.util.Optional;
 import org.bouncycastle.crypto.DataLengthException;
 import org.bouncycastle.crypto.generators.OpenBSDBCrypt;
 
-/** Users, roles and permissions, and who comes in. Any thread; calls block. */
+/** etcd's users, roles, permissions and authentication. Thread-safe; calls block. */
 public final class Accounts {
     /** etcd's default. */
     private static final int BCRYPT_COST = 10;

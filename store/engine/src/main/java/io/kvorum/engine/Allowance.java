@@ -3,10 +3,10 @@ package io.kvorum.engine;
 import io.kvorum.mvcc.Command;
 
 /**
- * At which state of users and roles a caller was found to be allowed something; when that changes before the write is
- * committed, the write does nothing and the caller must be looked at again.
+ * The auth revision at which a caller was authorized. If it changes before the write is committed, the write has no effect and the
+ * caller must be authorized again.
  *
- * @param authRevision 0 for callers whom no rule binds
+ * @param authRevision 0 for callers that are exempt from authorization
  */
 public record Allowance(long authRevision) {
     public static final Allowance ANYONE = new Allowance(0);

@@ -16,11 +16,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Entries that are applied together, under the write lock. Used by one thread, once.
+ * Entries that are applied together, under the write lock. Single-use and not thread-safe.
  *
- * <p>An entry that fails is retried on a machine rebuilt from the stored state, and without its response, which only one member
- * builds. If it fails again, the failure is thrown and this member stops: other members may apply the entry, so skipping it would
- * fork the history. The exception is an {@link Changes.UnstorableKey}, which every member rejects alike.
+ * <p>An entry that fails is retried on a state machine rebuilt from the stored state, and without its response, which only one member
+ * builds. If it fails again, the failure is thrown and this member stops: other members may apply the entry, so skipping it would fork
+ * the history. The exception is an {@link Changes.UnstorableKey}, which every member rejects alike.
  */
 final class AppliedBatch {
     private static final Logger log = LoggerFactory.getLogger(AppliedBatch.class);
@@ -55,7 +55,7 @@ final class AppliedBatch {
         this.behind = writer.applied().index();
     }
 
-    /** What became of one entry. */
+    /** The result of one entry. */
     record Result(
             Entry entry, ProposalResult result, @Nullable Applied applied) {}
 

@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
-/** Up to which entry of the log readers can see; any thread may wait for it. */
+/** The index of the last Raft entry that is visible to readers. Any thread may wait for it. */
 final class AppliedIndex {
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition moved = lock.newCondition();

@@ -19,8 +19,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Applies committed entries in memory; answers and events go out at once, since the log has the entries on stable storage
- * at a majority already. The {@link Committer} brings them to the file later. Driven by the log's threads.
+ * The Raft state machine: applies committed entries in memory. Responses and events are sent immediately, because the entries are
+ * already durable on a quorum. The {@link Committer} writes them to the database file later. Called by the Raft log's threads.
  */
 final class Applier implements StateMachine {
     private static final Logger log = LoggerFactory.getLogger(Applier.class);
@@ -37,7 +37,7 @@ final class Applier implements StateMachine {
         this.parts = parts;
     }
 
-    /** What is told about applied entries. */
+    /** The components that are notified of applied entries. */
     record Parts(
             Waiters waiters,
             Committer committer,

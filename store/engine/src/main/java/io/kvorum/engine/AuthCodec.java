@@ -6,7 +6,7 @@ import io.kvorum.mvcc.AuthChange.Secret;
 import io.kvorum.mvcc.Permission;
 import java.util.List;
 
-/** The bytes of a change of users, roles and permissions inside an entry. Stateless; any thread may call it. */
+/** Encodes changes of users, roles and permissions in a Raft entry. Stateless. */
 final class AuthCodec {
     private static final int ENABLE = 1;
     private static final int DISABLE = 2;

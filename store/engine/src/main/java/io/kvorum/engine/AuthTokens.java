@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 
-/** The tokens users have come in with; in memory only, as in etcd. The oldest go when there are too many. Any thread. */
+/** The tokens of authenticated users, kept only in memory as in etcd. The oldest are evicted at the limit. Thread-safe. */
 final class AuthTokens {
     /** As in etcd: a token that nobody shows for so long is forgotten. */
     private static final Duration LIFETIME = Duration.ofMinutes(5);

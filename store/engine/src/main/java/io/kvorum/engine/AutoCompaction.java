@@ -2,16 +2,16 @@ package io.kvorum.engine;
 
 import java.time.Duration;
 
-/** What history the leader forgets by itself. */
+/** The leader's automatic compaction policy. */
 public sealed interface AutoCompaction {
     AutoCompaction NONE = new Never();
 
-    /** Clients compact, as Kubernetes does. */
+    /** No automatic compaction: clients compact, as Kubernetes does. */
     record Never() implements AutoCompaction {}
 
-    /** Keeps what happened within the period. */
+    /** Keeps the history of the given period. */
     record Periodic(Duration period) implements AutoCompaction {}
 
-    /** Keeps so many revisions. */
+    /** Keeps the given number of revisions. */
     record Revisions(long kept) implements AutoCompaction {}
 }

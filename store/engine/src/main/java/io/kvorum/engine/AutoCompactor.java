@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Compacts by itself while this member leads, on a thread of its own; without a wish for that there is no thread. */
+/** Compacts history automatically on a dedicated thread while this member is the leader. Starts no thread if disabled. */
 final class AutoCompactor implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(AutoCompactor.class);
     /** etcd's: by revision it looks every five minutes, by time ten times a period. */

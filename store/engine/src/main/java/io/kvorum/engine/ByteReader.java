@@ -2,7 +2,7 @@ package io.kvorum.engine;
 
 import io.kvorum.model.Bytes;
 
-/** Reads what {@link ByteWriter} wrote; byte strings share the memory of the source. Used by one thread. */
+/** Reads the output of {@link ByteWriter}. Byte strings share the memory of the source. Not thread-safe. */
 final class ByteReader {
     private final Bytes source;
     private int position;

@@ -3,7 +3,7 @@ package io.kvorum.engine;
 import io.kvorum.model.Bytes;
 import java.util.Arrays;
 
-/** Writes numbers of variable length and byte strings; used by one thread. */
+/** Writes varints and byte strings. Not thread-safe. */
 final class ByteWriter {
     private byte[] target;
     private int length;

@@ -4,7 +4,7 @@ import io.kvorum.raft.MemberId;
 import java.util.List;
 
 /**
- * A member as the cluster knows it.
+ * A cluster member with its name and URLs.
  *
  * @param name empty for a member that has not started yet
  * @param clientUrls empty for a member that has not started yet

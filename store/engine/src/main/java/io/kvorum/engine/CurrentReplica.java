@@ -16,7 +16,7 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Holds the current replica; a received snapshot replaces it. The log's thread replaces it, any thread asks for it. */
+/** Holds the current replica. The Raft log's thread replaces it when a snapshot is received; any thread may read it. */
 final class CurrentReplica implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(CurrentReplica.class);
 

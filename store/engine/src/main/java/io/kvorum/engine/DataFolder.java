@@ -13,14 +13,14 @@ import java.util.Objects;
 import java.util.stream.Stream;
 
 /**
- * Where the database lies. Each loaded snapshot gets a folder of its own, and one small file says which folder counts;
- * it is replaced by a rename, so that a crash leaves the old state or the new one, never half of either.
+ * The layout of the datastore directory. Each loaded snapshot gets its own subdirectory, and a small file names the current
+ * one. That file is replaced by a rename, so a crash leaves either the old or the new state.
  *
  * <pre>
- *   dataFolder/lib/liblmdb-...so
- *   dataFolder/state/current      "2"
- *   dataFolder/state/2/data.mdb
- *   dataFolder/scratch/           files in the making, of no worth after a restart
+ *   lib/liblmdb-...so
+ *   state/current      "2"
+ *   state/2/data.mdb
+ *   scratch/           temporary files, not needed after a restart
  * </pre>
  */
 final class DataFolder {

@@ -40,7 +40,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** The store inside this process: one member of a replicated log, with its state in an LMDB file. Any thread may call. */
+/** The embedded datastore: one member of a Raft cluster, with its state in an LMDB file. Thread-safe. */
 public final class EmbeddedStore implements Store {
     private final EngineConfig config;
     private final ReplicatedLog log;

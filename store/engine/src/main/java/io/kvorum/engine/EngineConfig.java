@@ -4,18 +4,18 @@ import java.nio.file.Path;
 import java.time.Duration;
 
 /**
- * How the embedded store runs.
+ * The configuration of the embedded store.
  *
- * @param dataFolder holds everything of the store but the log; made if missing
- * @param quotaBytes most the data may take; writes are then refused until something is deleted and compacted. As in
- *     etcd, a negative one is none
- * @param maxRequestBytes most a write may take
- * @param requestDeadline how long a write or a linearizable read may take
- * @param maxWaitingRequests most writes under way at once
- * @param maxWaitingBytes most bytes of writes under way at once
- * @param maxViews most reads of the disk at once
- * @param historyBytes memory for recent events, from which watchers are fed that lag a little; others read the disk
- * @param autoCompaction what the leader compacts by itself
+ * @param dataFolder contains all data except the Raft log; created if missing
+ * @param quotaBytes the space quota; above it, writes are rejected until data is deleted and compacted. As in etcd, a negative value
+ *     disables it
+ * @param maxRequestBytes the maximum size of a write
+ * @param requestDeadline the timeout of a write or a linearizable read
+ * @param maxWaitingRequests the maximum number of writes in flight
+ * @param maxWaitingBytes the maximum total size of writes in flight
+ * @param maxViews the maximum number of concurrent disk reads
+ * @param historyBytes the size of the event cache for watchers that lag slightly; others read from disk
+ * @param autoCompaction the leader's automatic compaction policy
  */
 public record EngineConfig(
         Path dataFolder,

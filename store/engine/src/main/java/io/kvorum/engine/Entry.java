@@ -4,18 +4,18 @@ import io.kvorum.mvcc.Command;
 import java.time.Instant;
 
 /**
- * What the engine writes into the log.
+ * The payload of a Raft entry.
  *
- * @param id tells the member that waits for the answer that this entry is its own
+ * @param id lets the proposing member match the entry to the waiting request
  * @param at when it was proposed, by the proposer's wall clock
- * @param fenceTerm the only term it may be committed in; 0 means any
+ * @param fenceTerm the only term in which it may be committed; 0 means any
  */
 record Entry(Id id, Instant at, long fenceTerm, Command command) {
     /**
-     * Unique among all entries ever.
+     * A globally unique entry ID.
      *
-     * @param run drawn anew at every start of a member
-     * @param number counts the entries of that run
+     * @param run a random number, generated at each start of a member
+     * @param number the sequence number within that run
      */
     record Id(long run, long number) {}
 }

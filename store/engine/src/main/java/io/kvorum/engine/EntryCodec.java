@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.zip.CRC32C;
 
 /**
- * The bytes of an entry: format version, request id, time, fence, the command, and from format 2 a CRC-32C of all that. Members of a cluster under upgrade
- * read each other's entries, so a version once released is read for ever. Stateless; any thread may call it.
+ * Encodes an entry: format version, request ID, time, fence, command and, from format 2, a CRC-32C of all these. Members read each
+ * other's entries during an upgrade, so every released format stays readable. Stateless.
  */
 final class EntryCodec {
     private static final int PLAIN = 1;
@@ -145,7 +145,7 @@ final class EntryCodec {
         }
     }
 
-    /** The bytes are no entry that this program knows. */
+    /** The bytes are not an entry that this release can decode. */
     static final class Unreadable extends IllegalArgumentException {
         Unreadable(RuntimeException cause) {
             super(cause.getMessage(), cause);

@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The newest revisions' events, without a gap, as many as the budget of memory allows. Guarded by its owner's lock. */
+/** The events of the newest revisions, contiguous and bounded by a memory budget. Guarded by its owner's lock. */
 final class EventRing {
     private final long budgetBytes;
     private @Nullable Page[] pages = new @Nullable Page[256];

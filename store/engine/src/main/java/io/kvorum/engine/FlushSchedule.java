@@ -1,6 +1,6 @@
 package io.kvorum.engine;
 
-/** When applied changes are written to the file; the simulation has one of its own. */
+/** Schedules the writing of applied changes to the database file. The simulation has its own implementation. */
 interface FlushSchedule {
     /** Something waits to be written: runs the flush once, some time later, on a thread that may block. Any thread. */
     void due(Runnable flush);

@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
-/** Flushes a fixed time after the first change that waits, on a thread of its own that sleeps while none does. */
+/** Flushes a fixed time after the first pending change, on a dedicated thread that sleeps while nothing is pending. */
 final class FlushThread implements FlushSchedule {
     private static final Duration CLOSE_PATIENCE = Duration.ofSeconds(10);
 

@@ -13,7 +13,7 @@ import java.util.function.BiFunction;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-/** Passes a follower's lease renewals to the leader beside the log, so that no member writes them to disk. Thread-safe. */
+/** Forwards a follower's lease renewals to the leader outside the Raft log, so that no member writes them to disk. Thread-safe. */
 final class ForwardedRenewals {
     /** Earlier releases take it for a future revision, and send an empty response. */
     private static final long QUESTION = Long.MAX_VALUE - 1;

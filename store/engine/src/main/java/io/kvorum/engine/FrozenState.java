@@ -11,8 +11,8 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * The whole state of one member as it stood on disk at one moment, while writes go on. Used by one thread at a time and
- * closed soon: the file cannot use its free pages again while this is open.
+ * A point-in-time view of one member's whole state on disk, while writes continue. Not thread-safe. Close it soon: the file cannot reuse
+ * its free pages while the view is open.
  */
 public final class FrozenState implements AutoCloseable {
     private final ReadView view;
@@ -81,7 +81,7 @@ public final class FrozenState implements AutoCloseable {
         }
     }
 
-    /** Sees entries. */
+    /** Visits entries. */
     @FunctionalInterface
     public interface Visitor {
         void visit(Bytes key, Bytes value);

@@ -8,12 +8,12 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether the store takes writes and reads. Any thread may ask and tell.
+ * Tracks whether the store accepts writes and reads. Thread-safe.
  *
  * <pre>
- *   serving <--> hampered (no room on disk: reads go on, writes are refused)
+ *   serving <--> hampered (disk full: reads work, writes are rejected)
  *      |            |
- *      +------------+--> stopped (closed, or broken for good)
+ *      +------------+--> stopped (closed, or failed permanently)
  * </pre>
  */
 final class Health {

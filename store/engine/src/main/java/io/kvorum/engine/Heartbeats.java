@@ -6,7 +6,7 @@ import io.kvorum.mvcc.Command;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Recognises the entries that an idle Kubernetes cluster writes, whose effect may stay out of the database file for long. */
+/** Recognizes the periodic writes of an idle Kubernetes cluster, whose flush to the database file may be delayed for longer. */
 final class Heartbeats {
     /** Kubelets and leader elections renew Leases, and kubelets repeat their Node's status. */
     private static final List<Bytes> PREFIXES =

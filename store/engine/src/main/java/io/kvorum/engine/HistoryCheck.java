@@ -23,9 +23,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Compares the members' histories by their hashes, as etcd's corruption check does, while this member leads: soon after
- * it began to, and every few minutes. Who differs from most of the members gets the alarm that stops all; when nobody is
- * in the majority nobody can tell who is right, and all get it. It has a thread of its own.
+ * Compares the hashes of the members' histories, like etcd's corruption check. Runs on a dedicated thread of the leader, soon after its
+ * election and then every few minutes. Raises the CORRUPT alarm, which stops the whole cluster, for each member that differs from the
+ * majority, or for all members if there is no majority.
  */
 final class HistoryCheck implements AutoCloseable {
     private static final Logger logger = LoggerFactory.getLogger(HistoryCheck.class);

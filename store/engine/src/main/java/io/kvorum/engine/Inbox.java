@@ -1,6 +1,6 @@
 package io.kvorum.engine;
 
-/** Where a watch tells that there is something to read. Called with the hub's lock held; must not block. */
+/** Receives the signal that a watch has something to read. Called with the hub's lock held; must not block. */
 interface Inbox {
     void ring();
 

@@ -14,8 +14,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Applied changes on their way to the file: the last one of each key counts. Whoever holds the write lock adds to it until it
- * is on its way; any thread reads meanwhile.
+ * Applied changes that are not yet in the database file; the last change of each key wins. The holder of the write lock adds to it until
+ * its flush starts. Any thread may read it concurrently.
  */
 final class Layer {
     /** About what an entry takes in memory beside its bytes. */

@@ -9,8 +9,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The machine's look at its state: what is not yet in the file, then the file, of which a view is opened only once it is
- * needed. Used by one thread and closed soon.
+ * The state machine's view of its state: the unflushed changes on top of the database file, which is opened lazily. Not thread-safe;
+ * close it soon.
  */
 final class LayeredState implements StoredState, AutoCloseable {
     private final Layers layers;
@@ -44,7 +44,7 @@ final class LayeredState implements StoredState, AutoCloseable {
         merge.finish();
     }
 
-    /** Lets the layers' entries in where they belong among those of the file, or in their place. */
+    /** Merges the layers' entries with those of the file, in key order. The layers take precedence. */
     private static final class Merge {
         private final Layers.Walk walk;
         private final Visitor visitor;

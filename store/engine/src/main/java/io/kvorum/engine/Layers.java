@@ -7,10 +7,10 @@ import java.util.Iterator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is applied and not yet in the file: one layer that gathers, and one before it while that is being written. Who
- * takes hold of them before looking at the file misses nothing: what has left them since is in the file.
+ * The applied changes that are not yet in the database file: one layer that collects changes, and the previous one while it is being
+ * flushed. A reader that gets the layers before it opens the file misses nothing, because flushed changes are in the file.
  *
- * @param leaving null while nothing is being written
+ * @param leaving null while no flush is in progress
  */
 record Layers(@Nullable Layer leaving, Layer gathering) {
     static Layers none() {
@@ -34,7 +34,7 @@ record Layers(@Nullable Layer leaving, Layer gathering) {
         return gathering.bytes() + (leaving == null ? 0 : leaving.bytes());
     }
 
-    /** Goes through both layers at once; of two entries with one key the newer counts. Used by one thread. */
+    /** Iterates over both layers; for equal keys the newer entry wins. Not thread-safe. */
     static final class Walk {
         private final Iterator<Changes.Change> newer;
         private final @Nullable Iterator<Changes.Change> older;

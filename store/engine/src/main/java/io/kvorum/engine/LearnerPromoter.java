@@ -20,9 +20,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gives members the vote that is due to them as soon as they have caught up, while this member leads. One that the log
- * lost between learner and voter, because the leader died just then, is added again. Who does not lead only watches, to
- * know what to do when it does. It has a thread of its own.
+ * Promotes learners that were added as voting members once they have caught up. Adds a member again if the leader failed in the middle
+ * of its promotion. Runs on a dedicated thread; a follower only observes, so that it can take over when it becomes the leader.
  */
 final class LearnerPromoter implements AutoCloseable {
     private static final Logger logger = LoggerFactory.getLogger(LearnerPromoter.class);

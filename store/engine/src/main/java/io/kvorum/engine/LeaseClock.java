@@ -22,9 +22,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * When leases run out. Every member keeps a deadline for each, but only the leader ends them, under its fence; it knows
- * the renewals that came to it. A new leader gives each lease its whole time, or what the last checkpoint left, and a
- * moment more: a change of leaders never shortens a lease. Any thread may call.
+ * Tracks lease deadlines. Every member keeps them, but only the leader, which receives the renewals, expires leases, under its fence. A
+ * new leader gives each lease its full TTL, or the remainder at the last checkpoint, plus a grace period, so a leader change never
+ * shortens a lease. Thread-safe.
  */
 final class LeaseClock implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(LeaseClock.class);
@@ -60,26 +60,28 @@ final class LeaseClock implements AutoCloseable {
         this.thread = Thread.ofVirtual().name("lease-clock").start(this::run);
     }
 
-    /** What it asks, and what it does when the time has come. */
+    /** The source of leases, and the actions to run when they are due. */
     record Parts(Supplier<List<Lease>> leases, Expiry expiry, Checkpoint checkpoint) {}
 
-    /** Ends a lease. */
+    /** Expires a lease. */
     @FunctionalInterface
     interface Expiry {
         /** @param renewals as many of it as were known when its time was up */
         void expire(LeaseId lease, long renewals, Fence fence);
     }
 
-    /** Writes down what is left of a lease. */
+    /** Records the remaining TTL of a lease. */
     @FunctionalInterface
     interface Checkpoint {
         void write(LeaseId lease, long remainingSeconds, Fence fence);
     }
 
     /**
-     * @param renewals as many of those that came through the log as the deadline takes account of
-     * @param isEnding whether its end was asked for: from then on only a renewal through the log, before that end, helps
-     * @param lookAt when something may be due; a renewal does not move it, so that it costs little
+     * The deadline of one lease.
+     *
+     * @param renewals the number of renewals through the Raft log that the deadline includes
+     * @param isEnding whether expiry was proposed; then only a renewal that is committed before the expiry keeps the lease
+     * @param lookAt when to check the lease next; a renewal does not move it, which keeps renewals cheap
      */
     private record Running(
             long ttlSeconds, long deadline, long checkpointAt, long renewals, boolean isEnding, long lookAt) {

@@ -14,7 +14,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
-/** The store's leases. Any thread may call; calls block and throw a {@link StoreException} when they cannot be answered. */
+/** The lease API of the store. Thread-safe; calls block and throw a {@link StoreException} on failure. */
 public final class Leases {
     /** etcd's with its own election time-out. */
     private static final long LEAST_SECONDS = 2;
@@ -151,7 +151,7 @@ public final class Leases {
         return currentReplica.get().mvcc().keysOf(id);
     }
 
-    /** @param keys in order */
+    /** The TTL of a lease and its keys, in order. */
     public record State(long grantedSeconds, long remainingSeconds, List<Key> keys) {
         public State {
             keys = List.copyOf(keys);

@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.locks.Condition;
 
-/** A watch that one thread waits for. */
+/** A single watch with its own reading thread. */
 final class LoneWatch implements WatchStream, Inbox {
     private final WatchHub hub;
     private final Condition signal;

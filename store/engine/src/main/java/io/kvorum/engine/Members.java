@@ -20,12 +20,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Who belongs to the cluster. Any thread; calls block. Changes may be asked of any member: they are handed on to the
- * leader and wait for each other.
+ * The cluster membership API. Any member accepts changes and forwards them to the leader, which runs them one at a time. Thread-safe;
+ * calls block.
  *
- * <p>A member gets its vote only when it has caught up, also one that was added to have a vote at once, as etcd's
- * {@code member add} does: until then it is a learner to the log, which costs the others no majority, and a member
- * with a vote that has not started yet to whoever lists the members. The leader promotes it by itself.
+ * <p>A member gets a vote only when it has caught up, even if it was added as a voting member, as by etcd's {@code member add}. Until
+ * then it is a Raft learner, which does not affect the quorum, but is listed as an unstarted voting member. The leader promotes it
+ * automatically.
  */
 public final class Members {
     /** A change of members waits for the new one to be reached, or for the log to agree without it. */

@@ -7,8 +7,8 @@ import io.kvorum.store.StoreException;
 import java.util.ArrayDeque;
 
 /**
- * What is written to a file while it is being copied, to be written to the copy again. The copy may have some of it
- * already; since it is written again in order, that changes nothing. Bounded: too much of it ends the copying.
+ * Buffers the writes to a database file while it is copied, to replay them on the copy. Replaying in order is harmless if the copy
+ * already has some of them. Bounded: an overflow aborts the copy.
  */
 final class MissedWrites {
     private static final long MOST_BYTES = 128 << 20;

@@ -2,7 +2,7 @@ package io.kvorum.engine;
 
 import io.kvorum.store.WatchStream;
 
-/** One of the watches of a {@link WatchGroup}. Any thread. */
+/** One of the watches of a {@link WatchGroup}. Thread-safe. */
 public interface OpenWatch extends AutoCloseable {
     /** As {@link WatchStream#requestProgress()}. */
     void requestProgress();

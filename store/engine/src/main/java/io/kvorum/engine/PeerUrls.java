@@ -8,7 +8,7 @@ import java.net.URISyntaxException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The URLs by which other members reach one, which have to be what etcd takes. Stateless; any thread may call it. */
+/** Validates peer URLs by etcd's rules. Stateless. */
 final class PeerUrls {
     private static final String FORM = "; use the form https://10.0.0.2:2380";
 

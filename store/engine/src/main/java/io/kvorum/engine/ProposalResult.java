@@ -3,15 +3,15 @@ package io.kvorum.engine;
 import io.kvorum.mvcc.Applied;
 import io.kvorum.raft.Proposal;
 
-/** What became of a proposed entry, as the waiting caller learns it. */
+/** The result of a proposed entry, for the waiting caller. */
 sealed interface ProposalResult {
     record Done(Applied applied) implements ProposalResult {}
 
-    /** It was committed in another term than its fence allows, and so did nothing. */
+    /** The entry was committed in a term that its fence does not allow, and had no effect. */
     record Deposed(long term) implements ProposalResult {}
 
     record Refused(Proposal.Refusal refusal) implements ProposalResult {}
 
-    /** The store broke or stopped with the entry under way. */
+    /** The store failed or stopped while the entry was in flight. */
     record Lost(String reason) implements ProposalResult {}
 }

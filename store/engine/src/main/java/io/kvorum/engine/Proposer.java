@@ -13,7 +13,7 @@ import java.time.InstantSource;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Brings commands into the log, and says when they are applied here. Any thread may call. */
+/** Proposes commands to the Raft log and reports when this member has applied them. Thread-safe. */
 final class Proposer {
     private final EngineConfig config;
     private final ReplicatedLog log;
@@ -27,7 +27,7 @@ final class Proposer {
         this.parts = parts;
     }
 
-    /** What it asks and tells. */
+    /** The proposer's dependencies. */
     record Parts(Health health, Waiters waiters, Quorum quorum, ClusterVersion clusterVersion) {}
 
     /**

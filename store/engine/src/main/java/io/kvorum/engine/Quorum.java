@@ -6,7 +6,7 @@ import java.time.InstantSource;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Whether there is a quorum, as this member knows it, and since when not. Any thread may ask and tell. */
+/** Tracks whether this member sees a quorum, and when it lost it. Thread-safe. */
 final class Quorum {
     private final InstantSource clock;
     private @Nullable Instant lostAt;

@@ -9,8 +9,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Whether there is room for more. Any member that finds there is none raises the alarm that stops all, whoever was asked
- * to write. Any thread.
+ * Enforces the space quota. Any member that exceeds it raises the cluster-wide NOSPACE alarm, regardless of which member received the
+ * write. Thread-safe.
  */
 final class Quota {
     private static final Logger logger = LoggerFactory.getLogger(Quota.class);

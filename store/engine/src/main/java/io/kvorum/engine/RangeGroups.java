@@ -13,8 +13,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the watchers of a key without asking each: by the key itself, by each length of prefix in use, and by one look
- * at each remaining interval, however many watch it. Guarded by its owner's lock.
+ * An index of watchers by key range. A lookup checks the exact key, each prefix length in use, and each remaining interval once,
+ * regardless of the number of watchers. Guarded by its owner's lock.
  */
 final class RangeGroups<W> {
     private final Map<Bytes, List<W>> byKey = new HashMap<>();

@@ -13,11 +13,11 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets many linearizable readers share one barrier of the log. A reader may join only a round that has not begun: a
- * barrier under way may be older than a write it has to see. Any thread may call it.
+ * Lets concurrent linearizable reads share one Raft read barrier. A reader may join only a round that has not started,
+ * because a running barrier may be older than a write that the reader must see. Thread-safe.
  *
  * <pre>
- *   readers --join--> gathering round --when the running one is over--> running round --> all its readers go on
+ *   readers --join--> gathering round --previous round finishes--> running round --> all its readers continue
  * </pre>
  */
 final class ReadRounds {

@@ -28,8 +28,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One state: a file, what is applied and not yet in the file, and the index in memory. Whoever applies holds the write lock: the
- * log's thread, or the sweeper between two batches. Readers on any thread see the state up to {@link #newest()}.
+ * One copy of the state: the database file, the unflushed changes and the in-memory index. The Raft log's thread, or the
+ * sweeper between two batches, holds the write lock to apply changes. Readers on any thread see the state up to
+ * {@link #newest()}.
  *
  * <pre>
  *   applied --Writer.commit--> gathering layer --flush--> leaving layer --disk transaction--> file
@@ -76,10 +77,10 @@ final class Replica implements AutoCloseable {
     }
 
     /**
-     * Who learns of what happens to the file.
+     * Observers of the database file.
      *
-     * @param damaged is told of whatever in the file turns out not to be what was written; must not block
-     * @param commits how long its disk took
+     * @param damaged is called when corruption is found; must not block
+     * @param commits records the duration of disk commits
      */
     record Monitoring(Consumer<BackendException.Corrupt> damaged, Durations commits) {}
 
@@ -136,7 +137,7 @@ final class Replica implements AutoCloseable {
         }
     }
 
-    /** What only the holder of the write lock may do. */
+    /** The operations that require the write lock. */
     final class Writer {
         LayeredState state() {
             return new LayeredState(layers, backend::viewOfWriter);

@@ -12,8 +12,8 @@ import java.nio.file.Path;
 import java.util.Arrays;
 
 /**
- * A new state in the making, in an empty folder that {@link EmbeddedStore#open} finds it in once it is finished. What it
- * holds in memory does not grow with it. Used by one thread.
+ * Builds a new state in an empty directory, from which {@link EmbeddedStore#open} loads it once it is finished. Uses constant memory.
+ * Not thread-safe.
  */
 public final class RestoredState implements AutoCloseable {
     private static final long BYTES_A_BATCH = 8 << 20;

@@ -11,8 +11,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads the whole file now and then, so that damage is found before somebody needs what is damaged. Slowly: a piece a
- * second, and a view of the file is never held for longer than a piece. It has a thread of its own.
+ * Periodically reads the whole database file on a dedicated thread to detect corruption early. Reads one chunk per second, and holds a
+ * view of the file for only one chunk.
  */
 final class Scrubber implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(Scrubber.class);
@@ -25,8 +25,10 @@ final class Scrubber implements AutoCloseable {
     private final Thread thread;
 
     /**
-     * @param between passes over the file; a start reads all of it anyway
-     * @param after each piece of a pass
+     * The pauses of the scrubber.
+     *
+     * @param between the pause between passes; startup reads the whole file anyway
+     * @param after the pause after each chunk
      */
     record Pauses(Duration between, Duration after) {
         static final Pauses DEFAULT = new Pauses(Duration.ofHours(6), Duration.ofSeconds(1));

@@ -3,8 +3,8 @@ package io.kvorum.engine;
 import java.time.Duration;
 
 /**
- * How many records one step of removing compacted history looks at, and how long it rests behind it. A write that comes during a
- * step waits for its end, so the number follows from how long the last one took. One thread.
+ * Sizes the steps that delete compacted history, and the pauses between them. A write waits for the running step, so the size depends on
+ * the duration of the previous step. Not thread-safe.
  */
 final class SweepPace {
     static final int FEWEST_RECORDS = 10;

@@ -8,7 +8,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Removes compacted history in small steps beside the applied batches, on a thread of its own. */
+/** Deletes compacted history in small steps between applied batches, on a dedicated thread. */
 final class Sweeper implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(Sweeper.class);
     private static final long IDLE_SECONDS = 60;

@@ -10,7 +10,7 @@ import io.kvorum.mvcc.Operation;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The bytes of a transaction inside an entry. Enums are written by fixed numbers. Stateless; any thread may call it. */
+/** Encodes a transaction in a Raft entry. Enums are encoded as fixed numbers. Stateless. */
 final class TxnCodec {
     private static final int PUT = 1;
     private static final int DELETE = 2;

@@ -17,7 +17,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.zip.CRC32C;
 
-/** What an operator does to a member: compare, defragment, look at alarms, hand the lead on. Any thread; calls block. */
+/** Maintenance operations on a member: hash, defragment, alarms and leadership transfer. Thread-safe; calls block. */
 public final class Upkeep {
     /** For a snapshot that is being saved. */
     private static final Duration DEFRAGMENT_PATIENCE = Duration.ofSeconds(30);
@@ -149,10 +149,10 @@ public final class Upkeep {
     }
 
     /**
-     * A hash over the history.
+     * A hash of the history.
      *
-     * @param newest the store's revision at that moment
-     * @param upTo up to where it goes
+     * @param newest the store's revision at that time
+     * @param upTo the last revision that the hash covers
      */
     public record HistoryHash(int hash, Revision newest, Revision upTo, Revision compacted) {}
 }

@@ -17,7 +17,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** The callers of this member that wait for their entries. Bounded: when full, callers are told it is busy. Any thread. */
+/** The requests of this member that wait for their entries. Bounded: when full, new requests are rejected as busy. Thread-safe. */
 final class Waiters {
     private final Map<Long, Waiter> waiting = new ConcurrentHashMap<>();
     private final long run = UUID.randomUUID().getMostSignificantBits();
@@ -95,7 +95,7 @@ final class Waiters {
         }
     }
 
-    /** One caller with its entry. */
+    /** One waiting request and its entry. */
     final class Waiter implements Proposal, AutoCloseable {
         private final long number;
         private final Bytes entry;

@@ -12,11 +12,10 @@ import java.util.concurrent.locks.Condition;
 import java.util.function.Consumer;
 
 /**
- * Many watches that one thread reads in turn, so that a change that concerns ten thousand of them wakes one thread. Any
- * thread opens and closes watches; one thread reads. A watch that lags reads one stretch of history a turn, while the
- * others go on.
+ * Multiplexes many watches on one reading thread, so that a change that matches thousands of them wakes only one thread. Any thread may
+ * open and close watches. A lagging watch reads one chunk of history per turn and does not block the others.
  *
- * @param <T> whom a watch is for
+ * @param <T> the owner of a watch
  */
 public final class WatchGroup<T> implements Watches<T> {
     /** Of the watches that have something, so many are emptied at a time: publishing waits for that. */
@@ -44,10 +43,10 @@ public final class WatchGroup<T> implements Watches<T> {
         this.signal = hub.lock().newCondition();
     }
 
-    /** News that was taken from a watch, or, without any, a watch that has to read for itself. */
+    /** An update taken from a watch or, without one, a watch that must read history itself. */
     private record Taken<T>(WatchGroup<T>.Place place, Optional<WatchNews<T>> news) {}
 
-    /** One watch's place in the queue; it is there at most once. */
+    /** The queue entry of one watch, which is queued at most once. */
     private final class Place implements Inbox, OpenWatch {
         private final T reader;
         private final Watcher watcher;

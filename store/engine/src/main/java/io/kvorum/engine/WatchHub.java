@@ -9,9 +9,8 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 
 /**
- * Brings new revisions to the watchers. The applying thread publishes; a watcher's reader takes. A watcher that
- * keeps up is handed what matches; one that does not reads the ring or the disk at its own pace and costs nobody
- * anything. Nothing here waits for a watcher.
+ * Delivers new revisions to watchers. The applying thread publishes, and each watcher's reader consumes. A synced watcher receives its
+ * matching events; a lagging one reads the ring or the disk at its own pace. The hub never waits for a watcher.
  */
 final class WatchHub {
     /** Revisions of the ring a lagging watcher looks through at a time. */

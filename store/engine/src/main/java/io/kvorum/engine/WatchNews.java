@@ -3,13 +3,13 @@ package io.kvorum.engine;
 import io.kvorum.model.Revision;
 import io.kvorum.store.WatchBatch;
 
-/** What became of one of many watches; it names whom that concerns. */
+/** An update from one watch of a group, with the owner of that watch. */
 public sealed interface WatchNews<T> {
     T reader();
 
-    /** There are events, or mere progress. */
+    /** Events, or a progress notification. */
     record Happened<T>(T reader, WatchBatch batch) implements WatchNews<T> {}
 
-    /** The watch is over, since compaction overtook it: whoever wants to go on must read everything anew. */
+    /** The watch was cancelled because its revision was compacted; the client must relist. */
     record Overtaken<T>(T reader, Revision compacted) implements WatchNews<T> {}
 }

@@ -17,12 +17,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * One watch. The hub hands it matching events while it keeps up; its reader's thread fetches them itself while it lags.
- * All fields that change are guarded by the hub's lock.
+ * One watch. The hub delivers matching events while it is synced, and its reader fetches them while it lags. All mutable
+ * fields are guarded by the hub's lock.
  *
  * <pre>
- *   lagging (reads the ring, else the disk) --has seen the newest--> keeping up (is handed events)
- *      ^---------------- too much waits, or a snapshot was loaded -----------------|
+ *   lagging (reads the ring or the disk) --reaches the newest revision--> synced (receives events)
+ *      ^---------------- too many events are queued, or a snapshot was loaded ---|
  * </pre>
  */
 final class Watcher {

@@ -5,9 +5,9 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Many watches that one thread reads in turn. Any thread opens and closes watches.
+ * A group of watches that one thread reads. Any thread may open and close watches.
  *
- * @param <T> whom a watch is for
+ * @param <T> the owner of a watch
  */
 public interface Watches<T> extends AutoCloseable {
     /** @throws io.kvorum.store.StoreException.Compacted at once when the start is compacted */

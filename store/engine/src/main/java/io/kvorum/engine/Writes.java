@@ -4,7 +4,7 @@ import io.kvorum.model.Revision;
 import io.kvorum.mvcc.Operation;
 import java.util.List;
 
-/** What a transaction could write, whichever branch it takes. Stateless; any thread may call it. */
+/** Finds the writes that a transaction could make in either branch. Stateless. */
 final class Writes {
     private Writes() {}
 

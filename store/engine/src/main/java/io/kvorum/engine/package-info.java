@@ -1,4 +1,4 @@
-/** The store's one door: propose, commit, apply, answer. */
+/** The embedded datastore: proposes, commits and applies requests through Raft. */
 @NullMarked
 package io.kvorum.engine;
 

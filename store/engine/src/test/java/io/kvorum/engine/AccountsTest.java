@@ -42,7 +42,7 @@ class AccountsTest {
     }
 
     @Test
-    void aPasswordIsTakenOnlyIfItLetsItsUserIn() {
+    void passwordIsAcceptedOnlyIfItCanAuthenticate() {
         enableWithRoot(accounts.hashed(LONGEST));
         assertThat(accounts.authenticate(AuthState.ROOT, LONGEST).text()).isNotEmpty();
         refuses(() -> accounts.authenticate(AuthState.ROOT, "p".repeat(71)), AuthProblem.AUTH_FAILED);
@@ -54,7 +54,7 @@ class AccountsTest {
     }
 
     @Test
-    void whoseLongerPasswordWasTakenBeforeComesInAsWell() {
+    void previouslyAcceptedLongPasswordStillAuthenticates() {
         byte[] salt = "sixteen bytes...".getBytes(StandardCharsets.US_ASCII);
         enableWithRoot(new AuthChange.Secret(OpenBSDBCrypt.generate("2a", LONGER.toCharArray(), salt, 4)));
 
@@ -62,14 +62,14 @@ class AccountsTest {
     }
 
     @Test
-    void aPasswordKeptInNoKnownFormLetsNobodyIn() {
+    void passwordHashInUnknownFormatNeverAuthenticates() {
         enableWithRoot(new AuthChange.Secret("no hash"));
 
         refuses(() -> accounts.authenticate(AuthState.ROOT, "no hash"), AuthProblem.AUTH_FAILED);
     }
 
     @Test
-    void aPermissionForNoKeyIsRefused() {
+    void permissionWithoutKeyIsRejected() {
         change(new AuthChange.AddRole("r"));
 
         refuses(() -> grant("", ""), AuthProblem.INVALID_MANAGEMENT);

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Failures that only one member has. */
+/** Tests failures that occur on only one member. */
 class AppliedBatchTest {
     private static final Operation.Txn PUT =
             new Operation.Txn(List.of(), List.of(new Operation.Put(Key.of("a"), Bytes.utf8("1"))), List.of());

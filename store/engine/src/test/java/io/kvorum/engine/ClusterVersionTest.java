@@ -50,7 +50,7 @@ class ClusterVersionTest {
     }
 
     @Test
-    void recordedVersionHoldsWhileAMemberIsOffButNotBesideAnOlderOne() {
+    void recordedVersionHoldsWhileAMemberIsDownButNotWithAnOlderMember() {
         recorded.set(ClusterVersion.SUPPORTED);
 
         assertThat(beside(THIS, OFF).current()).isEqualTo(ClusterVersion.SUPPORTED);
@@ -68,7 +68,7 @@ class ClusterVersionTest {
     }
 
     @Test
-    void firstReleaseTakesTheQuestionForAFutureRevision() {
+    void firstReleaseTreatsTheVersionQueryAsAFutureRevision() {
         try (StoreScript script = StoreScript.in(directory)) {
             assertThatThrownBy(() -> ClusterVersion.ask(question -> {
                         script.store().upkeep().hashHistory(new Revision(new ByteReader(question).number()));

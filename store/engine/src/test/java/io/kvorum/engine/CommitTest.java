@@ -30,7 +30,7 @@ import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What the store does with what the log does. */
+/** Tests how the store handles the outcomes that the Raft log reports. */
 class CommitTest {
     @TempDir
     Path folder;
@@ -38,7 +38,7 @@ class CommitTest {
     private final SimulatedLog log = new SimulatedLog(42);
 
     @Test
-    void aWriteIsAnsweredOnlyOnceItIsCommitted() throws Exception {
+    void writeReturnsOnlyAfterCommit() throws Exception {
         try (StoreScript script = open("a");
                 ExecutorService callers = Executors.newVirtualThreadPerTaskExecutor()) {
             log.hold();
@@ -63,7 +63,7 @@ class CommitTest {
     }
 
     @Test
-    void whatTheLogRefusesIsToldApart() {
+    void eachProposalFailureHasADistinctException() {
         try (StoreScript script = open("a")) {
             assertRefusal(script, new Proposal.Refusal.Busy(), StoreException.Busy.class);
             assertRefusal(script, new Proposal.Refusal.NoLeader(), StoreException.NoQuorum.class);
@@ -89,7 +89,7 @@ class CommitTest {
     }
 
     @Test
-    void aPutThatNobodyWaitsForIsAnsweredOnceItIsCommitted() {
+    void asyncPutCompletesAfterCommit() {
         try (StoreScript script = open("a")) {
             log.hold();
             CompletableFuture<Answered<Answer.OfTxn>> put = begin(script);
@@ -104,7 +104,7 @@ class CommitTest {
     }
 
     @Test
-    void aPutThatNobodyWaitsForFailsAsOthersDo() {
+    void asyncPutFailsLikeABlockingPut() {
         EngineConfig config = EngineConfig.in(folder).withRequestDeadline(Duration.ofMillis(50));
         try (StoreScript script = StoreScript.on(config, log)) {
             log.refuse(new Proposal.Refusal.NoLeader());
@@ -128,7 +128,7 @@ class CommitTest {
     }
 
     @Test
-    void withoutQuorumWritesAndLinearizableReadsFailAndSerializableReadsGoOn() {
+    void withoutQuorumOnlySerializableReadsSucceed() {
         try (StoreScript script = open("a")) {
             script.put("a", "1");
             log.loseQuorum();
@@ -162,7 +162,7 @@ class CommitTest {
     }
 
     @Test
-    void listenersHearEveryChangeOfLeadershipInOrder() {
+    void listenersReceiveEveryLeadershipChangeInOrder() {
         try (StoreScript script = open("a")) {
             List<String> heard = new CopyOnWriteArrayList<>();
             script.store().onLeadership(fence -> heard.add(String.valueOf(fence)));
@@ -244,7 +244,7 @@ class CommitTest {
     }
 
     @Test
-    void aSnapshotTakesThePlaceOfTheStateAndWatchersGoOn() throws Exception {
+    void snapshotReplacesTheStateAndWatchesContinue() throws Exception {
         Path snapshot = Files.createDirectory(folder.resolve("snapshot"));
         LogPosition saved;
         try (StoreScript source = open("a")) {

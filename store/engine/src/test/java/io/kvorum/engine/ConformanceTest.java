@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The embedded store does what every {@link Store} must. */
+/** Runs the {@link Store} conformance suite on the embedded store. */
 class ConformanceTest {
     @TempDir
     Path folder;
@@ -35,7 +35,7 @@ class ConformanceTest {
 
         /** As in etcd; other stores may give each write its own. */
         @Test
-        void aTransactionMakesOneRevision() {
+        void transactionCreatesOneRevision() {
             Operation.Txn txn = StoreCalls.txn(
                     new Operation.Put(Key.of("a"), Bytes.utf8("1")), new Operation.Put(Key.of("b"), Bytes.utf8("1")));
 

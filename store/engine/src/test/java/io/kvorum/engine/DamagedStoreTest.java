@@ -17,7 +17,7 @@ import java.time.InstantSource;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What the disk makes of the database's file is never served. */
+/** Tests that corrupt data in the database file is never served. */
 class DamagedStoreTest {
     private static final String VALUE = "a value that is easily found in the file";
 
@@ -25,7 +25,7 @@ class DamagedStoreTest {
     Path folder;
 
     @Test
-    void aMemberThatReadsDamageStopsServingAndSaysWhatToDo() throws IOException {
+    void memberThatReadsCorruptDataStopsAndReportsTheRemedy() throws IOException {
         try (StoreScript script = StoreScript.in(folder)) {
             script.put("damaged", VALUE);
             script.put("whole", "another");
@@ -55,7 +55,7 @@ class DamagedStoreTest {
     }
 
     @Test
-    void whatNobodyReadsIsFoundInTheBackground() throws IOException {
+    void scrubberFindsCorruptionInUnreadData() throws IOException {
         EngineConfig config = EngineConfig.in(folder);
         try (StoreScript script = StoreScript.in(folder)) {
             for (int i = 0; i < 100; i++) {
@@ -83,7 +83,7 @@ class DamagedStoreTest {
     }
 
     @Test
-    void aCopyOfADamagedStateIsNotHandedOut() throws IOException {
+    void corruptStateIsNotCopied() throws IOException {
         SimulatedLog log = new SimulatedLog(3);
         Path copy = Files.createDirectories(folder.resolve("copy"));
         try (EmbeddedStore store =

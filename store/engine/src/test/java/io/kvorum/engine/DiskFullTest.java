@@ -12,18 +12,18 @@ import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A child process has its data on a small disk of its own, mounted where nobody else sees it. */
+/** Runs a child process with its data on a small, privately mounted file system. */
 class DiskFullTest {
     @TempDir
     Path folder;
 
     @Test
-    void aFullDiskRefusesWritesKeepsReadsAndIsForgottenOnceThereIsRoom() throws Exception {
+    void fullDiskRejectsWritesServesReadsAndRecovers() throws Exception {
         assertThat(run(Writer.class)).as(said()).isZero();
     }
 
     @Test
-    void aStateThatComesFromAnotherMemberIsTakenOnceThereIsRoom() throws Exception {
+    void receivedSnapshotIsLoadedOnceThereIsDiskSpace() throws Exception {
         assertThat(run(Follower.class)).as(said()).isZero();
     }
 
@@ -114,7 +114,7 @@ class DiskFullTest {
         }
     }
 
-    /** Its snapshots lie on another disk than its data, so that they have to be copied. */
+    /** A follower whose snapshots are on another file system than its data, so they must be copied. */
     static final class Follower {
         private Follower() {}
 

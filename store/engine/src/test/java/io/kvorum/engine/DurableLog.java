@@ -25,7 +25,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
-/** A log of one member in one file, on stable storage before it is applied: enough to be killed at any moment. */
+/** A single-member log in one file. Entries are synced before they are applied, so it survives a kill at any time. */
 final class DurableLog implements ReplicatedLog {
     private static final MemberId SELF = new MemberId(1);
 

@@ -27,7 +27,7 @@ class EmbeddedStoreTest {
     }
 
     @Test
-    void aFullStoreTakesDeletesAndCompactionOnlyAndRecovers() {
+    void fullStoreAcceptsOnlyDeletesAndCompactionAndRecovers() {
         try (StoreScript script = StoreScript.with(EngineConfig.in(folder).withQuotaBytes(2_000_000))) {
             int written = fill(script);
 
@@ -64,7 +64,7 @@ class EmbeddedStoreTest {
     }
 
     @Test
-    void anIdleWatchIsToldHowFarItHasCome() throws Exception {
+    void idleWatchReceivesProgress() throws Exception {
         try (StoreScript script = StoreScript.in(folder);
                 WatchStream watch = script.watch("a", 0)) {
             assertThat(watch.next(Duration.ofMillis(1))).isEmpty();

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Small transactions whose effect or response is large. */
+/** Tests small transactions whose effect or response is large. */
 class EntryEffectTest implements StoreCalls {
     private static final String LARGE = "x".repeat(1 << 20);
 
@@ -66,7 +66,7 @@ class EntryEffectTest implements StoreCalls {
     }
 
     @Test
-    void copyOfManySmallValuesIsAnsweredAsItWasSent() {
+    void copyOfManySmallValuesReturnsTheResponseOfTheOriginalRequest() {
         Answered<Answer.OfTxn> answered = store.txn(fillAndCopy(100, "v"));
 
         assertThat(answered.answer().answers()).hasSize(100).hasOnlyElementsOfType(Answer.OfPut.class);
@@ -85,7 +85,7 @@ class EntryEffectTest implements StoreCalls {
     }
 
     @Test
-    void deleteWithTooManyPreviousValuesIsAppliedAndSaysSo() {
+    void deleteWithTooManyPreviousValuesIsAppliedAndReportsIt() {
         fillAndCopy(50, LARGE);
 
         assertThatThrownBy(

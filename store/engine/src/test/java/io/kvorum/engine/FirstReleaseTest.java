@@ -20,8 +20,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Every release opens what the first one stored. Its folder lies in the resources; {@link #main} made it when compiled
- * against the code of that release, and is what the test expects in it.
+ * Tests that the data of the first release can still be opened. {@link #main}, compiled against that release, generated the directory in
+ * the resources and defines the expected content.
  */
 class FirstReleaseTest {
     private static final LeaseId LEASE = new LeaseId(77);

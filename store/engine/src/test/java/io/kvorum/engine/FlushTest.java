@@ -25,7 +25,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Between the answer to a write and its way to the file; the test says when that is gone. */
+/** Tests the time between the response to a write and its flush, which the test triggers. */
 class FlushTest {
     @TempDir
     Path folder;
@@ -33,7 +33,7 @@ class FlushTest {
     private final SimulatedLog log = new SimulatedLog(7);
     private final ByHand flushes = new ByHand();
 
-    /** Flushes when told; closing is a crash. */
+    /** Flushes on request; closing simulates a crash. */
     private static final class ByHand implements FlushSchedule {
         private final Deque<Runnable> due = new ArrayDeque<>();
         private final Deque<Runnable> late = new ArrayDeque<>();
@@ -131,7 +131,7 @@ class FlushTest {
     }
 
     @Test
-    void whatACrashTakesTheLogGivesBack() throws Exception {
+    void logReplayRestoresChangesLostInACrash() throws Exception {
         Random random = new Random(11);
         List<String> before = List.of();
         int hash = 0;
@@ -234,7 +234,7 @@ class FlushTest {
     }
 
     @Test
-    void persistingSaysHowFarTheFileGoes() {
+    void persistReturnsTheFlushedPosition() {
         try (StoreScript script = open("a")) {
             script.put("k", "1");
             script.store().leases().grant(new LeaseId(5), 100, Allowance.ANYONE);
@@ -246,7 +246,7 @@ class FlushTest {
     }
 
     @Test
-    void aReaderThatWaitsIsToldAtOnceThatTheStoreEnds() throws Exception {
+    void waitingReaderFailsImmediatelyWhenTheStoreStops() throws Exception {
         try (StoreScript script = open("a");
                 ExecutorService callers = Executors.newVirtualThreadPerTaskExecutor()) {
             log.promise(1_000);
@@ -260,7 +260,7 @@ class FlushTest {
     }
 
     @Test
-    void whoWaitsForAnEntryThatCameWithASnapshotIsToldAtOnce() throws Exception {
+    void waiterIsNotifiedImmediatelyWhenASnapshotCoversItsEntry() throws Exception {
         Path snapshot = Files.createDirectories(folder.resolve("snapshot"));
         try (StoreScript script = open("a");
                 ExecutorService callers = Executors.newVirtualThreadPerTaskExecutor()) {

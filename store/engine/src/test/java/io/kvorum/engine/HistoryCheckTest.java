@@ -42,7 +42,7 @@ class HistoryCheckTest {
     }
 
     @Test
-    void whoDiffersFromMostGetsTheAlarmAndKeysAreServedNoMore() {
+    void memberThatDiffersFromTheMajorityGetsTheAlarmAndKeysAreNotServed() {
         try (StoreScript script = written()) {
             Answers others = new Answers().with(SECOND, script, 1).with(THIRD, script, 0);
             assertThat(check(script, others)).containsExactly(SECOND);
@@ -60,7 +60,7 @@ class HistoryCheckTest {
     }
 
     @Test
-    void withoutAMajorityNobodyIsTrusted() {
+    void withoutAMajorityAllMembersGetTheAlarm() {
         try (StoreScript script = written()) {
             Answers others = new Answers().with(SECOND, script, 1);
             assertThat(check(script, others)).containsExactly(SELF, SECOND);
@@ -68,7 +68,7 @@ class HistoryCheckTest {
     }
 
     @Test
-    void whoDoesNotAnswerOrHasCompactedElsewhereIsPassedOver() {
+    void unresponsiveOrDifferentlyCompactedMemberIsSkipped() {
         try (StoreScript script = written()) {
             Answers others = new Answers().with(SECOND, script, 1);
             others.compacted = 2;
@@ -89,7 +89,7 @@ class HistoryCheckTest {
         }
     }
 
-    /** Members that answer with the hash of a store, changed or not. */
+    /** Members that respond with a store's hash, correct or altered. */
     private static final class Answers implements ReplicatedLog {
         private final Map<MemberId, Integer> hashes = new HashMap<>();
         private long compacted;

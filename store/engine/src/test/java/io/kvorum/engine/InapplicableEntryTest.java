@@ -19,7 +19,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What the machine fails at is committed already: every member meets it, and again after each restart. */
+/** Tests committed entries that the state machine cannot apply: every member encounters them, also after each restart. */
 class InapplicableEntryTest {
     /** The file has no room for its key, which is empty. */
     private static final Alarm IMPOSSIBLE = new Alarm(0, Alarm.Kind.NONE);
@@ -28,7 +28,7 @@ class InapplicableEntryTest {
     Path folder;
 
     @Test
-    void anEntryThatNoMemberCanApplyIsRefusedAndTheStoreGoesOn() {
+    void entryThatNoMemberCanApplyIsRejectedAndTheStoreContinues() {
         try (StoreScript script = StoreScript.in(folder)) {
             script.put("a", "1");
             assertThatThrownBy(() -> script.store().upkeep().raise(IMPOSSIBLE))
@@ -81,7 +81,7 @@ class InapplicableEntryTest {
     }
 
     @Test
-    void aLogThatHoldsSuchAnEntryIsAppliedAnewAtTheStart() throws IOException {
+    void logWithSuchAnEntryIsReplayedAtStartup() throws IOException {
         Revision reached;
         try (StoreScript script = open()) {
             script.put("a", "1");

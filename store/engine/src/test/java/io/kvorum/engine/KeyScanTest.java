@@ -49,7 +49,7 @@ class KeyScanTest implements StoreCalls {
         store.close();
     }
 
-    /** Notes how it is read; its replica may lag behind. */
+    /** Records its reads and can simulate a lagging replica. */
     private static final class Replica extends ForwardingStore {
         private final boolean isBehind;
         private final List<Consistency> reads = new ArrayList<>();
@@ -78,7 +78,7 @@ class KeyScanTest implements StoreCalls {
     }
 
     @Test
-    void whatCannotChangeAnyMoreIsReadWithoutAskingAMajority() {
+    void pastRevisionIsReadWithoutQuorum() {
         var replica = new Replica(store, false);
 
         assertThat(read(replica)).isEqualTo(KEYS);

@@ -4,7 +4,7 @@ import io.kvorum.store.Store;
 import io.kvorum.store.testing.KillConformance;
 import java.nio.file.Path;
 
-/** With a log on the disk, as the product has one. */
+/** Runs the kill tests with a durable log, as in production. */
 class KillTest extends KillConformance {
     @Override
     protected Store open(Path folder) {
@@ -21,7 +21,7 @@ class KillTest extends KillConformance {
         return Writers.class;
     }
 
-    /** The child. */
+    /** The child process. */
     static final class Writers {
         private Writers() {}
 

@@ -20,7 +20,7 @@ class LeaseClockTest {
     private final BlockingQueue<Long> expired = new LinkedBlockingQueue<>();
 
     @Test
-    void aLeaseIsEndedOnlyAsItWasWhenItsTimeWasUp() throws InterruptedException {
+    void expiryAppliesOnlyToTheLeaseStateAtItsDeadline() throws InterruptedException {
         try (var clock = clock()) {
             clock.leadership(new Fence(1));
             clock.granted(LEASE, 30);
@@ -42,7 +42,7 @@ class LeaseClockTest {
     }
 
     @Test
-    void leasesEndWhenTheirTimeIsUpInWhateverOrderTheyCameAndWereRenewed() throws InterruptedException {
+    void leasesExpireOnTimeRegardlessOfGrantAndRenewalOrder() throws InterruptedException {
         BlockingQueue<LeaseId> ended = new LinkedBlockingQueue<>();
         var parts = new LeaseClock.Parts(List::of, (lease, _, _) -> ended.add(lease), (_, _, _) -> {});
         try (var clock = new LeaseClock(time::get, Duration.ofSeconds(1), parts)) {

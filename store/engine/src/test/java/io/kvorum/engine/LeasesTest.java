@@ -62,7 +62,7 @@ class LeasesTest {
     }
 
     @Test
-    void aLeaseThatRunsOutTakesItsKeysAlong() {
+    void expiredLeaseDeletesItsKeys() {
         store.leases().grant(LEASE, 30, Allowance.ANYONE);
         put("a");
         assertThat(store.leases().state(LEASE).keys()).containsExactly(Key.of("a"));
@@ -106,7 +106,7 @@ class LeasesTest {
     }
 
     @Test
-    void aLongLeasesRestIsWrittenDownSoThatANewLeaderDoesNotStartItAnew() {
+    void longLeaseIsCheckpointedSoThatANewLeaderDoesNotRestartIt() {
         store.leases().grant(LEASE, 3600, Allowance.ANYONE);
         pass(Duration.ofSeconds(1000));
         await(() -> store.leases().state(LEASE).remainingSeconds() == 2600 && checkpointed() == 2600);
@@ -132,7 +132,7 @@ class LeasesTest {
     }
 
     @Test
-    void aMemberThatLostTheLeadBeforeItHeardSoRenewsThroughTheLog() {
+    void deposedLeaderThatHasNotNoticedRenewsThroughTheLog() {
         store.close();
         store = EmbeddedStore.open(EngineConfig.in(folder), losingItsLead(), InstantSource.system(), time::get);
         store.leases().grant(LEASE, 30, Allowance.ANYONE);

@@ -12,7 +12,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Names of users and roles may be as long as etcd's, which the database's file takes no keys of. */
+/** Tests user and role names that etcd allows but that are too long for a database key. */
 class LongNamesTest {
     private static final String LONGEST_KEY = "k".repeat(511);
     private static final String LONGER = "k".repeat(512);
@@ -45,7 +45,7 @@ class LongNamesTest {
     }
 
     @Test
-    void aLogThatHoldsLongNamesIsAppliedAnewAtTheStart() throws IOException {
+    void logWithLongNamesIsReplayedAtStartup() throws IOException {
         try (StoreScript script = open()) {
             change(script, new AuthChange.AddRole(LONGER));
         }
@@ -59,7 +59,7 @@ class LongNamesTest {
     }
 
     @Test
-    void aNameThatNoSnapshotCouldHoldIsRefused() {
+    void nameTooLongForASnapshotIsRejected() {
         try (StoreScript script = open()) {
             assertThatThrownBy(() -> change(script, new AuthChange.AddRole(LONGEST + "n")))
                     .hasMessageContaining("NAME_TOO_LONG");

@@ -11,7 +11,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class PeerUrlsTest {
     @Test
-    void aMemberIsReachedWhereItsFirstUrlLeads() {
+    void firstUrlIsTheMemberAddress() {
         assertThat(PeerUrls.address(List.of("https://10.0.0.2:2380", "http://10.0.0.3:2380"))
                         .toString())
                 .isEqualTo("/10.0.0.2:2380");
@@ -31,7 +31,7 @@ class PeerUrlsTest {
                 "https://10.0.0.2:2380/members",
                 "https://10.0.0.2:2380 oops"
             })
-    void everyUrlHasToBeWhatEtcdTakes(String url) {
+    void everyUrlMustBeValidForEtcd(String url) {
         for (List<String> urls : List.of(List.of(url), List.of("https://10.0.0.2:2380", url))) {
             assertThatThrownBy(() -> PeerUrls.address(urls))
                     .isInstanceOf(StoreException.MembersRefused.class)

@@ -43,7 +43,7 @@ class ReadRoundsTest {
     }
 
     @Test
-    void aReaderPastItsPatienceLeavesALeaderThatIsGone() {
+    void slowReadStopsWaitingForALostLeader() {
         long begun = System.nanoTime();
 
         assertThatThrownBy(() -> rounds.await(PATIENCE, () -> true)).isInstanceOf(StoreException.NoQuorum.class);
@@ -52,7 +52,7 @@ class ReadRoundsTest {
     }
 
     @Test
-    void aReaderPastItsPatienceWaitsOnForALeaderThatIsThere() {
+    void slowReadKeepsWaitingForALiveLeader() {
         var looks = new AtomicInteger();
 
         rounds.await(PATIENCE, () -> {

@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
 
-/** A log that does what the test says, on the test's thread where it can: nothing is committed unless told or eager. */
+/** A log that the test controls, on the test's thread where possible. It commits only on request, unless it is eager. */
 final class SimulatedLog implements ReplicatedLog {
     private static final MemberId SELF = new MemberId(0xabc);
 

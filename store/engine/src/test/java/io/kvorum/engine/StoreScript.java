@@ -6,7 +6,7 @@ import io.kvorum.store.testing.StoreCalls;
 import java.nio.file.Path;
 import java.time.InstantSource;
 
-/** A store in a temporary folder, with the words tests are written in. */
+/** A store in a temporary directory, with shorthand methods for tests. */
 final class StoreScript implements StoreCalls, AutoCloseable {
     private final EngineConfig config;
     private EmbeddedStore store;

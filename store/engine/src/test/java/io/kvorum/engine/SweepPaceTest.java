@@ -29,7 +29,7 @@ class SweepPaceTest {
     }
 
     @Test
-    void whoeverWaitsForTheRemovalGetsItSooner() {
+    void sweepIsFasterWhileACallerWaitsForIt() {
         pace.adapt(Duration.ofMillis(1), true);
 
         assertThat(pace.rest()).isEqualTo(Duration.ofMillis(1));

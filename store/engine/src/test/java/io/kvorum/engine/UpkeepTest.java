@@ -21,7 +21,7 @@ class UpkeepTest {
     private Path folder;
 
     @Test
-    void defragmentingGivesTheDiskBackAndLosesNothingThatIsWrittenMeanwhile() throws Exception {
+    void defragmentReleasesDiskSpaceAndKeepsConcurrentWrites() throws Exception {
         try (StoreScript script = StoreScript.in(folder)) {
             for (int i = 0; i < 400; i++) {
                 script.put("big", "x".repeat(50_000) + i);
@@ -56,7 +56,7 @@ class UpkeepTest {
     }
 
     @Test
-    void defragmentingWaitsForWhoLooksAtTheWholeStateAndSaysWhatItWaitedFor() throws Exception {
+    void defragmentWaitsForFullStateReadersAndReportsWhy() throws Exception {
         try (StoreScript script = StoreScript.in(folder)) {
             script.put("a", "1");
             FrozenState saving = script.store().freeze();
@@ -97,7 +97,7 @@ class UpkeepTest {
     }
 
     @Test
-    void aMemberWithoutRoomRaisesTheAlarmWhoeverWasAskedAndAgainAfterItIsDisarmedTooEarly() {
+    void memberOverQuotaRaisesTheAlarmForAnyWriteAndAgainAfterEarlyDisarm() {
         EngineConfig config = EngineConfig.in(folder).withQuotaBytes(2 << 20);
         Alarm alarm = new Alarm(new SingleMemberLog().self().value(), Alarm.Kind.NO_SPACE);
         try (StoreScript script = StoreScript.with(config)) {
@@ -123,7 +123,7 @@ class UpkeepTest {
     }
 
     @Test
-    void theLeaderKeepsSoManyRevisionsByItself() {
+    void autoCompactionKeepsTheConfiguredRevisions() {
         EngineConfig config = EngineConfig.in(folder).withAutoCompaction(new AutoCompaction.Revisions(3));
         try (StoreScript script = StoreScript.with(config)) {
             for (int i = 0; i < 10; i++) {
@@ -151,7 +151,7 @@ class UpkeepTest {
     }
 
     @Test
-    void aDeletionThatWasCompactedLastDoesNotCountInTheHash() {
+    void hashExcludesADeletionAtTheCompactionRevision() {
         CRC32C nothing = new CRC32C();
         nothing.update("key".getBytes(StandardCharsets.US_ASCII));
         try (StoreScript script = StoreScript.in(folder)) {
@@ -164,7 +164,7 @@ class UpkeepTest {
     }
 
     @Test
-    void aFileThatOutgrewALoweredQuotaHasRoomToDelete() {
+    void fileLargerThanALoweredQuotaAcceptsDeletes() {
         long gibibyte = 1L << 30;
 
         assertThat(Replica.mapBytes(2 * gibibyte, 0)).isEqualTo(4 * gibibyte);
@@ -174,7 +174,7 @@ class UpkeepTest {
     }
 
     @Test
-    void aNegativeQuotaIsNone() {
+    void negativeQuotaDisablesTheLimit() {
         try (StoreScript script = StoreScript.with(EngineConfig.in(folder).withQuotaBytes(-1))) {
             script.put("a", "1");
             assertThat(script.get("a")).contains("1");

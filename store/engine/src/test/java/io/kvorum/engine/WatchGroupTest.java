@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A thousand watches and one reader: each gets what it would get alone. */
+/** Tests that each of a thousand watches with one reader gets the same events as it would alone. */
 class WatchGroupTest {
     /** So little memory that watches that lag are sent to the disk. */
     private static final long LITTLE = 20_000;
@@ -39,7 +39,7 @@ class WatchGroupTest {
     @TempDir
     Path folder;
 
-    /** What the reader of a group has heard, watch by watch. */
+    /** Records the updates that the reader of a group received, per watch. */
     private static final class Reader {
         private final WatchGroup<String> group;
         private final Map<String, List<String>> heard = new TreeMap<>();
@@ -92,7 +92,7 @@ class WatchGroupTest {
     }
 
     @Test
-    void eachWatchHearsOfItsOwnRangeAsItWasAskedFor() throws Exception {
+    void eachWatchReceivesItsOwnRangeWithItsOptions() throws Exception {
         try (StoreScript script = StoreScript.in(folder)) {
             Reader reader = new Reader(script);
             reader.open("all", "k", 0);
@@ -149,7 +149,7 @@ class WatchGroupTest {
     }
 
     @Test
-    void aWatchThatCompactionOvertookIsNamedAndTheOthersGoOn() throws Exception {
+    void compactedWatchIsReportedAndTheOthersContinue() throws Exception {
         try (StoreScript script = StoreScript.with(EngineConfig.in(folder).withHistoryBytes(LITTLE))) {
             Reader reader = new Reader(script);
             reader.open("behind", "k", 0);
@@ -167,7 +167,7 @@ class WatchGroupTest {
     }
 
     @Test
-    void whoAsksForProgressHearsHowFarTheWatchHasCome() throws Exception {
+    void progressRequestReturnsTheWatchRevision() throws Exception {
         try (StoreScript script = StoreScript.in(folder)) {
             Reader reader = new Reader(script);
             OpenWatch watch = reader.open("quiet", "k", 0);
@@ -181,7 +181,7 @@ class WatchGroupTest {
     }
 
     @Test
-    void aClosedWatchIsHeardOfNoMore() throws Exception {
+    void closedWatchDeliversNothing() throws Exception {
         try (StoreScript script = StoreScript.in(folder)) {
             Reader reader = new Reader(script);
             reader.open("closed", "k", 0).close();

@@ -16,7 +16,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What the embedded store promises its watchers beyond {@link ConformanceTest}. */
+/** Tests the embedded store's watch guarantees beyond {@link ConformanceTest}. */
 class WatchTest {
     /** So little memory that watchers are often sent to the disk. */
     static final long LITTLE = 20_000;
@@ -25,7 +25,7 @@ class WatchTest {
     Path folder;
 
     @Test
-    void aWatchThatBeginsBehindThisReplicaReportsNoProgressBeforeItIsThere() throws Exception {
+    void watchOfAFutureRevisionReportsNoProgressUntilTheReplicaReachesIt() throws Exception {
         try (StoreScript script = StoreScript.in(folder);
                 WatchStream watch = script.watch("k", 4)) {
             watch.requestProgress();
@@ -55,7 +55,7 @@ class WatchTest {
     }
 
     @Test
-    void aWatcherThatCompactionOvertookIsTold() throws Exception {
+    void watcherIsNotifiedWhenItsRevisionIsCompacted() throws Exception {
         try (StoreScript script = StoreScript.with(EngineConfig.in(folder).withHistoryBytes(LITTLE));
                 WatchStream watch = script.watch("k", 0)) {
             Revision last = Revision.ZERO;

@@ -14,7 +14,7 @@ import io.kvorum.mvcc.Event;
 import io.kvorum.mvcc.KeyValue;
 import io.kvorum.mvcc.LeaseId;
 
-/** etcd's messages as the store's answers. Stateless; any thread may call it. */
+/** Converts etcd's responses to the store's results. Stateless. */
 final class Answers {
     private Answers() {}
 

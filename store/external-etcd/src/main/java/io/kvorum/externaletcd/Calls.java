@@ -21,10 +21,7 @@ import io.kvorum.store.StoreException;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
-/**
- * Asks the cluster, of several members the first that can answer. A write that may have reached one is never sent again.
- * Any thread.
- */
+/** Sends requests to the first etcd member that responds. A write that may have reached a member is never resent. Thread-safe. */
 final class Calls {
     private static final Duration PATIENCE_FOR_COMPACTED = Duration.ofSeconds(5);
     /** Asks a member that knows of no leader to say so at once instead of waiting for one. */
@@ -48,7 +45,7 @@ final class Calls {
         return ClientInterceptors.intercept(channel, MetadataUtils.newAttachHeadersInterceptor(HAS_LEADER));
     }
 
-    /** Whether a request was handed to a connection. */
+    /** Records whether a request was passed to a connection. */
     private static final class Departure extends ClientStreamTracer.Factory {
         private volatile boolean hasLeft;
 

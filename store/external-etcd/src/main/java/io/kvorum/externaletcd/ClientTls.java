@@ -12,7 +12,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** TLS towards the cluster, from the operator's files. Stateless. */
+/** Builds the client TLS configuration from the operator's files. Stateless. */
 final class ClientTls {
     private ClientTls() {}
 

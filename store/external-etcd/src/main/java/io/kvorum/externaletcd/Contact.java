@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What this server has learnt of the cluster from its answers, and since when there are none. Any thread. */
+/** Tracks the external etcd's state from its responses, and since when it has been unreachable. Thread-safe. */
 final class Contact {
     private static final Logger log = LoggerFactory.getLogger(Contact.class);
 

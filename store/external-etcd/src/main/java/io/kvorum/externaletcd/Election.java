@@ -29,12 +29,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Elects one of the servers that share the cluster, and looks every second whether the cluster answers. The one that created
- * the election's key leads while its lease lives; the revision of the creation is its term. Who has no listener is no
- * candidate. All happens on a thread of its own.
+ * Elects a leader among the servers that share the etcd cluster, and checks every second that the cluster responds. The server
+ * that created the election key is the leader while its lease is valid, and the key's create revision is its term. A server
+ * without a listener is not a candidate. Runs on a dedicated thread.
  *
  * <pre>
- *   follower --(key is missing: create it)--> leader --(key is gone, or the lease was not renewed in time)--> follower
+ *   follower --(key is missing: create it)--> leader --(key is deleted, or the lease was not renewed in time)--> follower
  * </pre>
  */
 final class Election implements AutoCloseable {
@@ -68,7 +68,7 @@ final class Election implements AutoCloseable {
         this.thread = Thread.ofVirtual().name("outside-etcd-election").unstarted(this::run);
     }
 
-    /** Somebody who wants to know, and what was said last. */
+    /** A listener and the state that it was last notified of. */
     private static final class Listening {
         private final Store.LeadershipListener listener;
         private boolean isTold;

@@ -18,8 +18,8 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A watch that outlives its connection: it goes on behind the last revision it has seen, at whatever member answers. While
- * none does, nothing happens.
+ * A watch that survives connection failures: it resumes after the last revision it received, on any member that responds. It delivers
+ * nothing while no member does.
  */
 final class EtcdWatch implements WatchStream {
     private static final Duration PAUSE = Duration.ofMillis(300);

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** The cluster's members as this server reaches them: all ask the same one until it fails, then the next. Any thread. */
+/** The connections to the etcd members. All requests use the same member until it fails, then the next. Thread-safe. */
 final class Members implements AutoCloseable {
     private static final int CONNECT_LIMIT_MILLIS = 2_000;
     /** etcd closes connections that ask more often than every five seconds. */
@@ -39,7 +39,7 @@ final class Members implements AutoCloseable {
         }
     }
 
-    /** One member's address in the list, and the way there. */
+    /** A member's position in the endpoint list, and its channel. */
     record Member(int number, ManagedChannel channel) {}
 
     int count() {

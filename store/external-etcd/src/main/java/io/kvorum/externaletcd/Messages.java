@@ -14,7 +14,7 @@ import io.kvorum.model.KeyRange;
 import io.kvorum.mvcc.Compare;
 import io.kvorum.mvcc.Operation;
 
-/** The store's operations as etcd's messages. Stateless; any thread may call it. */
+/** Converts the store's operations to etcd's requests. Stateless. */
 final class Messages {
     /** As a range's end: everything from the key on. As its begin: the first key there can be. */
     private static final ByteString ZERO = ByteString.copyFrom(new byte[] {0});

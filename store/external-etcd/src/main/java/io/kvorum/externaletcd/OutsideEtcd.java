@@ -32,8 +32,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The store on an etcd cluster that runs elsewhere and is this Kubernetes cluster's alone. While it is away, reads and writes
- * are refused with {@link StoreException.NoQuorum} and watches are silent; when it is back all goes on by itself.
+ * The store on an external etcd cluster that is dedicated to this Kubernetes cluster. While etcd is unreachable, reads and writes fail
+ * with {@link StoreException.NoQuorum} and watches deliver nothing. Everything resumes automatically when it recovers.
  */
 public final class OutsideEtcd implements Store {
     /** For answers as large as a whole kind's objects. */

@@ -10,12 +10,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where the cluster is, and how this server shows itself there.
+ * The endpoints and credentials of an external etcd cluster.
  *
- * @param endpoints members' client addresses, {@code https://host:port} or {@code http://host:port}, at least one
- * @param serverName what the election's key says of this server while it leads
- * @param requestLimit how long a request may take in all
- * @param leaderLease how long after its death a leader still counts as leading
+ * @param endpoints at least one client URL, {@code https://host:port} or {@code http://host:port}
+ * @param serverName the value of the election key while this server is the leader
+ * @param requestLimit the total timeout of a request
+ * @param leaderLease how long a failed leader keeps its leadership
  */
 public record OutsideEtcdConfig(
         List<URI> endpoints, TlsFiles tls, String serverName, Duration requestLimit, Duration leaderLease) {
@@ -34,10 +34,10 @@ public record OutsideEtcdConfig(
     }
 
     /**
-     * Files in PEM form.
+     * PEM files.
      *
-     * @param authority whom to trust; null means the system's authorities
-     * @param certificate what this server shows, with its key; both or none
+     * @param authority the CA to trust; null means the system's CAs
+     * @param certificate the client certificate; set together with its key, or not at all
      */
     public record TlsFiles(
             @Nullable Path authority,

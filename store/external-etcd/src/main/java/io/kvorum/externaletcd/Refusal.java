@@ -8,7 +8,7 @@ import io.kvorum.store.StoreException;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** What etcd answers when it does not do as asked, by the codes and texts that its own clients compare. */
+/** An etcd error, classified by the codes and messages that etcd's own clients match. */
 final class Refusal {
     private static final String PREFIX = "etcdserver: ";
 

@@ -5,13 +5,13 @@ import io.kvorum.model.Revision;
 import java.time.Duration;
 
 /**
- * One call to the cluster.
+ * One request to the etcd cluster.
  *
- * @param about the revision it asks for, if any
- * @param limit how long it may take in all
+ * @param about the requested revision, if any
+ * @param limit the total timeout
  */
 record Request<Q, A>(MethodDescriptor<Q, A> method, Q message, Kind kind, Revision about, Duration limit) {
-    /** What may be done when a member fails underway. */
+    /** The retry policy for a member that fails during the request. */
     enum Kind {
         /** Answered by one member alone; any other may be asked again. */
         LOCAL_READ,

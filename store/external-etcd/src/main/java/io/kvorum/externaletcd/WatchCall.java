@@ -16,8 +16,8 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One watch at one member, until it breaks. One thread reads; any may wake it or close the watch. etcd keeps what the reader
- * has not taken: never more than {@link #MOST_WAITING} answers are here.
+ * One watch stream to one member, until it fails. One thread reads; any thread may wake it or close the watch. At most {@link
+ * #MOST_WAITING} responses are buffered here, and etcd holds back the rest.
  */
 final class WatchCall extends ClientCall.Listener<WatchResponse> implements AutoCloseable {
     private static final int MOST_WAITING = 4;
@@ -63,14 +63,14 @@ final class WatchCall extends ClientCall.Listener<WatchResponse> implements Auto
                 WatchCreateRequest.newBuilder().setKey(ZERO).setStartRevision(1).build());
     }
 
-    /** What a reader gets. */
+    /** The result of a poll. */
     sealed interface News {
         record Said(WatchResponse response) implements News {}
 
-        /** The member is gone, or serves no watches now. */
+        /** The member is unreachable or is not serving watches. */
         record Ended(Status status) implements News {}
 
-        /** The time is up, or somebody called {@link WatchCall#wake}. */
+        /** The poll timed out, or {@link WatchCall#wake} was called. */
         record Nothing() implements News {}
     }
 

@@ -1,4 +1,4 @@
-/** The {@code Store} on an etcd cluster that runs elsewhere, by its gRPC API. */
+/** The {@code Store} on an external etcd cluster, through its gRPC API. */
 @NullMarked
 package io.kvorum.externaletcd;
 

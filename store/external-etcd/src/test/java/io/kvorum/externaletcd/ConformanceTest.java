@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** On Debian's etcd the store does what every {@link Store} must. */
+/** Runs the {@link Store} conformance suite on Debian's etcd. */
 class ConformanceTest {
     @TempDir
     Path folder;

@@ -16,7 +16,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Debian's etcd in a process of its own, on loopback ports that stay the same when it is stopped and started again. */
+/** A process of Debian's etcd, on loopback ports that stay the same across restarts. */
 final class DebianEtcd implements AutoCloseable {
     static final Path PROGRAM = Path.of("/usr/bin/etcd");
     static final String MISSING = "no etcd on this machine: apt-get install etcd-server";

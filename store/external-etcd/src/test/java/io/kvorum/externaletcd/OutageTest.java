@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What happens when the cluster, or a part of it, goes away and comes back. */
+/** Tests the outage and recovery of the etcd cluster or some of its members. */
 @Timeout(180)
 class OutageTest {
     private static final Duration SOON = Duration.ofSeconds(30);
@@ -88,7 +88,7 @@ class OutageTest {
     }
 
     @Test
-    void whileTheClusterIsAwayCallsSaySoAndAfterwardsAllGoesOn() {
+    void callsFailDuringAnOutageAndSucceedAfterwards() {
         DebianEtcd etcd = alone();
         Store store = open(etcd.endpoint(), "one");
         StoreCalls calls = () -> store;
@@ -160,7 +160,7 @@ class OutageTest {
     }
 
     @Test
-    void aWatchBeginsAnewWhenTheClusterWasRestoredToAnOlderState() {
+    void watchRestartsWhenTheClusterIsRestoredToAnOlderState() {
         DebianEtcd etcd = alone();
         Store store = open(etcd.endpoint(), "one");
         StoreCalls calls = () -> store;
@@ -193,7 +193,7 @@ class OutageTest {
     }
 
     @Test
-    void oneOfSeveralServersLeadsAndWhenItStopsAnotherOneDoes() throws Exception {
+    void oneServerIsElectedAndAnotherSucceedsItWhenItStops() throws Exception {
         DebianEtcd etcd = alone();
         Store one = open(etcd.endpoint(), "one");
         BlockingQueue<String> heardByOne = listen(one);

@@ -15,7 +15,7 @@ class OutsideEtcdConfigTest {
     }
 
     @Test
-    void severalAddressesStandWithCommasBetween() {
+    void endpointsAreSeparatedByCommas() {
         assertThat(of("https://a:2379, https://[::1]:2381,http://c/").endpoints())
                 .containsExactly(
                         URI.create("https://a:2379"), URI.create("https://[::1]:2381"), URI.create("http://c:2379"));
@@ -24,7 +24,7 @@ class OutsideEtcdConfigTest {
     @ParameterizedTest
     @ValueSource(
             strings = {"", ",", "a:2379", "ftp://a:2379", "https://", "https://a b:2379", "https://u:secret@a:2379"})
-    void whatIsNoAddressIsRefusedWithTheRightForm(String endpoint) {
+    void invalidEndpointIsRejectedWithTheExpectedForm(String endpoint) {
         assertThatThrownBy(() -> of(endpoint))
                 .isInstanceOf(OperatorError.class)
                 .hasMessageContaining("https://host:2379")

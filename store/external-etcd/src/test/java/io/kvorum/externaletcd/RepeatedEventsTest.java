@@ -24,7 +24,7 @@ import java.net.InetSocketAddress;
 import java.time.InstantSource;
 import org.junit.jupiter.api.Test;
 
-/** etcd before 3.4.38 and 3.5.22 answers a watch of what is still to come with what was: at a member that lags behind. */
+/** Tests a bug of etcd before 3.4.38 and 3.5.22: a lagging member sends past events to a watch of a future revision. */
 class RepeatedEventsTest {
     private static final ResponseHeader HEADER =
             ResponseHeader.newBuilder().setRevision(5).build();

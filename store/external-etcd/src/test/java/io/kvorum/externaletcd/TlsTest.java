@@ -22,13 +22,13 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The cluster wants to know who asks, and this server wants to know who answers. */
+/** Tests mutual TLS authentication with the etcd cluster. */
 class TlsTest {
     @TempDir
     Path folder;
 
     @Test
-    void anEncryptedClusterTakesServersThatShowACertificateAndNoOthers() throws IOException {
+    void tlsClusterAcceptsOnlyServersWithAClientCertificate() throws IOException {
         assumeTrue(Files.isExecutable(DebianEtcd.PROGRAM), DebianEtcd.MISSING);
         CertificateAuthority authority =
                 CertificateAuthority.openOrCreate(folder, "ca", "etcd-test", InstantSource.system());

@@ -33,14 +33,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Drives the state machine with what the library commits: whole batches, each entry once, also over restarts and loaded
- * snapshots. The library calls it from one thread; membership is looked at from a timer too, and a lock keeps the calls
- * to the machine one at a time.
+ * Passes the entries that JRaft commits to the state machine in batches, each exactly once, also across restarts and loaded snapshots.
+ * JRaft calls it from one thread, and a timer checks the membership; a lock serializes the calls to the state machine.
  */
 final class Applier extends StateMachineAdapter {
     private static final Logger LOG = LoggerFactory.getLogger(Applier.class);
 
-    /** What the applier tells the rest of the log; must not block. */
+    /** Receives the applier's events; must not block. */
     interface Listener {
         void leadershipChanged(Leadership leadership);
 
@@ -117,7 +116,7 @@ final class Applier extends StateMachineAdapter {
         batch.apply();
     }
 
-    /** Entries on their way to the machine, and who waits for them. */
+    /** Entries to apply, with the callbacks that wait for them. */
     private final class Batch {
         private final List<StateMachine.Committed> committed = new ArrayList<>();
         private final List<Closure> waiting = new ArrayList<>();

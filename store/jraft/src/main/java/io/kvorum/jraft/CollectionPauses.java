@@ -9,12 +9,12 @@ import java.util.Set;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
-/** The recent pauses of this process for full garbage collections. Samples the JVM's counters when it is asked. Thread-safe. */
+/** The recent full garbage collection pauses of this process. Samples the JVM's counters on each call. Thread-safe. */
 final class CollectionPauses {
     private static final Set<String> FULL_COLLECTORS = Set.of("MarkSweepCompact", "PS MarkSweep", "G1 Old Generation");
     private static final long WINDOW_NANOS = Duration.ofMinutes(1).toNanos();
 
-    /** The number of full collections so far, and their duration together. */
+    /** The number and the total duration of full collections so far. */
     record Totals(long count, long millis) {}
 
     private record Pause(long millis, long atNanos) {}

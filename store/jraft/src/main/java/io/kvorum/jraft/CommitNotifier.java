@@ -21,12 +21,13 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells followers at once that an entry is committed. The library tells them with the next entries or the next heartbeat,
- * so that a write at a follower of a quiet cluster would wait for a heartbeat. The message is a heartbeat like any other,
- * which claims the committed entry as the one before it; a member with entries on their way is told when it has answered
- * them, and one that refuses, since it is still being sent the state, is left alone for a while. While no follower asks
- * this member anything, nobody there waits for it: then it is told once no entry was committed for a little while, since
- * entries tell of those before, though not each ({@link CommitPace}). Any thread.
+ * Notifies followers immediately that an entry is committed. JRaft would send the commit index only with the next entries or heartbeat,
+ * which delays a write through a follower of an idle cluster. Thread-safe.
+ *
+ * <p>The notification is an ordinary heartbeat that names the committed entry as its previous entry. A follower with entries in flight
+ * is notified after it acknowledges them. One that rejects the heartbeat, because it is still receiving a snapshot, is skipped for a
+ * while. While no follower sends requests to this member, none is waiting, so notifications are sent only after commits pause briefly;
+ * later entries carry the commit index, though not each one ({@link CommitPace}).
  */
 final class CommitNotifier {
     private static final Duration NO_ANSWER_NEEDED = Duration.ofMillis(500);

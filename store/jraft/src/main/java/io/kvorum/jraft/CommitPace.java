@@ -7,8 +7,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 
 /**
- * How soon followers are to hear of commits. Each time one does, a thread there wakes up to apply what is new; that is worth
- * it for each entry only while somebody waits there. Any thread.
+ * Decides how soon followers are notified of commits. Each notification wakes the follower's apply thread, so one per entry pays off
+ * only while a request waits there. Thread-safe.
  */
 final class CommitPace {
     /** Who has asked lately may well ask again. */

@@ -3,7 +3,7 @@ package io.kvorum.jraft;
 import io.kvorum.raft.LogUnavailable;
 import java.time.Duration;
 
-/** A point in time that a sequence of waits shares. */
+/** A deadline that a sequence of waits shares. */
 record Deadline(long nanos) {
     static final String TIME_IS_OVER = "time is over while waiting to ";
 

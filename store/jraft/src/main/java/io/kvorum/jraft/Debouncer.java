@@ -5,7 +5,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
-/** Runs an act once a number has not changed for a while. Each {@link #begin} leads to one run; any thread. */
+/** Runs an action once a number has not changed for a while. Each {@link #begin} causes one run. Thread-safe. */
 final class Debouncer {
     private final ScheduledExecutorService timers;
     private final Duration rest;

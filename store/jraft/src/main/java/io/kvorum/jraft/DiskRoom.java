@@ -16,9 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What a member does when its disk is full: entries wait until there is room, it takes no proposals and does not lead.
- * A little room is kept back for the few bytes a vote takes, without which the library would give up for good. Any
- * thread.
+ * Handles a full disk: appends wait for free space, and the member rejects proposals and gives up leadership. A small reserve is kept
+ * for writing the vote, because JRaft would otherwise stop permanently. Thread-safe.
  */
 final class DiskRoom implements RoomWatch {
     private static final Logger LOG = LoggerFactory.getLogger(DiskRoom.class);

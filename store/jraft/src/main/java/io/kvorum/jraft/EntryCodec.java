@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Between the library's entries and those of the log's files. A configuration is kept as lines of text. Pure. */
+/** Converts between JRaft's entries and those of the log files. A configuration is stored as lines of text. Stateless. */
 final class EntryCodec {
     private static final String PEERS = "voters";
     private static final String LEARNERS = "learners";
@@ -76,7 +76,7 @@ final class EntryCodec {
         return entry;
     }
 
-    /** An entry that has passed the log's own checksum. The library's checksum is computed only if the entry is sent. */
+    /** An entry that has passed the log's own checksum. JRaft's checksum is computed only if the entry is sent. */
     private static final class VerifiedEntry extends LogEntry {
         VerifiedEntry(EntryType type) {
             super(type);

@@ -21,7 +21,7 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A member of the replicated log. Any thread may call it once it is started.
+ * The {@link ReplicatedLog} of one member, implemented with SOFAJRaft. Thread-safe once started.
  *
  * <pre>
  *  opened --start--> running --close--> closed

@@ -9,16 +9,15 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * What a member's log needs to know.
+ * The configuration of a member's Raft log.
  *
- * @param folder the log's own; made if it is not there
- * @param bind where to listen for peers; never a wildcard
- * @param advertised what the other members dial
- * @param initialMembers the members of a cluster that starts for the first time; empty for a member that will be added
- *     to a running one. Ignored once there is a log
- * @param clusterId which cluster this is, until the log knows it; 0 lets it follow from the initial members, or be learnt
- *     from the first member that speaks to a joining one. Members of different clusters refuse each other
- * @param snapshotEntries a snapshot is due, and the log before the one before it is cut off, after this many entries
+ * @param folder the log's directory; created if missing
+ * @param bind the address of the peer listener; never a wildcard
+ * @param advertised the address that other members connect to
+ * @param initialMembers the members of a new cluster; empty for a member that joins a running one. Ignored once a log exists
+ * @param clusterId the cluster ID, until one is stored; 0 derives it from the initial members or, for a joining member, takes it from
+ *     the first member that connects. Members of different clusters reject each other
+ * @param snapshotEntries the number of entries between snapshots; each snapshot truncates the log up to the previous one
  */
 public record JRaftLogConfig(
         Path folder,
@@ -81,10 +80,10 @@ public record JRaftLogConfig(
     }
 
     /**
-     * How long silence means what.
+     * The Raft timing parameters.
      *
-     * @param heartbeat how often the leader tells it is there
-     * @param election after that much silence, and up to as much again by chance, a follower asks for votes
+     * @param heartbeat the leader's heartbeat interval
+     * @param election a follower starts an election after a random time of one to two times this without a heartbeat
      */
     public record Timings(Duration heartbeat, Duration election) {
         /**
@@ -104,14 +103,13 @@ public record JRaftLogConfig(
     }
 
     /**
-     * What may be under way.
+     * The limits on work in flight.
      *
-     * @param proposals entries handed in here, or passed on to here as the leader, and not yet applied; more are refused
-     *     as busy
-     * @param proposalBytes their bytes
-     * @param entryBytes the largest entry
-     * @param batchEntries entries handed to the state machine at once
-     * @param batchBytes their bytes, but always at least one entry
+     * @param proposals the number of unapplied entries that were proposed here or forwarded to this leader; more are rejected as busy
+     * @param proposalBytes their total size
+     * @param entryBytes the maximum size of an entry
+     * @param batchEntries the number of entries passed to the state machine at once
+     * @param batchBytes their total size; a batch always has at least one entry
      */
     public record Limits(int proposals, long proposalBytes, int entryBytes, int batchEntries, long batchBytes) {
         /** etcd refuses when 5000 entries are committed and not applied; the bytes are what a small heap can hold. */

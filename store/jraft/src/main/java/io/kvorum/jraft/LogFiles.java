@@ -26,8 +26,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The log's files as the library wants them. It changes them from one thread and reads them from many; what goes wrong
- * is told to {@code failed} with its text, since the library itself passes on a code only.
+ * JRaft's log storage on the segment files. JRaft writes from one thread and reads from many. Errors are reported to {@code failed} with
+ * their message, because JRaft passes on only a code.
  */
 final class LogFiles implements LogStorage {
     private static final Logger LOG = LoggerFactory.getLogger(LogFiles.class);

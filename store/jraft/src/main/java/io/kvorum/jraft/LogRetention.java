@@ -8,7 +8,7 @@ import java.util.function.Supplier;
 
 /**
  * Decides when to take a snapshot mark. Each mark truncates the log up to the previous one, so the log holds one to two intervals. A
- * leader postpones the mark while a follower still needs what it would remove. Thread-safe.
+ * leader postpones the mark while a follower still needs the entries that it would remove. Thread-safe.
  */
 final class LogRetention {
     static final long INTERVAL_BYTES = 64L << 20;

@@ -1,6 +1,6 @@
 package io.kvorum.jraft;
 
-/** The member's log cannot be opened or started; the text says what was found and what to do. */
+/** The Raft log cannot be opened or started. The message gives the cause and the remedy. */
 public final class LogUnusable extends RuntimeException {
     LogUnusable(String message, Throwable cause) {
         super(message, cause);

@@ -19,7 +19,7 @@ import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What one member's state machine asks another's, beside the log. Any thread. */
+/** Sends queries from one member's state machine to another's, outside the Raft log. Thread-safe. */
 final class MachineQuestions {
     private static final Logger LOG = LoggerFactory.getLogger(MachineQuestions.class);
     /** Answered at once; more go unanswered, and whoever asks comes again. */

@@ -27,8 +27,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Changes of the members, and questions about them, asked of any member: the leader does them, the others hand them on to
- * it, again if need be, since each may be repeated. Any thread, which it blocks.
+ * Accepts membership changes and queries on any member. The leader runs them, and other members forward them with retries, since each is
+ * idempotent. Thread-safe; calls block.
  */
 final class MemberChanges {
     /** Changes handed on to this member and not done yet; more are told to come again. */

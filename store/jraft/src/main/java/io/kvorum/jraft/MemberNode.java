@@ -13,7 +13,7 @@ import com.alipay.sofa.jraft.rpc.impl.AbstractClientService;
 import io.kvorum.jraft.wire.PeerClient;
 import java.util.List;
 
-/** The library's node, with what it leaves undone. Any thread. */
+/** JRaft's node, extended with behavior that it lacks. Thread-safe. */
 final class MemberNode extends NodeImpl {
     MemberNode(String group, PeerId name) {
         super(group, name);

@@ -11,7 +11,7 @@ import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The library's options for one member, and by them its own network: the library hands them to {@link PeerRpcFactory}. */
+/** JRaft's options for one member. They include the member's network, because JRaft passes them to {@link PeerRpcFactory}. */
 final class MemberOptions extends NodeOptions {
     /** The leader's heap is larger than a follower's, and its CPUs are busier. */
     private static final int PAUSE_FACTOR = 3;

@@ -9,7 +9,7 @@ import com.alipay.sofa.jraft.storage.LogStorage;
 import com.alipay.sofa.jraft.storage.RaftMetaStorage;
 import com.alipay.sofa.jraft.storage.SnapshotStorage;
 
-/** The storage of one member: its own log and snapshots, and its file for term and vote. */
+/** Creates the storage of one member: its log, its snapshots, and its term and vote file. */
 record MemberServices(LogFiles log, SnapshotFolder.Transfers transfers, DiskRoom room) implements JRaftServiceFactory {
     @Override
     public LogStorage createLogStorage(String uri, RaftOptions options) {

@@ -27,7 +27,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** Changes of the members, one after the other; each may be repeated after any failure. Any thread, which it blocks. */
+/** Runs membership changes on the leader, one at a time. Each may be retried after any failure. Thread-safe; calls block. */
 final class Membership {
     /** How long a member is given for saying how far it is. */
     private static final Duration ANSWER = Duration.ofSeconds(2);

@@ -11,8 +11,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Which members each configuration entry of the log names. The library tells its state machine of some changes only, so
- * this is kept where the entries pass by. Any thread.
+ * Records the members of each configuration entry in the log, because JRaft reports only some changes to its state machine. Thread-safe.
  */
 final class MembershipHistory {
     private final TreeMap<Long, List<Member>> byIndex = new TreeMap<>();

@@ -29,9 +29,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * How members find each other and learn that they were removed. Whoever meets another tells it all addresses it knows, its
- * own first, and is told the same; a member that hears of no leader looks for all others once a second, one that follows
- * greets its leader now and then. Any thread.
+ * Discovers the addresses of other members, and detects that this member was removed. Two members that connect exchange all addresses
+ * that they know, their own first. A member without a leader probes all others every second, and a follower contacts its leader
+ * periodically. Thread-safe.
  */
 final class PeerDiscovery {
     private static final Logger LOG = LoggerFactory.getLogger(PeerDiscovery.class);

@@ -7,7 +7,7 @@ import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
-/** Answers one kind of this product's own messages; called on the executor, which must be bounded. */
+/** Handles one type of Kvorum-specific peer request. Runs on the executor, which must be bounded. */
 record PeerQuestions<Q extends Message>(Class<Q> type, Executor executor, BiConsumer<Q, Consumer<Message>> answering)
         implements RpcProcessor<Q> {
     @Override

@@ -14,7 +14,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Gives each member in the process its own client. The library makes the one instance there is. Any thread. */
+/** Creates a separate RPC client for each member in the process. JRaft creates the only instance. Thread-safe. */
 @SPI(name = "kvorum", priority = 10)
 public final class PeerRpcFactory implements RaftRpcFactory {
     /** The name the library knows this product's replicated log by. */

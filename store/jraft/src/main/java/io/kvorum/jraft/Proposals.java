@@ -34,8 +34,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The entries handed in at this member, by its callers or by other members as to their leader: bounded in number and
- * bytes, each ends committed or refused, none is lost. Any thread.
+ * The entries proposed at this member, locally or forwarded by followers. Bounded in number and size. Each is eventually committed or
+ * rejected. Thread-safe.
  */
 final class Proposals {
     /** A leader that took an entry and does not say what became of it for this long: the caller may as well give up. */

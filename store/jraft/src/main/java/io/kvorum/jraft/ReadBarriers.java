@@ -13,7 +13,7 @@ import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Learns from the leader how far every earlier acknowledged entry goes at most. Any thread. */
+/** Gets the read index from the leader: an index that covers all previously acknowledged entries. Thread-safe. */
 final class ReadBarriers {
     private final LazyTimer timer = new LazyTimer();
     private final Node node;
@@ -68,7 +68,7 @@ final class ReadBarriers {
 
     private record Barrier(Status status, long index) {}
 
-    /** The library may call it twice; the first call counts. */
+    /** A read index callback. JRaft may call it twice; only the first call has an effect. */
     private static final class BarrierClosure extends ReadIndexClosure {
         private final CompletableFuture<Barrier> ended = new CompletableFuture<>();
 

@@ -15,8 +15,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * The first files of a log whose member got its state from a backup. The log begins behind the position that the state
- * claims, so that a member that joins later is sent the state and not entries that never were. Stateless.
+ * Creates the initial log files of a member that was restored from a backup. The log starts after the position of the restored state, so
+ * a member that joins later receives a snapshot instead of entries that never existed. Stateless.
  */
 public final class RestoredLog {
     private RestoredLog() {}

@@ -50,7 +50,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A started member: the library's node and all that hangs on it. Any thread. */
+/** A started member: JRaft's node and the components around it. Thread-safe. */
 final class RunningMember implements Applier.Listener {
     private static final Logger LOG = LoggerFactory.getLogger(RunningMember.class);
     /** A file that says that this member was removed. */

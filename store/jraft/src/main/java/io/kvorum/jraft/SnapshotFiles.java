@@ -6,7 +6,7 @@ import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotWriter;
 import io.kvorum.jraft.log.RoomWatch;
 import java.io.IOException;
 
-/** A snapshot that is being written. Waits when the disk is full, because the library would stop the member. One thread at a time. */
+/** A snapshot that is being written. Waits when the disk is full, because JRaft would stop the member. Not thread-safe. */
 final class SnapshotFiles extends LocalSnapshotWriter {
     private final RoomWatch room;
 

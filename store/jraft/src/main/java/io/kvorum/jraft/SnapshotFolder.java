@@ -25,9 +25,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The library's snapshot storage. The state machine keeps its state on stable storage itself, so a local snapshot is only a mark that
- * allows truncating the log. The state is copied when a member needs it ({@link OutgoingState}). That copy may be newer than the mark,
- * and the member that loads it skips the entries that it already has. Called by the library's threads.
+ * JRaft's snapshot storage. The state machine persists its own state, so a local snapshot is only a mark that allows truncating the log.
+ * The state is copied when a member needs it ({@link OutgoingState}). That copy may be newer than the mark, and the member that loads it
+ * skips the entries that it already has. Called by JRaft's threads.
  */
 final class SnapshotFolder extends LocalSnapshotStorage {
     private final RaftOptions options;

@@ -13,8 +13,8 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * All timers of the library on two threads that sleep until the next one is due; its own wheel wakes up a thousand times
- * a second per timer. The library makes the one instance there is and keeps it as long as the process lives. Any thread.
+ * Runs all JRaft timers on two threads that sleep until a timer is due; JRaft's timing wheel wakes 1,000 times per second for each
+ * timer. JRaft creates the only instance and keeps it for the life of the process. Thread-safe.
  */
 @SPI(name = "kvorum", priority = 10)
 public final class TwoThreadTimers implements RaftTimerFactory, Timer, Scheduler {
@@ -148,7 +148,7 @@ public final class TwoThreadTimers implements RaftTimerFactory, Timer, Scheduler
         }
     }
 
-    /** The library cancels with an interrupt, which would close the log's files under a thread that reads them. */
+    /** A future that never interrupts. JRaft cancels with an interrupt, which would close the log files that the thread is reading. */
     private record Uninterrupted<V>(ScheduledFuture<V> future) implements ScheduledFuture<V> {
         @Override
         public boolean cancel(boolean mayInterrupt) {

@@ -9,7 +9,7 @@ import com.alipay.sofa.jraft.storage.RaftMetaStorage;
 import com.alipay.sofa.jraft.storage.SnapshotStorage;
 import com.alipay.sofa.jraft.util.SPI;
 
-/** The default that SOFAJRaft's service loader asks for: it has none, every member passes its own {@link MemberServices}. */
+/** The default factory that SOFAJRaft's service loader requires. It creates nothing: each member passes its own {@link MemberServices}. */
 @SPI(name = "kvorum", priority = 10)
 public final class UnboundServices implements JRaftServiceFactory {
     private static final String NONE = "each member provides its own storage";

@@ -7,9 +7,9 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Entries that were under way when the leader lost its lead: the next one may have them and commit them, as it mostly has.
- * Only once it has said how far the log goes, and all of that is applied here, is it known that an entry that is not among
- * it will not come. Holds what {@link Proposals} lets in at most. Any thread.
+ * Entries that were in flight when the leader lost leadership. The next leader usually has them and commits them. An entry is known to
+ * be lost only after this member has applied the log up to the new leader's read index. Bounded by the limits of {@link Proposals}.
+ * Thread-safe.
  */
 final class UndecidedEntries {
     /** Some elections: as long as a caller is left without an answer should there be no leader again. */

@@ -17,9 +17,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The synced file of term and vote, in the library's format with a checksum added. The library's own storage ends the
- * member for good when a write fails; this one only says no, upon which the library gives no vote and does not lead, and
- * tries again. The library calls it with its lock held, the retry comes from another thread.
+ * The synced file with the Raft term and vote, in JRaft's format plus a checksum. JRaft's own storage stops the member permanently when
+ * a write fails. This one returns false, so that JRaft neither votes nor leads, and retries. JRaft calls it with its lock held; retries
+ * run on another thread.
  */
 final class VoteFile implements RaftMetaStorage {
     private static final Logger LOG = LoggerFactory.getLogger(VoteFile.class);

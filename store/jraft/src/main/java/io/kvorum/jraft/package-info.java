@@ -1,4 +1,4 @@
-/** The replicated log on SOFAJRaft, the only room that names it. */
+/** The replicated log on SOFAJRaft. No other module uses that library. */
 @NullMarked
 package io.kvorum.jraft;
 

@@ -13,7 +13,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A member whose own threads have so much to do that they take nothing more. */
+/** Tests a member whose thread pools are saturated. */
 class BurstTest {
     private static final int MOST_BYTES = 1000;
     private static final int MORE_THAN_THERE_ARE_THREADS = 64;
@@ -39,7 +39,7 @@ class BurstTest {
                 new Limits(100, MOST_BYTES, 10 * MOST_BYTES, 100, 1 << 20));
     }
 
-    /** Larger than all that may be under way, so it is refused, on one of the member's threads. */
+    /** A proposal that exceeds the in-flight limit, so it is rejected on one of the member's threads. */
     private record TooMuch(Runnable whenRefused) implements Proposal {
         @Override
         public Bytes entry() {

@@ -12,7 +12,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
-/** The handle of a {@link ChildMember} that serves; one thread at a time talks to it. */
+/** The handle of a running {@link ChildMember}. Not thread-safe. */
 final class Child implements AutoCloseable {
     private static final String GONE = "gone";
     /** Its TLS is the JDK's, as that of the first releases, and of hosts that cannot load the native library. */

@@ -16,13 +16,13 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A member in a process of its own, driven by lines on its standard input, so that a test can kill it.
+ * A member in a separate process that a test can kill, controlled by lines on its standard input.
  *
  * <pre>
- *  once FOLDER                                     a lone member that writes, takes a snapshot and ends
- *  bench FOLDER CLIENTS SECONDS                    a lone member and what it does per second
- *  serve FOLDER KEYS ID PORT [ID=PORT,ID=PORT...]  answers "= N ..." to "N QUESTION": lead? write X, has X, count, hash, add ID
- *                                                  PORT, promote ID, remove ID, transfer ID, read, reset; or stop
+ *  once DIR                                     a single member that writes, takes a snapshot and exits
+ *  bench DIR CLIENTS SECONDS                    measures the throughput of a single member
+ *  serve DIR KEYS ID PORT [ID=PORT,ID=PORT...]  responds "= N ..." to "N REQUEST": lead? write X, has X, count, hash, add ID
+ *                                               PORT, promote ID, remove ID, transfer ID, read, reset; or stop
  * </pre>
  */
 final class ChildMember {

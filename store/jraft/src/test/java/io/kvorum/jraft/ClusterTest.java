@@ -86,7 +86,7 @@ class ClusterTest {
     }
 
     @Test
-    void whatMembersSendEachOtherIsCountedAtBothEnds() {
+    void peerTrafficIsCountedOnBothSides() {
         startThree();
         TestMember leader = leader();
         TestMember follower = follower();
@@ -102,7 +102,7 @@ class ClusterTest {
     }
 
     @Test
-    void whoIsNotThereIsCountedAsFailures() {
+    void unreachablePeerIsCountedAsFailures() {
         startThree();
         TestMember gone = follower();
         stop(gone);
@@ -156,7 +156,7 @@ class ClusterTest {
     }
 
     @Test
-    void burstsAtAllMembersTogetherAreTakenAlthoughTheyAreMoreThanTheLeaderTakesAtOnce() {
+    void concurrentBurstsAtAllMembersSucceedAboveTheLeaderLimit() {
         startThree();
         List<Proposal.Refusal> refused = burst();
         for (int again = 0; again < 2 && hasLeadMoved(refused); again++) {
@@ -217,7 +217,7 @@ class ClusterTest {
     }
 
     @Test
-    void withoutAMajorityNothingIsAcknowledgedAndItIsSaidClearly() {
+    void withoutQuorumNothingIsAcknowledgedAndTheErrorIsClear() {
         startThree();
         leader().write("before");
         TestMember last = follower();
@@ -267,7 +267,7 @@ class ClusterTest {
     }
 
     @Test
-    void theMembersChangeAtWhicheverMemberIsAsked() {
+    void anyMemberAcceptsMembershipChanges() {
         startThree();
         TestMember follower = follower();
         Member fourth = TestMember.voter(4);
@@ -285,7 +285,7 @@ class ClusterTest {
     }
 
     @Test
-    void changesAskedForAtOnceWaitForEachOther() {
+    void concurrentMembershipChangesAreSerialized() {
         startThree();
         leader().write("before");
         List<TestMember> joiners = new ArrayList<>();
@@ -339,7 +339,7 @@ class ClusterTest {
     }
 
     @Test
-    void leadershipIsHandedOver() {
+    void leadershipIsTransferred() {
         startThree();
         TestMember leader = leader();
         TestMember next = follower();
@@ -352,7 +352,7 @@ class ClusterTest {
     }
 
     @Test
-    void theLeadIsOfferedAgainToWhoeverDidNotTakeIt() {
+    void failedLeadershipTransferIsRetried() {
         startThree();
         TestMember away = follower();
         TestMember leader = leader();
@@ -368,7 +368,7 @@ class ClusterTest {
     }
 
     @Test
-    void aMemberThatWasAwayWhenTheLeadWasOfferedInVainComesBack() {
+    void memberThatWasDownDuringAFailedTransferRejoins() {
         List<Member> five = new ArrayList<>(three);
         five.add(TestMember.voter(4));
         five.add(TestMember.voter(5));
@@ -388,7 +388,7 @@ class ClusterTest {
     }
 
     @Test
-    void aLeaderThatIsAboutToStopLetsWhoeverIsReadyLead() {
+    void stoppingLeaderTransfersLeadershipToAnyReadyMember() {
         startThree();
         TestMember leader = leader();
         leader.write("before");
@@ -406,7 +406,7 @@ class ClusterTest {
     }
 
     @Test
-    void whatTheLogHoldsWhenTheLeadIsHandedOverIsApplied() {
+    void entriesLoggedBeforeALeadershipTransferAreApplied() {
         three.forEach(member -> start(TestMember.patient(config(member, three))));
         for (int round = 0; round < 3; round++) {
             String name = "round-" + round + "-";
@@ -468,7 +468,7 @@ class ClusterTest {
     }
 
     @Test
-    void theLastOfThreeIsMadeTheOnlyOneByForce() {
+    void lastOfThreeIsForciblyResetToASingleMember() {
         startThree();
         leader().write("before");
         TestMember last = follower();
@@ -486,7 +486,7 @@ class ClusterTest {
     }
 
     @Test
-    void aJoinerOfARestoredMemberIsSentTheStateThatNoEntryTellsOf() throws Exception {
+    void memberJoiningARestoredMemberReceivesASnapshot() throws Exception {
         Member first = TestMember.voter(1);
         Path home = config(first, List.of()).folder();
         RestoredLog.create(home, first, new LogPosition(1, 1));
@@ -508,7 +508,7 @@ class ClusterTest {
     }
 
     @Test
-    void aMemberOfAnotherAuthorityIsNeverHeard() {
+    void memberWithACertificateFromAnotherCaIsRejected() {
         Member first = TestMember.voter(1);
         TestMember lone = start(config(first, List.of(first)));
         lone.awaitLead();
@@ -540,7 +540,7 @@ class ClusterTest {
     }
 
     @Test
-    void aPlainPeerIsNeverHeard() {
+    void peerWithoutTlsIsRejected() {
         Member first = TestMember.voter(1);
         TestMember lone = start(config(first, List.of(first)));
         lone.awaitLead();

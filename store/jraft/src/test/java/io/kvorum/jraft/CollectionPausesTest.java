@@ -17,7 +17,7 @@ class CollectionPausesTest {
     }
 
     @Test
-    void longestPauseCountsForAMinute() {
+    void longestPauseIsKeptForAMinute() {
         assertThat(pauses.expected()).isZero();
         assertThat(expectedAfter(900)).hasMillis(900);
         seconds += 50;
@@ -27,7 +27,7 @@ class CollectionPausesTest {
     }
 
     @Test
-    void lastPauseCountsUntilTheNext() {
+    void lastPauseIsKeptUntilTheNext() {
         expectedAfter(700);
         seconds += 86_400;
 

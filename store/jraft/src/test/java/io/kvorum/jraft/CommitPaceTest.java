@@ -14,7 +14,7 @@ class CommitPaceTest {
     private final CommitPace pace = new CommitPace(now::get);
 
     @Test
-    void whileNobodyAsksEntriesTellOfCommitsNowAndThen() {
+    void withoutFollowerRequestsOnlySomeEntriesCarryTheCommitIndex() {
         assertThat(toldTo("one")).isEqualTo(COMMITTED);
         assertThat(toldTo("other")).isEqualTo(COMMITTED);
         pass(Duration.ofMillis(9));
@@ -26,7 +26,7 @@ class CommitPaceTest {
     }
 
     @Test
-    void onceAFollowerAskedEachEntryTellsOfThemForAWhile() {
+    void afterAFollowerRequestEachEntryCarriesTheCommitIndexForAWhile() {
         assertThat(toldTo("one")).isEqualTo(COMMITTED);
         pace.asked();
         assertThat(pace.isAwaited()).isTrue();

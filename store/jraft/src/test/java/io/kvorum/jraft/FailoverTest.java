@@ -27,8 +27,8 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Three members as three processes with mutual TLS, killed with kill -9 while they are written to. All tests use the same
- * cluster, which each leaves whole; the last one replaces a member.
+ * Runs three member processes with mutual TLS and kills them with SIGKILL during writes. All tests share one cluster and leave it
+ * healthy; the last one replaces a member.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)

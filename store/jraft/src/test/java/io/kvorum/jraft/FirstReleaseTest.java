@@ -15,8 +15,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Every release goes on with the log that the first one wrote. Its folder lies in the resources; {@link #main} made it
- * when compiled against the code of that release.
+ * Tests that the Raft log of the first release can still be used. {@link #main}, compiled against that release, generated the directory
+ * in the resources.
  */
 class FirstReleaseTest {
     private static final long ID = 0xa1;
@@ -44,7 +44,7 @@ class FirstReleaseTest {
     }
 
     @Test
-    void theLogOfTheFirstReleaseIsGoneOnWith() throws Exception {
+    void logOfTheFirstReleaseCanBeContinued() throws Exception {
         copy(Path.of(FirstReleaseTest.class.getResource("first-release").toURI()), folder);
 
         try (TestMember member = start(folder)) {

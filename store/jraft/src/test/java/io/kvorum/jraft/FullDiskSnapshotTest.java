@@ -15,13 +15,13 @@ import java.util.concurrent.Executors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A member that has to take over the leader's state has its log on a small disk. */
+/** Tests a member that must receive the leader's snapshot on a small disk. */
 class FullDiskSnapshotTest {
     @TempDir
     Path folder;
 
     @Test
-    void aMemberWithoutRoomForTheLeadersStateSaysSoAndTakesItOnceThereIsRoom() throws Exception {
+    void memberWithoutSpaceForTheSnapshotReportsItAndRecovers() throws Exception {
         var disk = new SmallDisk(folder, folder.resolve("2/raft"), 48);
 
         assertThat(disk.run(Joiner.class)).as(disk.said()).isZero();
@@ -74,7 +74,7 @@ class FullDiskSnapshotTest {
     }
 
     @Test
-    void theLogIsSetBehindAReceivedStateOnceThereIsRoom() throws Exception {
+    void logIsResetAfterAReceivedSnapshotOnceThereIsSpace() throws Exception {
         var disk = new SmallDisk(folder, folder.resolve("log"), 8);
 
         assertThat(disk.run(Reset.class)).as(disk.said()).isZero();

@@ -13,19 +13,19 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A child process has the log of one of three members on a small disk, mounted where nobody else sees it. */
+/** Runs a child process with the log of one of three members on a small, privately mounted file system. */
 class FullDiskTest {
     @TempDir
     Path folder;
 
     @Test
-    void aMemberWithoutRoomHandsOnTheLeadRefusesWritesAndGoesOnOnceThereIsRoom() throws Exception {
+    void memberWithAFullDiskTransfersLeadershipRejectsWritesAndRecovers() throws Exception {
         var disk = new SmallDisk(folder, folder.resolve("1/raft"), 24);
 
         assertThat(disk.run(Child.class)).as(disk.said()).isZero();
     }
 
-    /** The child; any failure is an exit code and a stack trace. */
+    /** The child process. It reports a failure by its exit code and a stack trace. */
     static final class Child {
         private static final Duration SOON = Duration.ofSeconds(20);
 

@@ -24,8 +24,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A state machine whose state is the list of all entries, kept in a file that survives kill -9; the newest ones reach it
- * only when the log asks for that.
+ * A state machine whose state is the list of all entries, in a file that survives SIGKILL. New entries are written only when the log
+ * requests it.
  */
 final class JournalMachine implements StateMachine {
     private final Path file;

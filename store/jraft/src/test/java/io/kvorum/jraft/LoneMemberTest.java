@@ -35,7 +35,7 @@ class LoneMemberTest {
     }
 
     @Test
-    void aLoneMemberLeadsAtOnceAndAppliesWhatIsProposed() {
+    void singleMemberBecomesLeaderImmediatelyAndAppliesProposals() {
         try (var member = start()) {
             member.write("one");
             member.write("two");
@@ -49,7 +49,7 @@ class LoneMemberTest {
     }
 
     @Test
-    void aRestartGoesOnWhereTheStateMachineIs() {
+    void restartResumesAtTheStateMachinePosition() {
         try (var member = start()) {
             member.write("before");
         }
@@ -95,7 +95,7 @@ class LoneMemberTest {
     }
 
     @Test
-    void theLogIsCutAfterSnapshotsAndAStartNeedsNoneOfIt() throws Exception {
+    void logIsTruncatedAfterSnapshotsAndStartupDoesNotNeedIt() throws Exception {
         var config = TestMember.snapshotEvery(50, config());
         try (var member = TestMember.start(config)) {
             member.awaitLead();
@@ -124,7 +124,7 @@ class LoneMemberTest {
     }
 
     @Test
-    void aStateMachineBehindTheCutLogIsRefusedWithAdvice() throws Exception {
+    void stateMachineBehindTheTruncatedLogIsRejectedWithAdvice() throws Exception {
         var config = TestMember.snapshotEvery(10, config());
         try (var member = TestMember.start(config)) {
             member.awaitLead();
@@ -144,7 +144,7 @@ class LoneMemberTest {
     }
 
     @Test
-    void aLoneMemberWhoseAddressChangedStillLeads() {
+    void singleMemberWhoseAddressChangedStillBecomesLeader() {
         try (var member = start()) {
             member.write("before");
         }
@@ -159,7 +159,7 @@ class LoneMemberTest {
     }
 
     @Test
-    void tooMuchUnderWayIsBusyAndAnEntryOverTheLimitIsAnError() {
+    void tooManyProposalsAreBusyAndAnOversizedEntryIsAnError() {
         var limits = new JRaftLogConfig.Limits(10, 1000, 100, 16, 1000);
         var c = config();
         var config = new JRaftLogConfig(
@@ -194,7 +194,7 @@ class LoneMemberTest {
     }
 
     @Test
-    void aBurstOfSeveralThousandWritesIsTaken() {
+    void burstOfSeveralThousandWritesIsAccepted() {
         try (var member = start()) {
             member.awaitLead();
             List<TestProposal> burst = IntStream.range(0, 5000)
@@ -208,7 +208,7 @@ class LoneMemberTest {
     }
 
     @Test
-    void afterTheEndEverythingIsRefused() {
+    void closedLogRejectsEverything() {
         var member = start();
         member.close();
 
@@ -218,7 +218,7 @@ class LoneMemberTest {
     }
 
     @Test
-    void aPortInUseIsSaidClearly() throws Exception {
+    void portInUseIsReportedClearly() throws Exception {
         try (var _ = new java.net.ServerSocket(
                 self.peerAddress().getPort(), 1, self.peerAddress().getAddress())) {
             assertThatThrownBy(() -> TestMember.start(config()))

@@ -37,7 +37,7 @@ class MemberOptionsTest {
     }
 
     @Test
-    void aLeaderThatHearsOfNoMajorityGivesUpOnlyWhenAnotherCouldHaveBeenElected() {
+    void leaderWithoutQuorumStepsDownOnlyWhenAnotherCouldHaveBeenElected() {
         MemberOptions options = options();
 
         int latestElection =

@@ -40,7 +40,7 @@ class MembershipTest {
 
     /** Whoever got no answer asks again, and the leader hears a moment later than the library that it is done. */
     @Test
-    void aRemovalThatIsAskedForTwiceIsDone() {
+    void removalThatIsRequestedTwiceSucceeds() {
         Queue<List<Member>> known = new ArrayDeque<>(List.of(THREE, THREE, THREE, THREE, LEFT));
 
         membership(known).remove(THREE.getFirst().id(), Deadline.in(Duration.ofSeconds(10)));
@@ -49,7 +49,7 @@ class MembershipTest {
     }
 
     @Test
-    void aRemovalThatIsNeverDoneEndsWithItsTime() {
+    void removalThatNeverCompletesTimesOut() {
         Queue<List<Member>> known = new ArrayDeque<>(List.of(THREE));
 
         assertThatThrownBy(() -> membership(known).remove(THREE.getFirst().id(), Deadline.in(Duration.ofMillis(50))))

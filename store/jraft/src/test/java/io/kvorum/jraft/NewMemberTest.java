@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
-/** What the log of the leader says while a member joins. */
+/** Tests what the leader's log reports while a member joins. */
 class NewMemberTest {
     @TempDir
     private Path folder;
@@ -29,7 +29,7 @@ class NewMemberTest {
     private final TestKeys authority = new TestKeys("members");
 
     @Test
-    void aMemberWhoseFirstHandshakeTakesItsTimeIsAddedWithoutAnError() throws IOException {
+    void memberWithASlowFirstHandshakeIsAddedWithoutAnError() throws IOException {
         Member first = TestMember.voter(1);
         var second = new MemberId(2);
         InetSocketAddress behind = TestMember.freeAddress();
@@ -72,7 +72,7 @@ class NewMemberTest {
                 plain.limits());
     }
 
-    /** Answers as late as a machine that is busy with its start. */
+    /** A listener that responds slowly, like a host that is still starting. */
     private static final class SlowDoor implements AutoCloseable {
         private static final Duration DELAY = Duration.ofMillis(500);
 

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Members that change their address, are removed, or belong to another cluster. */
+/** Tests members that change their address, are removed, or belong to another cluster. */
 class PeerDiscoveryTest {
     private static final Duration SOON = Duration.ofSeconds(20);
 
@@ -75,7 +75,7 @@ class PeerDiscoveryTest {
     }
 
     @Test
-    void aWholeClusterThatMovedWhileItWasOffFindsTogetherWhenOneMemberLearnsWhereTheOthersAre() {
+    void clusterReaddressedWhileDownReconnectsOnceOneMemberHasTheNewAddresses() {
         startThree();
         leader().write("before");
         started.forEach(member -> member.awaitEntry("before"));
@@ -105,7 +105,7 @@ class PeerDiscoveryTest {
     }
 
     @Test
-    void aMemberThatMovedTellsTheOthers() {
+    void memberWithANewAddressNotifiesTheOthers() {
         startThree();
         leader().write("before");
         TestMember follower = follower();
@@ -142,7 +142,7 @@ class PeerDiscoveryTest {
     }
 
     @Test
-    void aRemovedMemberStopsAndSaysWhy() {
+    void removedMemberStopsAndReportsWhy() {
         startThree();
         leader().write("before");
         TestMember follower = follower();
@@ -162,7 +162,7 @@ class PeerDiscoveryTest {
     }
 
     @Test
-    void aMemberThatWasRemovedWhileItWasOffIsToldWhenItComesBack() {
+    void memberRemovedWhileDownIsNotifiedWhenItRestarts() {
         startThree();
         leader().write("before");
         TestMember follower = follower();
@@ -176,7 +176,7 @@ class PeerDiscoveryTest {
     }
 
     @Test
-    void aLeaderThatRemovesItselfHandsTheLeadOnFirst() {
+    void leaderThatRemovesItselfTransfersLeadershipFirst() {
         startThree();
         TestMember leader = leader();
         leader.write("before");
@@ -188,7 +188,7 @@ class PeerDiscoveryTest {
     }
 
     @Test
-    void aMemberOfAnotherClusterIsRefusedThoughItsCertificateIsGood() {
+    void memberOfAnotherClusterIsRejectedDespiteAValidCertificate() {
         Member first = TestMember.voter(1);
         TestMember lone = start(config(first, List.of(first)));
         lone.awaitLead();
@@ -218,7 +218,7 @@ class PeerDiscoveryTest {
     }
 
     @Test
-    void aJoinerBelongsToTheClusterThatTakesItIn() {
+    void joiningMemberAdoptsTheClusterId() {
         Member first = TestMember.voter(1);
         TestMember lone = start(config(first, List.of(first)));
         lone.awaitLead();
@@ -231,7 +231,7 @@ class PeerDiscoveryTest {
     }
 
     @Test
-    void aMemberThatWasMadeAClusterOfItsOwnHasNothingToDoWithTheOthers() {
+    void memberResetToANewClusterIsIsolatedFromTheOldMembers() {
         startThree();
         leader().write("before");
         started.forEach(member -> member.awaitEntry("before"));

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The library's own reception of entries over real connections, at a follower that is slow to take them. */
+/** Tests how JRaft receives entries over real connections at a slow follower. */
 class ReceivedEntriesTest {
     private static final Duration SOON = Duration.ofSeconds(10);
     /** As many as a leader has on their way. */
@@ -70,7 +70,7 @@ class ReceivedEntriesTest {
                 member.id(), member.peerAddress(), new PeerSecurity.PlainOnLoopback(), timers, addresses, cluster);
     }
 
-    /** Takes entries one batch after the other, the first only when it is told to. */
+    /** Processes batches of entries sequentially, and holds the first until it is released. */
     private final class SlowFollower extends NodeImpl {
         private final RaftOptions options;
 
@@ -139,7 +139,7 @@ class ReceivedEntriesTest {
 
     /** Those that come too early would be refused, and the leader would begin anew behind the last one that was not. */
     @Test
-    void entriesAreTakenInTheOrderInWhichTheirLeaderSentThem() throws Exception {
+    void entriesAreProcessedInTheOrderThatTheLeaderSentThem() throws Exception {
         try (PeerNetwork here = network(self);
                 PeerNetwork there = network(next)) {
             PeerServer server = serve(here);

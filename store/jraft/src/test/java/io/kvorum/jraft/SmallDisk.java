@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Assumptions;
 
-/** A small disk that only a child process sees, mounted in a name space of its own. */
+/** A small file system that only a child process sees, in its own mount namespace. */
 final class SmallDisk {
     private final Path folder;
     private final Path mount;

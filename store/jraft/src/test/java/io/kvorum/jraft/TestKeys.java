@@ -33,7 +33,7 @@ import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
 import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 
-/** An authority for tests and the members' certificates it makes. */
+/** A test CA and the member certificates that it issues. */
 final class TestKeys {
     private static final char[] PASSWORD = "test".toCharArray();
 

@@ -11,7 +11,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 
-/** A member under test in this process, with its machine. */
+/** An in-process member under test, with its state machine. */
 final class TestMember implements AutoCloseable {
     static final Duration SOON = Duration.ofSeconds(10);
 

@@ -4,7 +4,7 @@ import io.kvorum.model.Bytes;
 import io.kvorum.raft.Proposal;
 import java.util.concurrent.CompletableFuture;
 
-/** A proposal that remembers its refusal. */
+/** A proposal that records its rejection. */
 record TestProposal(Bytes entry, CompletableFuture<Refusal> refusal) implements Proposal {
     TestProposal(String text) {
         this(Bytes.utf8(text), new CompletableFuture<>());

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(30)
 class UndecidedEntriesTest {
     @Test
-    void anEntryIsRefusedOnlyOnceTheNextLeaderHasSaidHowFarTheLogGoes() throws InterruptedException {
+    void entryIsRejectedOnlyAfterTheNextLeaderReportsItsReadIndex() throws InterruptedException {
         var asked = new CountDownLatch(1);
         var told = new CountDownLatch(1);
         var refused = new CountDownLatch(1);
@@ -30,7 +30,7 @@ class UndecidedEntriesTest {
     }
 
     @Test
-    void anEntryThatComesWhileOthersAreWaitedForIsAskedForAnew() throws InterruptedException {
+    void entryAddedDuringAWaitGetsANewReadIndex() throws InterruptedException {
         var asked = new CountDownLatch(2);
         var told = new CountDownLatch(1);
         var refused = new CountDownLatch(2);
@@ -50,7 +50,7 @@ class UndecidedEntriesTest {
     }
 
     @Test
-    void withoutALeaderAnEntryIsRefusedNevertheless() throws InterruptedException {
+    void withoutALeaderAnEntryIsStillRejected() throws InterruptedException {
         var refused = new CountDownLatch(2);
         var entries = new UndecidedEntries(deadline -> {
             throw new LogUnavailable("nobody leads");

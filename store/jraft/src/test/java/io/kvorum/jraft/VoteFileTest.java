@@ -14,7 +14,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Members that cannot write their term and vote: a folder lies where the new file has to be made. */
+/** Tests members that cannot write their term and vote, because a directory occupies the path of the new file. */
 class VoteFileTest {
     @TempDir
     Path folder;

@@ -3,13 +3,13 @@ package io.kvorum.mvcc;
 import io.kvorum.model.Bytes;
 import java.util.List;
 
-/** Something is wrong with a member, and all of them must hold back until an operator says it is mended. */
+/** An etcd alarm: a problem of one member that restricts the whole cluster until an operator disarms it. */
 public record Alarm(long member, Kind kind) {
     private static final int MEMBER = 1;
     private static final int KIND = 2;
     private static final List<Kind> KINDS = List.of(Kind.values());
 
-    /** What is wrong; in the order of etcd's numbers. */
+    /** The alarm type, in the order of etcd's numbers. */
     public enum Kind {
         NONE,
         NO_SPACE,

@@ -6,7 +6,7 @@ import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Which alarms are on, and what they forbid. Written by the machine's thread, read by any. */
+/** The active alarms and the commands that they block. The state machine's thread writes it; any thread may read it. */
 final class AlarmTable {
     private static final Comparator<Alarm> ORDER =
             Comparator.comparing(Alarm::member, Long::compareUnsigned).thenComparing(Alarm::kind);

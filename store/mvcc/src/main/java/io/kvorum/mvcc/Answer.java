@@ -3,12 +3,20 @@ package io.kvorum.mvcc;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What an operation brought, one alternative per kind of {@link Operation}. */
+/** The result of an operation, with one subtype for each kind of {@link Operation}. */
 public sealed interface Answer {
-    /** @param previous the key before, if asked for and there was one */
+    /**
+     * The result of a put.
+     *
+     * @param previous the previous key-value, if it was requested and existed
+     */
     record OfPut(@Nullable KeyValue previous) implements Answer {}
 
-    /** @param deleted number of keys deleted */
+    /**
+     * The result of a delete.
+     *
+     * @param deleted the number of deleted keys
+     */
     record OfDelete(long deleted, List<KeyValue> previous) implements Answer {
         public OfDelete {
             previous = List.copyOf(previous);
@@ -16,8 +24,10 @@ public sealed interface Answer {
     }
 
     /**
-     * @param count number of keys in the range at that revision, whatever the limit
-     * @param more whether the limit cut items off
+     * The result of a range read.
+     *
+     * @param count the number of keys in the range at that revision, regardless of the limit
+     * @param more whether the limit truncated the items
      */
     record OfRange(List<KeyValue> items, long count, boolean more) implements Answer {
         public OfRange {

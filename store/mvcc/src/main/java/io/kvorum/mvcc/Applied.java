@@ -4,10 +4,10 @@ import io.kvorum.model.Revision;
 import java.util.List;
 
 /**
- * What a command did.
+ * The result of applying a command.
  *
  * @param revision the store's revision afterwards
- * @param events what it changed, all of them at {@code revision}; empty when it changed no key
+ * @param events the changes, all at {@code revision}; empty if no key changed
  */
 public record Applied(Revision revision, Outcome outcome, List<Event> events) {
     public Applied {

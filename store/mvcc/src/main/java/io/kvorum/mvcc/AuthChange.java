@@ -2,13 +2,17 @@ package io.kvorum.mvcc;
 
 import io.kvorum.model.Bytes;
 
-/** A change of users, roles and permissions, or of whether they count. */
+/** A change of users, roles or permissions, or enabling or disabling authentication. */
 public sealed interface AuthChange {
     record Enable() implements AuthChange {}
 
     record Disable() implements AuthChange {}
 
-    /** @param password as bcrypt made it; empty for a user who only has a certificate */
+    /**
+     * Adds a user.
+     *
+     * @param password the bcrypt hash; empty for a user that authenticates only by certificate
+     */
     record AddUser(String user, Secret password, boolean hasPassword) implements AuthChange {}
 
     record DeleteUser(String user) implements AuthChange {}
@@ -27,10 +31,10 @@ public sealed interface AuthChange {
 
     record RevokePermission(String role, Bytes key, Bytes rangeEnd) implements AuthChange {}
 
-    /** Lets a user in under a token, which all members keep in memory only. */
+    /** Authenticates a user with a token, which all members keep only in memory. */
     record AssignToken(String user, Secret token) implements AuthChange {}
 
-    /** Text that is never shown. */
+    /** Text that is never printed. */
     record Secret(String text) {
         public static final Secret NONE = new Secret("");
 

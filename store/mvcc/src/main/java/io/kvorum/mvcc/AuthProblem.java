@@ -1,6 +1,6 @@
 package io.kvorum.mvcc;
 
-/** Why something about users, roles or permissions was refused. */
+/** The reason why an authentication or authorization request was rejected. */
 public enum AuthProblem {
     ROOT_USER_MISSING,
     ROOT_ROLE_MISSING,

@@ -11,9 +11,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Users, roles and permissions at one moment.
+ * A point-in-time view of users, roles and permissions.
  *
- * @param revision how often they were changed
+ * @param revision the number of changes so far
  */
 public record AuthState(
         boolean isEnabled, long revision, SortedMap<String, AuthUser> users, SortedMap<String, AuthRole> roles) {

@@ -7,7 +7,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Keeps users, roles and permissions by etcd's rules. Written by the machine's thread, its state is read by any. */
+/** Stores users, roles and permissions by etcd's rules. The state machine's thread writes it; any thread may read its state. */
 final class AuthTable {
     private static final Bytes ENABLED = Bytes.utf8("authEnabled");
     private static final Bytes REVISION = Bytes.utf8("authRevision");

@@ -4,7 +4,7 @@ import io.kvorum.model.Bytes;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A user with the roles it has, in order. */
+/** A user and its roles, in order. */
 public record AuthUser(String name, AuthChange.Secret password, boolean hasPassword, List<String> roles) {
     private static final int NAME = 1;
     private static final int PASSWORD = 2;

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The writes of one disk batch in the making, readable before they are on disk; used by one thread. */
+/** The pending writes of one disk batch, readable before they are on disk. Not thread-safe. */
 public final class Changes {
     private final StoredState before;
     private final List<Change> list = new ArrayList<>();
@@ -67,13 +67,17 @@ public final class Changes {
         return list.isEmpty();
     }
 
-    /** A key that the file cannot hold. It follows from the command alone, so every member finds it. */
+    /** A key that the database file cannot store. This depends only on the command, so every member detects it. */
     public static final class UnstorableKey extends IllegalArgumentException {
         UnstorableKey(String message) {
             super(message);
         }
     }
 
-    /** @param value null deletes the key */
+    /**
+     * One write.
+     *
+     * @param value null deletes the key
+     */
     public record Change(Table table, Bytes key, @Nullable Bytes value) {}
 }

@@ -2,7 +2,7 @@ package io.kvorum.mvcc;
 
 import io.kvorum.model.Revision;
 
-/** What the machine can be told to do; replicas that are told the same do the same. */
+/** A command for the state machine. Replicas that apply the same commands reach the same state. */
 public sealed interface Command {
     /** Runs a transaction. */
     record Transact(Operation.Txn txn, TxnRules rules) implements Command {
@@ -11,44 +11,43 @@ public sealed interface Command {
         }
     }
 
-    /** Forgets history before the revision. */
+    /** Compacts the history before the revision. */
     record Compact(Revision revision) implements Command {}
 
-    /** Creates a lease; its clock runs at the leader only. */
+    /** Grants a lease. Only the leader expires it. */
     record LeaseGrant(LeaseId id, long ttlSeconds) implements Command {}
 
-    /** Ends a lease and deletes its keys in one revision, on a client's wish. */
+    /** Revokes a lease at a client's request, and deletes its keys in one revision. */
     record LeaseRevoke(LeaseId id) implements Command {}
 
     /**
-     * Ends a lease that the leader found expired, and deletes its keys in one revision; nothing happens to a lease that
-     * was renewed since.
+     * Revokes a lease that the leader found expired, and deletes its keys in one revision. Has no effect if the lease was renewed since.
      *
-     * @param renewals how many the leader knew of
+     * @param renewals the number of renewals that the leader had seen
      */
     record LeaseExpire(LeaseId id, long renewals) implements Command {}
 
-    /** Notes how much of a lease is left, so that a new leader need not start it anew; 0 renews it. */
+    /** Records the remaining TTL of a lease, so that a new leader does not restart it. A value of 0 renews the lease. */
     record LeaseCheckpoint(LeaseId id, long remainingSeconds) implements Command {}
 
-    /** Asks the leader to write down what is left of a lease; changes nothing itself. */
+    /** Requests that the leader checkpoint the remaining TTL of a lease. Changes nothing itself. */
     record LeaseProbe(LeaseId id) implements Command {}
 
-    /** Raises an alarm of a member, or ends it. */
+    /** Activates or disarms an alarm of a member. */
     record ChangeAlarm(Alarm alarm, boolean isRaised) implements Command {}
 
-    /** Tells or changes what a member is called and where it is reached. */
+    /** Sets the name and URLs of a member. */
     record DescribeMember(MemberRecord member) implements Command {}
 
-    /** Forgets what a member is called: it was removed. */
+    /** Deletes the record of a removed member. */
     record ForgetMember(long id) implements Command {}
 
-    /** Records that all members support a cluster version. It never goes down. */
+    /** Records that all members support a cluster version. The version never decreases. */
     record RaiseClusterVersion(long version) implements Command {}
 
-    /** Changes who may do what. */
+    /** Changes users, roles or permissions. */
     record ChangeAuth(AuthChange change) implements Command {}
 
-    /** A command whose caller was allowed it at a state of authentication; once that has changed, nothing happens. */
+    /** A command that was authorized at an auth revision. It has no effect if that revision has changed. */
     record Authorized(long authRevision, Command command) implements Command {}
 }

@@ -6,19 +6,19 @@ import io.kvorum.model.KeyRange;
 import io.kvorum.model.Revision;
 import org.jspecify.annotations.Nullable;
 
-/** A condition of a transaction; over a range it must hold for every key in it. A missing key counts as all zero. */
+/** A condition of a transaction. For a range, it must hold for every key. All numeric fields of a missing key are zero. */
 public sealed interface Compare {
     KeyRange range();
 
     Relation relation();
 
-    /** Compares a number of the key. */
+    /** Compares a numeric field of the key. */
     record OfNumber(KeyRange range, Target target, Relation relation, long expected) implements Compare {}
 
     /** Compares the value; a missing key never matches. */
     record OfValue(KeyRange range, Relation relation, Bytes expected) implements Compare {}
 
-    /** Which number of the key. */
+    /** The numeric field to compare. */
     enum Target {
         VERSION,
         CREATED,
@@ -26,7 +26,7 @@ public sealed interface Compare {
         LEASE
     }
 
-    /** How the key's side relates to the expected side. */
+    /** The comparison operator, with the key's field on the left. */
     enum Relation {
         EQUAL,
         NOT_EQUAL,

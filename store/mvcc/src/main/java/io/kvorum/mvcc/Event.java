@@ -5,11 +5,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * One change of one key.
  *
- * @param now the key after the change; of a deletion only key and modified revision mean something
- * @param previous the key before the change; null for a creation, or when nobody asked for it or it is compacted
+ * @param now the key-value after the change; for a deletion, only the key and the modified revision are set
+ * @param previous the key-value before the change; null for a creation, or if it was not requested or is compacted
  */
 public record Event(Type type, KeyValue now, @Nullable KeyValue previous) {
-    /** What happened to the key. */
+    /** The type of the change. */
     public enum Type {
         PUT,
         DELETE

@@ -7,9 +7,9 @@ import java.util.Set;
 import java.util.zip.CRC32C;
 
 /**
- * The hash by which etcd's members compare their histories: CRC-32C over keys and records of the table, in order. Of
- * compacted revisions only those count that are still the newest one of their key at the revision hashed, and deletions
- * never: how far a member has got with removing the others must not show. Stateless; any thread may call it.
+ * Computes the hash by which etcd members compare their histories: CRC-32C over the table's keys and records, in order. Of the compacted
+ * revisions, it includes only those that are the newest of their key at the hashed revision, and no deletions, so the hash does not
+ * depend on a member's progress in deleting the others. Stateless.
  */
 final class HistoryHash {
     private HistoryHash() {}

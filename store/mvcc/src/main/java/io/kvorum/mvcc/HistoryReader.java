@@ -9,9 +9,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the store at revisions that are on disk, beside the writing thread; any thread may use it. A reader whose
- * revision is compacted meanwhile may meet a {@link RecordMissing} or holes: look at {@link Mvcc#compacted()} again
- * after reading.
+ * Reads stored revisions concurrently with the writing thread. If the revision is compacted during a read, the reader may get a {@link
+ * RecordMissing} or gaps, so check {@link Mvcc#compacted()} again afterwards. Thread-safe.
  */
 public final class HistoryReader {
     private final KeyIndex index;
@@ -100,9 +99,9 @@ public final class HistoryReader {
     }
 
     /**
-     * A stretch of history.
+     * A chunk of history.
      *
-     * @param upTo all events up to and including this revision are in it
+     * @param upTo the chunk contains all events up to and including this revision
      */
     public record Chapter(Revision upTo, List<Event> events) {
         public Chapter {

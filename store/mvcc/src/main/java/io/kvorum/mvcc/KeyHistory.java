@@ -3,13 +3,12 @@ package io.kvorum.mvcc;
 import java.util.Arrays;
 
 /**
- * The revisions of one key, oldest first, across all its generations; the newest one's creation and version beside
- * them (older ones have theirs in their records). One thread at a time writes; any thread may ask about revisions that are
- * there already, whose places stay the same.
+ * The revisions of one key across all its generations, oldest first, with the create revision and version of the newest one (older ones
+ * have theirs in their records). One thread at a time writes; any thread may query existing revisions, whose positions do not change.
  *
- * <p>Two numbers a change: the revision, and its place inside the revision with a mark for a deletion in the lowest
- * bit. A put at 5.0, a deletion at 7.2 and a put at 9.0 are {@code [5,0, 7,5, 9,0]}. It grows in place: a new object for
- * each put would have the collector look for it among all keys.
+ * <p>Each change takes two numbers: the revision, and the sub-revision with a tombstone flag in the lowest bit. A put at 5.0, a deletion
+ * at 7.2 and a put at 9.0 are {@code [5,0, 7,5, 9,0]}. It grows in place, because a new object for each put would make the garbage
+ * collector scan the index for it.
  */
 final class KeyHistory {
     private static final long[] NOTHING = {};

@@ -12,10 +12,10 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Every key with its history, in order. One thread at a time writes; any thread reads meanwhile.
+ * The in-memory index of all keys and their histories, in order. One thread at a time writes; any thread may read concurrently.
  *
- * <p>The way to a key in order leads past some twenty others, which are seldom in the processor's cache and took more time
- * than all else a put does to the state. So whoever names a key finds it by its hash.
+ * <p>Single keys are looked up by hash: an ordered lookup visits about 20 other keys, and these CPU cache misses would dominate the cost
+ * of a put.
  */
 final class KeyIndex {
     private final ConcurrentNavigableMap<Key, KeyHistory> inOrder = new ConcurrentSkipListMap<>();

@@ -4,10 +4,10 @@ import io.kvorum.model.Bytes;
 import java.nio.ByteBuffer;
 
 /**
- * A lease as all replicas know it.
+ * The replicated state of a lease.
  *
- * @param remainingSeconds what was left at the last checkpoint; 0 means the whole time
- * @param renewals how many came through the log; which ones came to the leader alone only it knows
+ * @param remainingSeconds the remaining TTL at the last checkpoint; 0 means the full TTL
+ * @param renewals the number of renewals through the Raft log; only the leader knows of the others
  */
 public record Lease(LeaseId id, long ttlSeconds, long remainingSeconds, long renewals) {
     private static final int ID = 1;

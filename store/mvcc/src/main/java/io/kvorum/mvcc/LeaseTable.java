@@ -9,7 +9,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import org.jspecify.annotations.Nullable;
 
-/** Which leases there are and which keys hang on them. Written by the machine's thread, read by any. */
+/** The leases and their attached keys. The state machine's thread writes it; any thread may read it. */
 final class LeaseTable {
     private final Map<Long, Lease> leases = new ConcurrentSkipListMap<>();
     private final Map<LeaseId, ConcurrentSkipListSet<Key>> keysOf = new ConcurrentHashMap<>();

@@ -6,9 +6,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What a member is called and where its peers and its clients reach it.
+ * The name, peer URLs and client URLs of a member.
  *
- * @param isVoteDue it was added to have a vote, which it gets as soon as it has caught up; stays set when it has it
+ * @param isVoteDue whether it was added as a voting member and is promoted once it has caught up; stays set after the promotion
  */
 public record MemberRecord(long id, String name, List<String> peerUrls, List<String> clientUrls, boolean isVoteDue) {
     private static final int ID = 1;

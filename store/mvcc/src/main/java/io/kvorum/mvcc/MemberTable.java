@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
 
-/** What the members are called. Written by the machine's thread, read by any. */
+/** The records of the members. The state machine's thread writes it; any thread may read it. */
 final class MemberTable {
     private final Map<Long, MemberRecord> members = new ConcurrentSkipListMap<>(Long::compareUnsigned);
 

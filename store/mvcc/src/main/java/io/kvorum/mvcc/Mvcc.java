@@ -10,8 +10,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Turns commands into revisions. One thread writes; no clock, no disk: same commands, same state. Readers on any thread
- * go through {@link #reader()}.
+ * The MVCC state machine: applies commands and creates revisions. Deterministic, without clock or disk. One thread writes; readers on
+ * any thread use {@link #reader()}.
  */
 public final class Mvcc {
     /** A new store is at revision 1, as etcd's. */

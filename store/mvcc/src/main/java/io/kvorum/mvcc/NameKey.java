@@ -4,8 +4,8 @@ import io.kvorum.model.Bytes;
 import io.kvorum.model.Sha256;
 
 /**
- * Under which key a user or a role lies in its table: the name itself, as in etcd's file, or the digest of a name that is
- * longer than a key of the database can be. The record holds the name in full. Stateless; any thread may call it.
+ * Computes the table key of a user or role: the name itself, as in etcd's file, or its digest if the name is too long for a database
+ * key. The record contains the full name. Stateless.
  */
 public final class NameKey {
     /** The longest key of etcd's file, in which a snapshot keeps the names. */

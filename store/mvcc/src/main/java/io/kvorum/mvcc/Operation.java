@@ -6,7 +6,7 @@ import io.kvorum.model.KeyRange;
 import io.kvorum.model.Revision;
 import java.util.List;
 
-/** What a transaction can do. */
+/** An operation of a transaction. */
 public sealed interface Operation {
     /** Writes one key. */
     record Put(Key key, Bytes value, LeaseId lease, boolean wantsPrevious, boolean keepsValue, boolean keepsLease)
@@ -23,7 +23,7 @@ public sealed interface Operation {
      * Reads a range.
      *
      * @param at the revision to read at; {@link Revision#ZERO} means the newest
-     * @param limit most items in the answer; 0 means no limit
+     * @param limit the maximum number of items; 0 means no limit
      */
     record Range(
             KeyRange range,
@@ -74,7 +74,7 @@ public sealed interface Operation {
         DESCENDING
     }
 
-    /** What a range's items are sorted by. */
+    /** The field by which a range's items are sorted. */
     enum SortTarget {
         KEY,
         VERSION,

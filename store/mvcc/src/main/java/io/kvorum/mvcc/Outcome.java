@@ -2,7 +2,7 @@ package io.kvorum.mvcc;
 
 import io.kvorum.model.Revision;
 
-/** How a command ended. */
+/** The outcome of a command. */
 public sealed interface Outcome {
     record Transacted(Answer.OfTxn answer) implements Outcome {}
 
@@ -15,12 +15,12 @@ public sealed interface Outcome {
 
     record LeaseRevoked() implements Outcome {}
 
-    /** It had expired, but was renewed before its end. */
+    /** The lease was renewed before its expiry was applied. */
     record LeaseKept() implements Outcome {}
 
     record LeaseCheckpointed() implements Outcome {}
 
-    /** An alarm, a member or authentication was changed, or was so already. */
+    /** An alarm, a member or the auth state was changed, or already had the requested state. */
     record Changed() implements Outcome {}
 
     /** Nothing was changed. */
@@ -36,10 +36,10 @@ public sealed interface Outcome {
 
     record Malformed(String reason) implements Refused {}
 
-    /** An alarm says that a member has no room. */
+    /** The NOSPACE alarm is active. */
     record NoSpace() implements Refused {}
 
-    /** An alarm says that the members differ. */
+    /** The CORRUPT alarm is active. */
     record Corrupt() implements Refused {}
 
     record AuthRefused(AuthProblem problem) implements Refused {}

@@ -5,14 +5,14 @@ import io.kvorum.model.Key;
 import io.kvorum.model.KeyRange;
 import java.util.List;
 
-/** What a role may do with a range of keys, in etcd's own words: no end means one key, a zero byte means no end. */
+/** A role's permission on a key range. As in etcd, an empty range end means one key, and a zero byte means no upper bound. */
 public record Permission(Kind kind, Bytes key, Bytes rangeEnd) {
     private static final int KIND = 1;
     private static final int KEY = 2;
     private static final int RANGE_END = 3;
     private static final List<Kind> KINDS = List.of(Kind.values());
 
-    /** In the order of etcd's numbers. */
+    /** The permission type, in the order of etcd's numbers. */
     public enum Kind {
         READ,
         WRITE,

@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** Reads ranges at a revision: keys from the index, values by revision. Without state of its own. */
+/** Reads ranges at a revision: keys from the index, and values by revision. Has no mutable state. */
 final class RangeReader {
     private final KeyIndex index;
     private final Records records;

@@ -5,8 +5,8 @@ import io.kvorum.model.Key;
 import io.kvorum.model.Revision;
 
 /**
- * The bytes of a stored key-value: the protobuf message {@code mvccpb.KeyValue}, as in etcd's own file, so that hashes
- * and snapshots agree with etcd's. Stateless; any thread may call it.
+ * Encodes a stored key-value as the protobuf message {@code mvccpb.KeyValue}, as in etcd's file, so that hashes and snapshots match
+ * etcd's. Stateless.
  */
 public final class RecordCodec {
     private static final int KEY = 1;

@@ -1,6 +1,6 @@
 package io.kvorum.mvcc;
 
-/** The index knows a revision whose record is not on disk: compacted under a reader's feet, or the file is damaged. */
+/** The index has a revision whose record is not on disk: it was compacted during the read, or the file is damaged. */
 public final class RecordMissing extends RuntimeException {
     RecordMissing(RevisionKey revision) {
         super("the record of revision %d.%d is not on disk; it was compacted during the read, or the file is damaged"

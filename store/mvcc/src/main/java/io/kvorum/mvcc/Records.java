@@ -2,7 +2,7 @@ package io.kvorum.mvcc;
 
 import io.kvorum.model.Bytes;
 
-/** Reads the record of a change by its revision; a source is used by one thread. */
+/** Reads the record of a change by its revision. Not thread-safe. */
 @FunctionalInterface
 interface Records {
     Bytes at(RevisionKey revision);

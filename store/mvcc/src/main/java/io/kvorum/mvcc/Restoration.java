@@ -5,7 +5,7 @@ import io.kvorum.model.Key;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 
-/** Gathers the state from one scan of the disk at the start; used by one thread, once. */
+/** Rebuilds the in-memory state from one scan of the disk at startup. Single-use and not thread-safe. */
 final class Restoration {
     private final ConcurrentMap<Key, KeyHistory> histories = new ConcurrentHashMap<>();
     private final LeaseTable leases = new LeaseTable();

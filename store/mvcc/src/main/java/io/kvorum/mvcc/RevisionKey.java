@@ -4,9 +4,8 @@ import io.kvorum.model.Bytes;
 import java.nio.ByteBuffer;
 
 /**
- * Where one change lies in the table of records: the store's revision and the change's place inside it. Its bytes are
- * those of etcd's own file ({@code main '_' sub}, and a trailing {@code 't'} for a deletion), so that a snapshot in
- * etcd's format is a copy. An immutable value.
+ * The key of a change in the records table: the revision and the sub-revision. It is encoded as in etcd's file ({@code main '_' sub},
+ * with a trailing {@code 't'} for a deletion), so that a snapshot in etcd's format is a plain copy. Immutable.
  */
 public record RevisionKey(long main, long sub) implements Comparable<RevisionKey> {
     static final int LENGTH = 17;

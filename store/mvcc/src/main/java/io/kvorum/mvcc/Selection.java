@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
-/** Makes the answer of a range from the keys that are in it: filtered, sorted and cut off as asked. Stateless; any thread. */
+/** Builds a range result from the keys in the range: filters, sorts and limits them as requested. Stateless. */
 public final class Selection {
     private Selection() {}
 

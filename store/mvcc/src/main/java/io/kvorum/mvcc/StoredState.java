@@ -3,7 +3,7 @@ package io.kvorum.mvcc;
 import io.kvorum.model.Bytes;
 import org.jspecify.annotations.Nullable;
 
-/** What lies on disk, as it stood at one moment; the machine sees disks only through this. Used by one thread. */
+/** A point-in-time view of the stored tables, and the state machine's only access to the disk. Not thread-safe. */
 public interface StoredState {
     @Nullable
     Bytes read(Table table, Bytes key);
@@ -11,7 +11,7 @@ public interface StoredState {
     /** Shows the entries from the key (inclusive) on, in order, until the visitor has had enough. */
     void scan(Table table, Bytes from, Visitor visitor);
 
-    /** Sees entries. */
+    /** Visits entries. */
     @FunctionalInterface
     interface Visitor {
         /** @return whether to go on */

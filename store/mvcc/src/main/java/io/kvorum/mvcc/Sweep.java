@@ -6,11 +6,11 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Removes compacted history in bounded steps: first from the index, key by key, then from the disk, record by record;
- * a record stays if the index still knows it. A crash in between costs nothing: the sweep begins anew. One thread.
+ * Deletes compacted history in bounded steps: first from the index, key by key, then from the disk, record by record. A record
+ * is kept if the index still references it. After a crash, the sweep restarts. Not thread-safe.
  *
  * <pre>
- *   idle --aimAt--> index --last key--> records --last record--> idle, or index again for a newer aim
+ *   idle --aimAt--> index --last key--> records --last record--> idle, or index again for a newer target
  * </pre>
  */
 final class Sweep {

@@ -1,6 +1,6 @@
 package io.kvorum.mvcc;
 
-/** The tables of the store's file, named as the buckets of etcd's file. */
+/** The tables of the database file, named after etcd's buckets. */
 public enum Table {
     /** One record per change, by {@link RevisionKey}. */
     RECORDS("key"),

@@ -7,10 +7,10 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Which branch each transaction takes. As in etcd, all of them, nested ones too, are decided on the state before the
- * first operation runs.
+ * The branch that each transaction takes. As in etcd, all branches, including nested ones, are chosen on the state before the first
+ * operation runs.
  *
- * @param nested one for each nested transaction of the branch taken, in order
+ * @param nested one for each nested transaction of the chosen branch, in order
  */
 record TxnPath(Operation.Txn txn, boolean succeeds, List<TxnPath> nested) {
     static TxnPath decide(Operation.Txn txn, KeyIndex index, RangeReader reader, LeaseTable leases) {

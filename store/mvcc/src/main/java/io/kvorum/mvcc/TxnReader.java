@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Runs transactions that only read, all of it at one revision, beside the writing thread: what it compares comes from
- * the records, since the index tells versions of the newest revision only. Used by one thread, once.
+ * Runs a read-only transaction at one revision, concurrently with the writing thread. Comparisons use the records, because the index has
+ * only the version of the newest revision. Single-use and not thread-safe.
  */
 final class TxnReader {
     private final KeyIndex index;

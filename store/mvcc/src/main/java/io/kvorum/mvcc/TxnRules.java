@@ -10,8 +10,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a transaction must not do whatever the state is: write a key twice. All members have to judge an entry of the log alike, so it
- * says by which rules. Any thread may call them.
+ * Rules that reject a transaction that writes a key twice, regardless of the state. Each Raft entry names its rule set, so that all
+ * members validate it alike. Thread-safe.
  */
 public enum TxnRules {
     /** Those of the first release, and of all entries that name none. */

@@ -2,7 +2,7 @@ package io.kvorum.mvcc;
 
 import io.kvorum.model.Bytes;
 
-/** Reads protobuf fields one after the other; used by one thread. Throws {@link IllegalArgumentException} on bad bytes. */
+/** Reads protobuf fields sequentially. Throws {@link IllegalArgumentException} on malformed input. Not thread-safe. */
 final class WireReader {
     private static final int VARINT = 0;
     private static final int FIXED64 = 1;

@@ -3,7 +3,7 @@ package io.kvorum.mvcc;
 import io.kvorum.model.Bytes;
 import java.util.Arrays;
 
-/** Writes protobuf fields in the order they are given, leaving out zeros as proto3 does; used by one thread. */
+/** Writes protobuf fields in the given order, and omits zero values as proto3 does. Not thread-safe. */
 final class WireWriter {
     private static final int VARINT = 0;
     private static final int LENGTH_DELIMITED = 2;

@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Makes the changes of one new revision; used by one thread, once. */
+/** Writes the changes of one new revision. Single-use and not thread-safe. */
 final class Writer {
     private final KeyIndex index;
     private final LeaseTable leases;

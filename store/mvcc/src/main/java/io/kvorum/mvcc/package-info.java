@@ -1,4 +1,4 @@
-/** etcd's data model as a pure machine. */
+/** etcd's data model as a deterministic state machine. */
 @NullMarked
 package io.kvorum.mvcc;
 

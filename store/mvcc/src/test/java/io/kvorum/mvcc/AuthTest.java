@@ -63,14 +63,14 @@ class AuthTest {
     }
 
     @Test
-    void aDeletedRoleIsTakenFromItsUsers() {
+    void deletedRoleIsRevokedFromItsUsers() {
         reader("ann", "a", "c");
         change(new AuthChange.DeleteRole("ann-reads"));
         assertThat(mvcc.auth().users().get("ann").roles()).isEmpty();
     }
 
     @Test
-    void whoWasAllowedUnderOlderRulesIsSentBack() {
+    void commandAuthorizedAtAnOlderAuthRevisionIsRejected() {
         change(new AuthChange.AddUser("root", new Secret("x"), true));
         change(new AuthChange.GrantRole("root", "root"));
         change(new AuthChange.Enable());

@@ -9,7 +9,7 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** A disk in memory, which takes the keys that LMDB takes. */
+/** An in-memory disk with LMDB's key limits. */
 final class MemoryState implements StoredState {
     private final Map<Table, NavigableMap<Bytes, Bytes>> tables = new EnumMap<>(Table.class);
 

@@ -10,7 +10,7 @@ import java.util.Random;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The machine and the plainest model of it, told the same, must answer the same; a failure names its seed. */
+/** Checks that the state machine and a naive model give the same results for the same commands. A failure reports its seed. */
 class MvccPropertyTest {
     private static final int COMMANDS = 4000;
 
@@ -20,7 +20,7 @@ class MvccPropertyTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
-    void answersEventsAndHistoryEqualThoseOfTheNaiveModel(long seed) {
+    void resultsEventsAndHistoryEqualThoseOfTheNaiveModel(long seed) {
         Random random = new Random(seed);
         RandomCommands commands = new RandomCommands(random, naive::revision);
         for (int step = 0; step < COMMANDS; step++) {

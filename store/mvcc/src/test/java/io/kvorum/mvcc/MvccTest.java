@@ -43,7 +43,7 @@ class MvccTest {
     }
 
     @Test
-    void aRefusedTransactionWritesNothing() {
+    void rejectedTransactionWritesNothing() {
         Applied applied = apply(transact(
                 new Operation.Put(Key.of("a"), Bytes.utf8("1")),
                 new Operation.Range(KeyRange.all(), new Revision(99), 0)));
@@ -54,7 +54,7 @@ class MvccTest {
 
     /** Else one entry that reads more than fits in memory ends every member, and again at each start. */
     @Test
-    void whatIsOnlyReadForAnAnswerIsNotReadWhereNobodyWaitsForIt() {
+    void responseOnlyReadsAreSkippedWhenNoCallerWaits() {
         apply(transact(new Operation.Put(Key.of("a"), Bytes.utf8("1"))));
         Command command = transact(
                 new Operation.Range(KeyRange.all()),
@@ -98,7 +98,7 @@ class MvccTest {
     }
 
     @Test
-    void anEndedLeaseTakesItsKeysInOneRevisionAlsoAfterARestart() {
+    void revokedLeaseDeletesItsKeysInOneRevisionAlsoAfterARestart() {
         LeaseId lease = new LeaseId(7);
         apply(new Command.LeaseGrant(lease, 30));
         apply(transact(new Operation.Put(Key.of("a"), Bytes.utf8("1"), lease, false, false, false)));
@@ -135,7 +135,7 @@ class MvccTest {
     }
 
     @Test
-    void aPutUnderAMissingLeaseIsRefused() {
+    void putWithAMissingLeaseIsRejected() {
         Applied applied =
                 apply(transact(new Operation.Put(Key.of("a"), Bytes.EMPTY, new LeaseId(7), false, false, false)));
 

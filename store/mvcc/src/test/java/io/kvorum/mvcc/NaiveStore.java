@@ -14,7 +14,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** etcd's data model as plainly as it can be said: a whole copy of the keys for every revision. */
+/** A naive implementation of etcd's data model, with a full copy of the keys for every revision. */
 final class NaiveStore {
     private final List<NavigableMap<Key, KeyValue>> stateAt = new ArrayList<>();
     final List<List<Event>> eventsAt = new ArrayList<>();
@@ -110,7 +110,11 @@ final class NaiveStore {
         return paths(txn, List.of()).stream().anyMatch(path -> isClash(path, rules));
     }
 
-    /** @param address the place in the outermost branch, then the place in the branch of the nested transaction there... */
+    /**
+     * An operation and its position.
+     *
+     * @param address the index in the outermost branch, followed by the index in each nested branch
+     */
     private record Placed(List<Integer> address, Operation operation) {}
 
     private static List<List<Placed>> paths(Operation.Txn txn, List<Integer> address) {
@@ -299,7 +303,7 @@ final class NaiveStore {
         return range.order() == Operation.SortOrder.DESCENDING ? order.reversed() : order;
     }
 
-    /** The state under a transaction in progress. */
+    /** The state during a transaction. */
     private final class Draft {
         private final NavigableMap<Key, KeyValue> state = new TreeMap<>(state(revision()));
         private final List<Event> events = new ArrayList<>();

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
-/** Commands over few keys, so that they meet. */
+/** Generates commands on few keys, so that they conflict. */
 final class RandomCommands {
     private static final int KEYS = 12;
     private static final int LEASES = 4;

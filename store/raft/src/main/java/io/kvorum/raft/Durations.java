@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
 
-/** How long something took, counted in buckets each twice as wide as the one before. Any thread may note and read. */
+/** A histogram of durations, with each bucket twice as wide as the previous one. Thread-safe. */
 public final class Durations {
     private final long[] bounds;
     private final LongAdder[] counts;
@@ -42,9 +42,9 @@ public final class Durations {
     }
 
     /**
-     * What was noted up to a bound, inclusive, that of all narrower buckets included.
+     * The cumulative count up to an inclusive bound.
      *
-     * @param seconds the bound; infinite for the last one
+     * @param seconds the bound; infinite for the last bucket
      */
     public record Bucket(double seconds, long count) {}
 

@@ -3,9 +3,9 @@ package io.kvorum.raft;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who leads, as this member knows it.
+ * The current leader, as known to this member.
  *
- * @param leader null while there is none
- * @param isSelf whether this member leads and has applied every entry of earlier terms
+ * @param leader null while there is no leader
+ * @param isSelf whether this member is the leader and has applied all entries of earlier terms
  */
 public record Leadership(long term, @Nullable MemberId leader, boolean isSelf) {}

@@ -1,6 +1,6 @@
 package io.kvorum.raft;
 
-/** Where an entry stands: its index, and the term of the leader that made it. */
+/** The index and term of a Raft entry. */
 public record LogPosition(long term, long index) {
     public static final LogPosition START = new LogPosition(0, 0);
 }

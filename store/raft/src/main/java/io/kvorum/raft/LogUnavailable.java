@@ -1,6 +1,6 @@
 package io.kvorum.raft;
 
-/** The log cannot answer now; nothing was changed by the call unless the text says so. */
+/** The Raft log is temporarily unavailable. The call changed nothing, unless the message states otherwise. */
 public final class LogUnavailable extends RuntimeException {
     public LogUnavailable(String message) {
         super(message);

@@ -3,8 +3,8 @@ package io.kvorum.raft;
 import java.net.InetSocketAddress;
 
 /**
- * A member of the cluster as the log's configuration knows it.
+ * A member in the Raft configuration.
  *
- * @param isLearner receives entries but has no vote
+ * @param isLearner whether it receives entries without voting
  */
 public record Member(MemberId id, InetSocketAddress peerAddress, boolean isLearner) {}

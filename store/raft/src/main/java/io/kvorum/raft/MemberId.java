@@ -1,6 +1,6 @@
 package io.kvorum.raft;
 
-/** Names a member of the replicated log for its whole life; printed as 16 hex digits, as etcd does. */
+/** The permanent ID of a member, printed as 16 hex digits as in etcd. */
 public record MemberId(long value) {
     @Override
     public String toString() {

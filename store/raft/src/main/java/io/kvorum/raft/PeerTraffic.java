@@ -1,9 +1,9 @@
 package io.kvorum.raft;
 
 /**
- * What went between this member and another one since this one started.
+ * The traffic between this member and one peer since this member started.
  *
- * @param roundTrips how long the other one took to answer, by what it is asked most often
- * @param failures messages that could not be sent, and connections that could not be made
+ * @param roundTrips the peer's response times for the most frequent request
+ * @param failures the number of failed sends and connection attempts
  */
 public record PeerTraffic(Durations roundTrips, long sentBytes, long receivedBytes, long failures) {}

@@ -1,11 +1,11 @@
 package io.kvorum.raft;
 
 /**
- * How far a member has come.
+ * The replication progress of a member.
  *
  * @param lastIndex the last entry in its log
- * @param appliedIndex the last entry its state holds
- * @param missing how many of the entries the leader knows to be acknowledged its log lacks
+ * @param appliedIndex the last entry that it applied
+ * @param missing the number of entries, known to the leader as committed, that its log lacks
  */
 public record Progress(long lastIndex, long appliedIndex, long missing) {
     /** A learner may get its vote when it lacks at most this much: what a leader sends in a moment. */

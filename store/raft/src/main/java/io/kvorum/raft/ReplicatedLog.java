@@ -9,8 +9,7 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 
 /**
- * An ordered log of entries that all members agree on. Any thread may call it; what it says comes back through the
- * {@link StateMachine} given at the start.
+ * An ordered log of entries that all members agree on. Results are delivered to the {@link StateMachine} passed at startup. Thread-safe.
  */
 public interface ReplicatedLog extends AutoCloseable {
     /** Starts and returns; entries behind {@link StateMachine#applied()} are handed over again. */

@@ -4,7 +4,7 @@ import io.kvorum.model.Bytes;
 import java.nio.file.Path;
 import java.util.List;
 
-/** What the log drives. All calls come from one thread of the log, in order, never two at a time, unless said otherwise. */
+/** The state machine that the log drives. Unless documented otherwise, all calls are sequential and come from one thread of the log. */
 public interface StateMachine {
     /** The last position whose effect is on stable storage; asked once, at the start. */
     LogPosition applied();
@@ -46,6 +46,6 @@ public interface StateMachine {
     /** The log cannot go on (disk broken, log corrupt); the member must stop serving and say why. */
     void failed(String reason, Throwable cause);
 
-    /** A committed entry. One without content is the log's own and changes nothing but the position. */
+    /** A committed entry. An empty entry is internal to the log and only advances the position. */
     record Committed(LogPosition position, Bytes entry) {}
 }

@@ -1,4 +1,4 @@
-/** The replicated log as the rest of the house sees it. */
+/** The interface of the replicated log, independent of the Raft library. */
 @NullMarked
 package io.kvorum.raft;
 

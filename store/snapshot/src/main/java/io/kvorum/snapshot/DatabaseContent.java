@@ -24,9 +24,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * All keys of a store in a database as the content of a snapshot, under their revisions; history before counts as compacted.
- * Such a store knows a key's lease by its seconds alone, which begin anew in what is restored. Values are read one by one, so
- * that only the keys are held in memory. Used by one thread.
+ * Presents all keys of a SQL datastore as snapshot content, with their revisions; earlier history is marked as compacted. Such a store
+ * keeps only the TTL of a key's lease, which restarts after a restore. Values are read one at a time, so only the keys are held in
+ * memory. Not thread-safe.
  */
 public final class DatabaseContent implements FrozenContent {
     private final Store store;

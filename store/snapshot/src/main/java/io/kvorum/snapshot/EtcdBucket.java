@@ -2,7 +2,7 @@ package io.kvorum.snapshot;
 
 import io.kvorum.model.Bytes;
 
-/** The buckets of etcd's file, in the order they lie in it: that of their names. Each is in every file of ours. */
+/** The buckets of etcd's file, in file order, which is by name. Every snapshot that Kvorum writes has all of them. */
 public enum EtcdBucket {
     /** The alarms that are on. */
     ALARM("alarm"),

@@ -2,7 +2,7 @@ package io.kvorum.snapshot;
 
 import java.nio.file.Path;
 
-/** What a running store holds at one moment, while writes go on. Used by one thread at a time and closed soon. */
+/** The point-in-time content of a running store, while writes continue. Not thread-safe; close it soon. */
 public interface FrozenContent extends SnapshotContent, AutoCloseable {
     /** What all of it takes on disk, more or less. */
     long sizeBytes();

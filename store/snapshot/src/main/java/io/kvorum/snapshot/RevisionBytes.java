@@ -5,7 +5,7 @@ import io.kvorum.model.Revision;
 import io.kvorum.mvcc.RevisionKey;
 import java.util.Optional;
 
-/** Checks of a revision's bytes before they are parsed. Stateless. */
+/** Validates an encoded revision before it is parsed. Stateless. */
 final class RevisionBytes {
     private static final int LENGTH = 17;
     private static final int SEPARATOR_AT = 8;

@@ -9,15 +9,15 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The single facts in the buckets {@code meta} and {@code cluster}. A value.
+ * The metadata in the buckets {@code meta} and {@code cluster}.
  *
- * @param appliedIndex index of the last entry of the log that is in the content
- * @param appliedTerm its term; 0 when not known (etcd before 3.5 does not write it)
- * @param scheduledCompaction what a compaction under way goes up to; 0 for none ever
- * @param finishedCompaction what the last complete compaction went up to; 0 for none ever
+ * @param appliedIndex the index of the last Raft entry in the content
+ * @param appliedTerm its term; 0 if unknown (etcd before 3.5 does not write it)
+ * @param scheduledCompaction the revision of the last scheduled compaction; 0 if there was none
+ * @param finishedCompaction the revision of the last finished compaction; 0 if there was none
  * @param clusterVersion such as {@code 3.5.0}
- * @param storageVersion such as {@code 3.6.0}; written by etcd from 3.6 on
- * @param confState the voters of the log as JSON; written by etcd from 3.5 on
+ * @param storageVersion such as {@code 3.6.0}; written by etcd 3.6 and later
+ * @param confState the Raft voters as JSON; written by etcd 3.5 and later
  */
 public record SnapshotFacts(
         long appliedIndex,

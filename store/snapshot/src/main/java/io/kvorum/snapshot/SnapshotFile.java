@@ -15,8 +15,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * An open snapshot of etcd's, of ours or of a real etcd. Holds a few pages in memory whatever its size. Every reading
- * act throws {@link SnapshotDamaged} rather than give out what cannot be right. Used by one thread at a time.
+ * An open snapshot in etcd's format, written by Kvorum or etcd. Holds only a few pages in memory. Every read throws {@link
+ * SnapshotDamaged} instead of returning invalid data. Not thread-safe.
  */
 public final class SnapshotFile implements SnapshotContent, AutoCloseable {
     /** Facts are few and small; more of them are not facts. */
@@ -156,14 +156,14 @@ public final class SnapshotFile implements SnapshotContent, AutoCloseable {
         database.close();
     }
 
-    /** Sees changes. */
+    /** Visits changes. */
     @FunctionalInterface
     public interface HistoryVisitor {
         /** @param record of a deletion, only its key means something */
         void visit(RevisionKey at, boolean isDeletion, KeyValue record);
     }
 
-    /** Sees entries as they lie in the file. */
+    /** Visits raw entries in file order. */
     @FunctionalInterface
     private interface EntryVisitor {
         void visit(Cursor entry);

@@ -3,12 +3,12 @@ package io.kvorum.snapshot;
 import io.kvorum.model.Revision;
 
 /**
- * What {@code etcdctl snapshot status} tells of a file. A value.
+ * The output of {@code etcdctl snapshot status} for a file.
  *
- * @param hash CRC-32C over the names of the buckets and their keys and values, in their order
- * @param revision of the last change
- * @param totalKeys entries of all buckets, not only those of changes
- * @param totalBytes of all pages, without the trailer
+ * @param hash CRC-32C over the bucket names, keys and values, in order
+ * @param revision the revision of the last change
+ * @param totalKeys the number of entries in all buckets
+ * @param totalBytes the size of all pages, without the trailer
  */
 public record SnapshotStatus(int hash, Revision revision, long totalKeys, long totalBytes) {
     /** As etcdctl writes it. */

@@ -9,7 +9,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Writes contents as snapshots that a real etcd takes. Stateless; any thread may call it. */
+/** Writes snapshots that etcd can restore. Stateless. */
 public final class SnapshotWriter {
     private SnapshotWriter() {}
 

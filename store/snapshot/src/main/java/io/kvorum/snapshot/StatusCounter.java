@@ -8,7 +8,7 @@ import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.util.zip.CRC32C;
 
-/** Gathers a {@link SnapshotStatus} while everything passes by in order. Used by one thread. */
+/** Computes a {@link SnapshotStatus} from the entries, in order. Not thread-safe. */
 final class StatusCounter {
     private final CRC32C hash = new CRC32C();
     private final OutputStream hashed = new OutputStream() {

@@ -16,8 +16,8 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * The state of a running store as the content of a snapshot: histories, leases, users and alarms byte for byte as they
- * lie in the store, members and single facts in etcd's own words. Used by one thread, as long as the state is open.
+ * Presents the state of a running store as snapshot content. History, leases, users and alarms are copied byte for byte; members and
+ * metadata are converted to etcd's format. Valid while the state is open. Not thread-safe.
  */
 public final class StoreContent implements FrozenContent {
     private final FrozenState state;

@@ -12,8 +12,8 @@ import java.security.MessageDigest;
 import java.util.HexFormat;
 
 /**
- * The 32 bytes behind the pages of a snapshot: SHA-256 of everything before them. As pages come in multiples of 512
- * bytes, the file's size tells whether they are there. Stateless.
+ * The 32 bytes after the pages of a snapshot: the SHA-256 of all preceding bytes. Pages are multiples of 512 bytes, so the file size
+ * shows whether the trailer is present. Stateless.
  */
 final class Trailer {
     static final int BYTES = 32;

@@ -1,4 +1,4 @@
-/** etcd's own snapshot file: format, catalogue, schedule, restore. */
+/** Snapshots in etcd's file format: catalogue, schedule and restore. */
 @NullMarked
 package io.kvorum.snapshot;
 

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Snapshots travel between a real etcd and us in both directions without a difference. */
+/** Tests that snapshots move between a real etcd and Kvorum unchanged, in both directions. */
 class JudgedByEtcdTest {
     private static final int LARGE = 1536 * 1024 - 256;
 
@@ -95,7 +95,7 @@ class JudgedByEtcdTest {
     }
 
     @Test
-    void aRealEtcdRestoredFromOurSnapshotKnowsTheLeasesAndTheCompaction() throws Exception {
+    void realEtcdRestoresTheLeasesAndCompactionOfOurSnapshot() throws Exception {
         MemoryContent content = new MemoryContent();
         content.put("gone", Bytes.utf8("x"));
         content.buckets.get(EtcdBucket.KEY).clear();

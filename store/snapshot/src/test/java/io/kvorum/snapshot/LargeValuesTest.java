@@ -20,7 +20,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A server has 256 MB of heap, and a store many values of more than a megabyte. */
+/** Tests a store with many values of over 1 MB on a server with a 256 MB heap. */
 class LargeValuesTest implements StoreCalls {
     private static final int KEYS = 35;
     private static final String VALUE = "x".repeat(1_400_000);

@@ -7,7 +7,7 @@ import io.kvorum.store.Consistency;
 import io.kvorum.store.Store;
 import io.kvorum.store.testing.ForwardingStore;
 
-/** Notes how many bytes of values the largest answer of a store had. */
+/** Records the size of the values in a store's largest response. */
 final class LargestAnswer extends ForwardingStore {
     private long bytes;
 

@@ -14,7 +14,7 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 
-/** A content in memory, which can act as a small store; used by one thread. */
+/** In-memory snapshot content that can act as a small store. Not thread-safe. */
 final class MemoryContent implements SnapshotContent {
     final Map<EtcdBucket, NavigableMap<Bytes, Bytes>> buckets = new EnumMap<>(EtcdBucket.class);
     final NavigableMap<Key, KeyValue> alive = new TreeMap<>();

@@ -25,7 +25,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Assumptions;
 
-/** A real etcd on loopback and its etcdctl, as judges; used by one thread. */
+/** A real etcd on loopback and its etcdctl, as the reference implementation. Not thread-safe. */
 final class RealEtcd implements AutoCloseable {
     private static final Path ETCD = Path.of("/usr/bin/etcd");
     private static final Path ETCDCTL = Path.of("/usr/bin/etcdctl");
@@ -222,6 +222,6 @@ final class RealEtcd implements AutoCloseable {
         }
     }
 
-    /** How etcdctl ended. */
+    /** The result of an etcdctl run. */
     record Ran(int code, String out, String log) {}
 }

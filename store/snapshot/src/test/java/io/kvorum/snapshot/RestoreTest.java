@@ -112,7 +112,7 @@ class RestoreTest {
     }
 
     @Test
-    void aDamagedFileIsRefused() throws Exception {
+    void damagedFileIsRejected() throws Exception {
         Path file = folder.resolve("a.db");
         SnapshotWriter.write(file, MemoryContent.lively(8, 100, 300));
         byte[] bytes = Files.readAllBytes(file);

@@ -27,7 +27,7 @@ class SnapshotFileTest {
     private Path folder;
 
     @Test
-    void factsComeBackAsTheyWereWritten() {
+    void metadataRoundTrips() {
         SnapshotFacts facts = new SnapshotFacts(
                 12,
                 3,

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A running store's state reaches a real etcd by way of a snapshot. */
+/** Tests that a real etcd restores the snapshot of a running store. */
 class StoreContentTest {
     @TempDir
     private Path folder;
@@ -138,7 +138,7 @@ class StoreContentTest {
     }
 
     @Test
-    void longNamesOfRolesReachARealEtcdAndComeBack() throws Exception {
+    void longRoleNamesRoundTripThroughARealEtcd() throws Exception {
         String name = "r".repeat(5000);
         change(new AuthChange.AddRole("short"));
         change(new AuthChange.AddRole(name));

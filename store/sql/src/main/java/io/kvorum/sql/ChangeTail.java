@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Hears of what other servers write to a shared database, and has the feed look. A thread of its own. */
+/** Waits for the writes of other servers to a shared database and makes the feed read them. Runs on a dedicated thread. */
 final class ChangeTail implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ChangeTail.class);
     private static final Duration PATIENCE = Duration.ofSeconds(1);

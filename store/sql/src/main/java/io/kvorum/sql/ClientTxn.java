@@ -14,10 +14,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client's transaction, as the writing thread runs it.
+ * A client's transaction, as run by the writing thread.
  *
- * @param fence null for whoever need not lead
- * @param keys all that it names one by one, whichever way it goes
+ * @param fence null if the write does not require leadership
+ * @param keys the individual keys that it names, in either branch
  */
 record ClientTxn(Operation.Txn txn, @Nullable Fence fence, List<Key> keys)
         implements Turn.Work<Answered<Answer.OfTxn>> {

@@ -12,8 +12,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Committed transactions whose clients wait until they are on stable storage. The thread that writes adds them, and brings them
- * there itself or, while it has more to write, leaves that to a thread of this class.
+ * Committed transactions whose clients wait until they are durable. The writing thread adds them and syncs them itself or, while it has
+ * more to write, leaves the sync to this class's thread.
  */
 final class Commits implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Commits.class);
@@ -36,7 +36,11 @@ final class Commits implements AutoCloseable {
         this.feed = feed;
     }
 
-    /** @param mustSync whether it has seen or written what may not be on the disk yet */
+    /**
+     * One committed transaction.
+     *
+     * @param mustSync whether it read or wrote data that may not be on disk yet
+     */
     record Commit(Turn turn, boolean mustSync, List<WaitingWrite<?>> group) {
         Commit {
             group = List.copyOf(group);

@@ -5,13 +5,13 @@ import java.sql.SQLException;
 import java.util.List;
 
 /**
- * Rows that a stretch of compacted changes has left. They are removed key by key, since the index has the rows of one key side by
- * side, and each key's oldest first: as long as one of them is there, so is the row that says that it was replaced.
+ * The rows made obsolete by a range of compacted changes. They are deleted key by key, because the index stores a key's rows together,
+ * and oldest first, so that no row outlives the row that replaces it.
  *
- * @param term in which they were looked up; in a later one the database may be an older copy, where they still stand
- * @param behind the change before the first of the stretch; all rows that earlier ones left are gone
- * @param upTo the last change of the stretch
- * @param left compacted changes behind it
+ * @param term the term of the lookup; in a later term, the database may be an older copy in which the rows are still current
+ * @param behind the change before the range; all rows made obsolete by earlier changes are deleted
+ * @param upTo the last change of the range
+ * @param left the number of compacted changes after the range
  */
 record CompactedRows(long term, long behind, long upTo, long left, List<Long> ids) {
     /** The more, the fewer pages of the index are written for each row. */

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** How the database is, and reads of it. Any thread. */
+/** Tracks the health of the database and runs reads on it. Thread-safe. */
 final class Database implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Database.class);
     /** A server that answers nobody for so long counts as away, although no connection to it has broken yet. */

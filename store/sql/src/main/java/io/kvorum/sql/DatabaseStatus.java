@@ -3,8 +3,8 @@ package io.kvorum.sql;
 import io.kvorum.store.StoreStatus;
 
 /**
- * How a store in a database is.
+ * The status of a SQL datastore.
  *
- * @param compactionLag revisions that are compacted and still lie in the table
+ * @param compactionLag the number of compacted revisions that are still in the table
  */
 public record DatabaseStatus(StoreStatus store, long sizeBytes, long compactionLag) {}

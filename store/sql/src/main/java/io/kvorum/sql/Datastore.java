@@ -9,9 +9,13 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Which database holds the cluster, from the flags {@code --datastore-…}. */
+/** The database that stores the cluster, parsed from the {@code --datastore-…} flags. */
 public sealed interface Datastore {
-    /** @param parameters of the file's address; none of them changes what is promised */
+    /**
+     * SQLite.
+     *
+     * @param parameters the parameters of the endpoint; they do not affect the store's guarantees
+     */
     record Sqlite(Path file, Map<String, String> parameters) implements Datastore {
         public Sqlite {
             parameters = Map.copyOf(parameters);

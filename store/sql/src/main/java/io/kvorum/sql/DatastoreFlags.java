@@ -1,6 +1,6 @@
 package io.kvorum.sql;
 
-/** The flags {@code --datastore-…} as they were given; empty where one was not. The endpoint may hold a password. */
+/** The raw {@code --datastore-…} flags, empty where unset. The endpoint may contain a password. */
 public record DatastoreFlags(String endpoint, String caFile, String certFile, String keyFile) {
     public static final DatastoreFlags NONE = new DatastoreFlags("", "", "", "");
 

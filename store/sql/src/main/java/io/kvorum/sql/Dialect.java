@@ -7,11 +7,11 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * What one kind of database does its own way; the table's rows and all rules are {@link SqlStore}'s. Any thread may call;
- * a connection is used by one thread at a time.
+ * The behavior that differs between databases; {@link SqlStore} defines the rows and all rules. Thread-safe, but each connection is used
+ * by one thread at a time.
  *
- * <p>All statements but these are the same for every database: {@code ?} for parameters, {@code LIMIT} behind
- * {@code ORDER BY}, names as text in the order of their UTF-8 bytes, values as bytes.
+ * <p>All other statements are the same for every database: {@code ?} for parameters, {@code LIMIT} after {@code ORDER BY}, names as text
+ * ordered by their UTF-8 bytes, and values as bytes.
  */
 interface Dialect extends AutoCloseable {
     /** Before the first connection: makes the database where it is missing, refuses one that cannot be used as it is. */
@@ -98,7 +98,7 @@ interface Dialect extends AutoCloseable {
     @Override
     default void close() {}
 
-    /** What a failed statement means. */
+    /** The classification of a failed statement. */
     enum Failure {
         /** Somebody else wrote the same row: the unique index says so. */
         CONFLICT,

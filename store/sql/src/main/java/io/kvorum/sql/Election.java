@@ -15,9 +15,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Who leads among the servers that share a database: whoever made the newest term there, as long as its heartbeat goes on.
- * Clocks are not compared. It has a thread of its own, since whatever else waits for the database must not keep a leader from
- * stepping down in time; any thread may ask for the fence.
+ * Elects a leader among the servers that share a database: the server that created the newest term is the leader while its heartbeat
+ * continues. Clocks are not compared. Runs on a dedicated thread, so that other blocked database calls cannot keep a leader from
+ * stepping down in time. Any thread may read the fence.
  */
 final class Election implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Election.class);
@@ -50,7 +50,7 @@ final class Election implements AutoCloseable {
         this.lastAt = nanoTime.getAsLong();
     }
 
-    /** The leader's last sign of life. */
+    /** The leader's last heartbeat. */
     private record Sign(long term, long heartbeat) {}
 
     private record Seen(Sign sign, boolean isOwn) {}

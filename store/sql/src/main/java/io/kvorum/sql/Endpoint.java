@@ -1,6 +1,6 @@
 package io.kvorum.sql;
 
-/** Address, user and password of a database server, as {@code --datastore-endpoint} gives them; prints its scheme only. */
+/** The address, user and password of a database server, from {@code --datastore-endpoint}. Prints only its scheme. */
 public record Endpoint(String text) {
     private static final String SEPARATOR = "://";
 

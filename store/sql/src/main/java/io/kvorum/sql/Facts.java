@@ -10,8 +10,7 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * What is kept beside kine's table, in tables that K3s does not look at. Serves one transaction, in which each number
- * is read once. Used by one thread at a time.
+ * The metadata in Kvorum's tables next to kine's, which K3s ignores. Serves one transaction and reads each number once. Not thread-safe.
  */
 final class Facts {
     static final List<String> SCHEMA = List.of(
@@ -26,7 +25,7 @@ final class Facts {
         this.table = table;
     }
 
-    /** Numbers by name. */
+    /** The names of the stored numbers. */
     enum Fact {
         /** The last term that somebody led in. */
         TERM,

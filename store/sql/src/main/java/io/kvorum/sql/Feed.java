@@ -13,8 +13,8 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What this server has seen of the table, brought to its watchers. Any thread; one at a time reads what others have written,
- * with the lock held, since watchers must be told in the order of revisions.
+ * Delivers the changes of the table to this server's watchers. Thread-safe. One thread at a time reads other servers' writes, with the
+ * lock held, because watchers must get events in revision order.
  */
 final class Feed {
     private static final int ROWS_AT_A_TIME = 500;
@@ -166,7 +166,7 @@ final class Feed {
         }
     }
 
-    /** What watchers read that have fallen behind. */
+    /** The history that lagging watchers read from the table. */
     private final class TableHistory implements Watches.History {
         @Override
         public RecentEvents.Stretch read(KeyRange range, long behind, long upTo) {

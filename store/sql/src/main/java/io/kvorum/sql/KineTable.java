@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** kine's table through one connection; used by one thread at a time. */
+/** Accesses kine's table through one connection. Not thread-safe. */
 final class KineTable {
     private static final Logger LOG = LoggerFactory.getLogger(KineTable.class);
     /** Of values that are read or inserted at once: there may be megabytes in a row. */
@@ -320,7 +320,11 @@ final class KineTable {
         return new Changes(seen < mostRows ? upTo : last, rows);
     }
 
-    /** @param upTo every change up to and including this revision is there */
+    /**
+     * A range of changes.
+     *
+     * @param upTo it contains every change up to and including this revision
+     */
     record Changes(long upTo, List<Row> rows) {}
 
     private static Row row(ResultSet found, @Nullable Key key, boolean hasOldValue) throws SQLException {

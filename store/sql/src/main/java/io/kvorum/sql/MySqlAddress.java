@@ -6,11 +6,11 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What {@code mysql://user:password@tcp(host:port)/database?parameter=value} says, with K3s's defaults for what it leaves
- * out. A password stands there as it is, whatever characters it has.
+ * A parsed {@code mysql://user:password@tcp(host:port)/database?parameter=value}, with K3s's defaults for omitted parts. The password is
+ * taken literally, without percent-decoding.
  *
- * @param socket a file; empty where host and port count
- * @param encryption what {@code tls=} says; empty without it
+ * @param socket the path of a Unix socket; empty if host and port are used
+ * @param encryption the value of {@code tls=}; empty if absent
  * @param session the statements that set the other parameters
  */
 record MySqlAddress(
@@ -27,7 +27,7 @@ record MySqlAddress(
     private static final String DEFAULT_DATABASE = "kubernetes";
     private static final int DEFAULT_PORT = 3306;
 
-    /** Prints no password. */
+    /** The credentials. {@code toString} hides the password. */
     record Account(String user, String password) {
         @Override
         public String toString() {

@@ -30,8 +30,8 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
- * The little of JDBC that the store uses, on the reactive driver: there is no JDBC driver for MySQL with a licence that
- * Kvorum can take. JDBC's interfaces have some 350 methods; those that are not here say so. Used by one thread at a time.
+ * The subset of JDBC that the store uses, implemented on the reactive driver, because no MySQL JDBC driver has a compatible license. The
+ * rest of JDBC's 350 or so methods throw an exception. Not thread-safe.
  */
 final class MySqlConnection implements InvocationHandler {
     /** The state of a connection that is no more. */
@@ -188,7 +188,7 @@ final class MySqlConnection implements InvocationHandler {
         }
     }
 
-    /** A text with its parameters, which stay until others take their place. */
+    /** A statement and its parameters, which stay bound until they are replaced. */
     private final class BoundStatement implements InvocationHandler {
         private final String text;
         private final Map<Integer, @Nullable Object> parameters = new TreeMap<>();
@@ -276,7 +276,7 @@ final class MySqlConnection implements InvocationHandler {
         return values;
     }
 
-    /** All rows of an answer, one at a time. */
+    /** Iterates over the rows of a result. */
     private static final class Rows implements InvocationHandler {
         private final List<List<@Nullable Object>> rows;
         private int at = -1;

@@ -23,7 +23,7 @@ import org.mariadb.r2dbc.MariadbConnectionConfiguration;
 import org.mariadb.r2dbc.MariadbConnectionFactory;
 import org.mariadb.r2dbc.SslMode;
 
-/** MySQL 8.0 and MariaDB 10.6, and later ones: a locked row for whoever writes, and a look ten times a second for changes. */
+/** MySQL 8.0, MariaDB 10.6 and later. Writers lock a row, and changes are polled ten times per second. */
 final class MySqlDialect implements Dialect {
     /** A large table of earlier K3s is written anew. */
     private static final Duration SCHEMA_LIMIT = Duration.ofHours(1);

@@ -16,7 +16,7 @@ import java.net.SocketAddress;
 import java.net.UnixDomainSocketAddress;
 import reactor.netty.resources.LoopResources;
 
-/** One thread for all connections of the MySQL driver, by TCP and by socket files, without native libraries. */
+/** One event loop thread for all MySQL connections, over TCP and Unix sockets, without native libraries. */
 final class MySqlLoop implements LoopResources {
     private final EventLoopGroup loop = new MultiThreadIoEventLoopGroup(
             1, Thread.ofPlatform().daemon().name("mysql-", 0).factory(), NioIoHandler.newFactory());
@@ -50,7 +50,7 @@ final class MySqlLoop implements LoopResources {
         return channel;
     }
 
-    /** Netty's native library and the JDK name a socket's file by classes of their own. */
+    /** Converts between the Unix socket address classes of Netty's native library and of the JDK. */
     private static final class JdkAddresses extends ChannelOutboundHandlerAdapter {
         @Override
         public void connect(

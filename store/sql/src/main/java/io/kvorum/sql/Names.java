@@ -9,8 +9,8 @@ import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keys as the column {@code name} has them: text, in the order of its UTF-8 bytes. What is no such text is never in the
- * table, and ranges that begin or end with it are moved to the next text there can be. Stateless; any thread.
+ * Converts keys to values of the {@code name} column: text, ordered by its UTF-8 bytes. Other keys are never in the table, and a range
+ * bound that is not valid text is rounded up to the next valid text. Stateless.
  */
 final class Names {
     /** Says up to where history is compacted. */
@@ -70,7 +70,11 @@ final class Names {
         }
     }
 
-    /** @param to the first name behind the range; null for "to the last name there is" */
+    /**
+     * A range of names.
+     *
+     * @param to the exclusive upper bound; null for no bound
+     */
     record Range(String from, @Nullable String to) {}
 
     Range range(KeyRange range) {

@@ -10,8 +10,8 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How many keys lie behind a page of a list. A database counts them one by one; who reads the next page at the same revision
- * asks for a number that follows from the last one. Any thread.
+ * Caches the number of keys that remain after a page of a list. The database would count them row by row, but the count for the next
+ * page at the same revision follows from the previous one. Thread-safe.
  */
 final class PageCounts {
     private static final int MOST = 256;

@@ -10,7 +10,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 
-/** A question to the database on a thread of its own, which may hang there while its caller goes on. Used once. */
+/** Runs a database call on a separate thread, so that the caller can continue if it hangs. Single-use. */
 final class PatientCall<T> {
     /** How often who is past the patience looks whether the database is away. */
     private static final Duration LOOK = Duration.ofMillis(250);

@@ -11,9 +11,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rows that one transaction of the database adds, held back so that few statements insert them, and the last row of
- * each key that was asked for or written. Whoever needs more than that gets the table with all rows in it. The writing
- * thread's.
+ * Buffers the rows that one database transaction adds, to insert them with few statements, and caches the last row of each key that was
+ * read or written. Any other access to the table inserts the buffered rows first. Used only by the writing thread.
  */
 final class PendingRows {
     private final KineTable table;

@@ -11,10 +11,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What {@code postgres://user:password@host:port/database?parameter=value} says, with K3s's defaults for what it leaves out.
+ * A parsed {@code postgres://user:password@host:port/database?parameter=value}, with K3s's defaults for omitted parts.
  *
- * @param hosts {@code host:port}, several with commas between
- * @param parameters by libpq's names, as {@code sslmode}
+ * @param hosts a comma-separated list of {@code host:port}
+ * @param parameters by their libpq names, such as {@code sslmode}
  */
 record PostgresAddress(String hosts, String user, String password, String database, Map<String, String> parameters) {
     private static final String FORM = "postgres://USER:PASSWORD@HOST:5432/DATABASE";

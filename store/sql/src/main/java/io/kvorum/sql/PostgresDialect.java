@@ -16,7 +16,7 @@ import org.postgresql.PGNotification;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** PostgreSQL 12 and later: an advisory lock for whoever writes, and a notification for whoever waits for changes. */
+/** PostgreSQL 12 and later. Writers take an advisory lock, and changes are signaled by notifications. */
 final class PostgresDialect implements Dialect {
     private static final Logger LOG = LoggerFactory.getLogger(PostgresDialect.class);
 

@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
 import org.postgresql.ssl.WrappedFactory;
 
 /**
- * TLS for the driver, which makes it by its name: keys and certificates in every PEM form, which the driver's own does not
- * read. Whether the host's name is looked at is the driver's affair.
+ * The TLS socket factory that the driver instantiates by name. Unlike the driver's own, it reads keys and certificates in every PEM
+ * format. Hostname verification is left to the driver.
  */
 public final class PostgresTls extends WrappedFactory {
     static final String AUTHORITY = "sslrootcert";

@@ -8,8 +8,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * How much the database may hold, by etcd's rules: when that is reached an alarm begins, and until an operator ends it, keys are
- * deleted but not written. The writing thread's.
+ * Enforces the space quota by etcd's rules: exceeding it raises an alarm, and only deletes are accepted until an operator disarms it.
+ * Used only by the writing thread.
  */
 final class Quota {
     private static final Logger LOG = LoggerFactory.getLogger(Quota.class);

@@ -9,7 +9,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** A few connections for reading, opened when they are needed; who finds none free waits. Any thread. */
+/** A small pool of read connections, opened on demand. Callers wait if all are in use. Thread-safe. */
 final class Readers implements AutoCloseable {
     private final Dialect dialect;
     private final Duration patience;
@@ -26,7 +26,7 @@ final class Readers implements AutoCloseable {
         this.permits = new Semaphore(most, true);
     }
 
-    /** A look at the table; each of its statements sees what is committed then. */
+    /** A read of the table. Each statement sees the data that is committed when it runs. */
     @FunctionalInterface
     interface Look<T> {
         T at(KineTable table) throws SQLException;

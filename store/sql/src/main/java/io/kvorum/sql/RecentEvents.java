@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** The newest revisions' events, without a gap, as many as the budget of memory allows. Guarded by its owner's lock. */
+/** The events of the newest revisions, contiguous and bounded by a memory budget. Guarded by its owner's lock. */
 final class RecentEvents {
     /** What objects cost beside their content, roughly. */
     private static final int EVENT_OVERHEAD_BYTES = 400;
@@ -27,7 +27,11 @@ final class RecentEvents {
         restart(newest);
     }
 
-    /** @param endsTransaction whether the next revision is another transaction's */
+    /**
+     * One event.
+     *
+     * @param endsTransaction whether the next revision belongs to another transaction
+     */
     private record Entry(Event event, boolean endsTransaction) {
         long bytes() {
             Event before = event;
@@ -108,6 +112,10 @@ final class RecentEvents {
         return Optional.of(new Stretch(revision - 1, events));
     }
 
-    /** @param upTo all events up to and including this revision are in it */
+    /**
+     * A chunk of history.
+     *
+     * @param upTo it contains all events up to and including this revision
+     */
     record Stretch(long upTo, List<Event> events) {}
 }

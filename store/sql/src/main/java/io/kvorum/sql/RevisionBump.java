@@ -5,11 +5,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Where the database has gone back to an older copy, goes on behind all revisions that anybody can have seen, with the
- * history before them compacted: clients hear that their revision is too old and list again. etcd has
- * {@code --bump-revision} and {@code --mark-compacted} for this.
+ * Handles a database that was restored to an older copy: skips past all revisions that clients may have seen and marks the earlier
+ * history as compacted, so that clients relist. Equivalent to etcd's {@code --bump-revision} and {@code --mark-compacted}.
  *
- * @param seen what must be there
+ * @param seen the change that the database must contain
  */
 record RevisionBump(SeenChange seen) implements Turn.Work<Long> {
     private static final Logger LOG = LoggerFactory.getLogger(RevisionBump.class);

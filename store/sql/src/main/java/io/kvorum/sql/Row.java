@@ -11,12 +11,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * One row of kine's table: one change of one key.
  *
- * @param id the change's revision
- * @param createRevision of the key; 0 in the row that creates it, and in deletions by newer releases of K3s
- * @param previousId id of the row that this one replaces; 0 without one
- * @param ttlSeconds how long the key lives after this change; 0 for ever
- * @param value empty for a deletion; older releases of K3s repeat what was deleted
- * @param oldValue null in a row that creates
+ * @param id the revision of the change
+ * @param createRevision the key's create revision; 0 in the row that creates it, and in deletions by newer K3s releases
+ * @param previousId the ID of the row that this one replaces; 0 if there is none
+ * @param ttlSeconds the key's TTL after this change; 0 for no expiry
+ * @param value empty for a deletion; older K3s releases repeat the deleted value
+ * @param oldValue null in a row that creates the key
  */
 record Row(
         long id,

@@ -9,8 +9,7 @@ import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
 
 /**
- * A change that a server has seen. A database that does not have it any more is an older copy of what it was: restored, or
- * taken over from a standby that lagged.
+ * A change that a server has seen. A database that no longer contains it was restored from a backup or failed over to a lagging standby.
  */
 public record SeenChange(long revision, int checksum) {
     private static final Pattern TEXT = Pattern.compile("(\\d{1,18}) ([0-9a-f]{8})");

@@ -3,15 +3,14 @@ package io.kvorum.sql;
 import java.time.Duration;
 
 /**
- * How a store in a database of SQL runs.
+ * The configuration of a SQL datastore.
  *
- * @param maxRequestBytes most a write may take
- * @param requestDeadline how long a write may wait for its turn and its answer
- * @param maxWaitingRequests most writes under way at once
- * @param historyBytes memory for recent events, from which watchers are fed that lag a little; others read the database
- * @param readers most reads at once
- * @param quotaBytes most a file may have in it; keys are then written no more until some were deleted and an operator has ended
- *     the alarm
+ * @param maxRequestBytes the maximum size of a write
+ * @param requestDeadline the timeout of a write, including its time in the queue
+ * @param maxWaitingRequests the maximum number of writes in flight
+ * @param historyBytes the size of the event cache for watchers that lag slightly; others read from the database
+ * @param readers the maximum number of concurrent reads
+ * @param quotaBytes the space quota of a database file; above it, puts are rejected until keys are deleted and the alarm is disarmed
  */
 public record SqlSettings(
         long maxRequestBytes,

@@ -26,12 +26,12 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The store in kine's table of a database, as K3s has it. Any thread may call.
+ * The store on kine's table in a SQL database, compatible with K3s. Thread-safe.
  *
  * <pre>
- *   writes: callers -> Writer (one thread, one transaction for all that wait) -> Feed -> watchers
- *   reads:  callers -> Readers (a few connections)
- *   others' writes: ChangeTail -> Feed -> watchers
+ *   writes: callers -> {@link Writer} (one thread, one transaction for all queued writes) -> {@link Feed} -> watchers
+ *   reads:  callers -> {@link Readers} (a few connections)
+ *   other servers' writes: {@link ChangeTail} -> {@link Feed} -> watchers
  * </pre>
  */
 public final class SqlStore implements Store {

@@ -12,9 +12,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Brings SQLite's log into the database's file while others write: thousands of pages all over the file, for which a slow disk
- * takes seconds. Only the connection that writes can bring the rest there and so have the log begin anew: SQLite does that
- * behind a commit once the log is longer than that connection's limit, which is lowered as soon as little is left to do.
+ * Checkpoints SQLite's write-ahead log in the background, because copying thousands of scattered pages takes seconds on a slow disk.
+ * Only the writing connection can finish a checkpoint and restart the log. SQLite does that after a commit once the log exceeds that
+ * connection's limit, so the limit is lowered when few pages remain.
  */
 final class SqliteCheckpoints implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SqliteCheckpoints.class);
@@ -137,7 +137,11 @@ final class SqliteCheckpoints implements AutoCloseable {
         return true;
     }
 
-    /** @param pages in the log */
+    /**
+     * The progress of a checkpoint.
+     *
+     * @param pages the number of pages in the log
+     */
     private record Progress(int pages, int inFile) {
         int left() {
             return pages - inFile;

@@ -5,9 +5,8 @@ import java.sql.PreparedStatement;
 import java.sql.SQLException;
 
 /**
- * SQLite's own count of the ids that it has given, from which K3s takes the next one. SQLite writes it with each row that is
- * beyond it: a page of its own for every commit. So it is kept a little ahead of the rows, until the file is left in order.
- * The writing thread's.
+ * SQLite's AUTOINCREMENT counter, from which K3s takes the next ID. SQLite updates it for each row that exceeds it, which costs one page
+ * per commit. It is therefore kept slightly ahead of the rows until a clean shutdown. Used only by the writing thread.
  */
 final class SqliteIdCount {
     /** So many revisions K3s may leave out behind a server that was killed. */

@@ -13,9 +13,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * SQLite's write-ahead log, as a file to sync. It stays open from one sync to the next: Linux tells of a write that failed once
- * for each time a file is open, and whoever opens it after SQLite has heard of that, at a checkpoint say, is told that all is
- * well. Any thread; one at a time syncs.
+ * Syncs SQLite's write-ahead log. The file stays open between syncs: Linux reports a write error once per open file, and not to a file
+ * opened after SQLite has seen the error, for example at a checkpoint. Thread-safe; one thread at a time syncs.
  */
 final class SqliteLog implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SqliteLog.class);

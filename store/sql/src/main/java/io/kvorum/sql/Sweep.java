@@ -4,9 +4,7 @@ import io.kvorum.store.Fence;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Removes compacted rows, a few at a time, so that no client's write waits for them and the disk gets an even load. One thread.
- */
+/** Deletes compacted rows in small batches, so that client writes do not wait and the disk load stays even. Not thread-safe. */
 final class Sweep {
     /** Between two steps. */
     static final Duration PAUSE = Duration.ofMillis(20);

@@ -4,10 +4,10 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * PEM files for the connection to a database server; null where none was given.
+ * The PEM files for the connection to a database server, null where unset.
  *
- * @param authority whom the server's certificate must come from
- * @param certificate what this server shows, with its {@code key}; both or neither
+ * @param authority the CA that must have signed the server's certificate
+ * @param certificate the client certificate; set together with {@code key}, or not at all
  */
 public record TlsFiles(
         @Nullable Path authority,

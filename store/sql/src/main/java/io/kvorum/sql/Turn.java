@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** What is written in one transaction of the database: many clients' writes, one behind the other. The writing thread's. */
+/** One database transaction that runs the writes of many clients in sequence. Used only by the writing thread. */
 final class Turn {
     /** Clients wait so long for the removal of compacted rows. */
     private static final Duration SWEEP = Duration.ofMillis(3);
@@ -43,7 +43,7 @@ final class Turn {
         this.compacted = compacted;
     }
 
-    /** One client's part. Throws {@link StoreException} before anything of it is written. */
+    /** One client's write. Throws {@link StoreException} only before it has written anything. */
     @FunctionalInterface
     interface Work<T> {
         T in(Turn turn) throws SQLException;

@@ -21,10 +21,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs one transaction on the table, as etcd does but for this: each row is a revision of its own, so one that writes
- * several keys makes several revisions, all there at once. It is answered with the last of them, and that is the revision of
- * what its first writing operation wrote: whoever guards an object with others beside it knows the object's revision from the
- * answer, as with etcd. Used by one thread, once.
+ * Runs one transaction on the table. Unlike in etcd, each row has its own revision, so writing several keys creates several revisions,
+ * which become visible atomically. The response carries the last revision, which is assigned to the first write operation: a caller that
+ * writes an object along with guard keys gets the object's revision, as with etcd. Single-use and not thread-safe.
  */
 final class TxnRun {
     private final PendingRows rows;
@@ -49,8 +48,10 @@ final class TxnRun {
     }
 
     /**
-     * @param rows what was written, in the order of ids
-     * @param newest the last row's id now
+     * The result of the transaction.
+     *
+     * @param rows the written rows, ordered by ID
+     * @param newest the ID of the table's last row afterwards
      */
     record Done(Answer.OfTxn answer, List<Row> rows, long newest) {}
 
@@ -74,7 +75,7 @@ final class TxnRun {
         return ranges.anyMatch(range -> put.stream().anyMatch(range::contains));
     }
 
-    /** Which branches are taken, all decided on the state before the first operation runs. */
+    /** The chosen branches, all decided on the state before the first operation runs. */
     private record Path(boolean succeeds, List<Operation> branch, List<Path> nested) {}
 
     private Path decide(Operation.Txn txn) throws SQLException {

@@ -3,7 +3,7 @@ package io.kvorum.sql;
 import io.kvorum.mvcc.Operation;
 import java.util.List;
 
-/** How much a transaction brings. Stateless; any thread. */
+/** Computes the size of a transaction. Stateless. */
 final class TxnSize {
     private TxnSize() {}
 

@@ -11,8 +11,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What the leader does for the table every second: ends keys whose time is up, removes compacted rows and gives their room
- * back to the disk, all in steps so small that no client's write waits for long. A thread of its own.
+ * The leader's table maintenance, run every second on a dedicated thread: expires keys, deletes compacted rows and releases their disk
+ * space. The steps are small, so that client writes do not wait long.
  */
 final class Upkeep implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Upkeep.class);

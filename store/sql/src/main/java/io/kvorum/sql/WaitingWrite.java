@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
-/** One client's write. The client waits for the answer; the thread that writes runs it, and whoever syncs the disk tells. */
+/** One client's pending write. The writing thread runs it, and the thread that syncs the disk completes it. */
 final class WaitingWrite<T> {
     private final Turn.Work<T> work;
     private final CompletableFuture<T> answer = new CompletableFuture<>();

@@ -17,8 +17,8 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Brings new revisions to the watchers. Each reads at its own pace, from memory or, when it has fallen behind, from the
- * table; it is woken only by what is in its range. Nothing here waits for a watcher.
+ * Delivers new revisions to watchers. Each reads at its own pace, from memory or, if it lags, from the table, and is woken only by
+ * changes in its range. Never waits for a watcher.
  */
 final class Watches {
     private static final long MOST_BYTES_A_BATCH = 1 << 20;
@@ -35,7 +35,7 @@ final class Watches {
         this.history = history;
     }
 
-    /** What is not in memory any more. */
+    /** The history that is no longer in memory. */
     interface History {
         /** A stretch of whole revisions behind one, up to at most another. */
         RecentEvents.Stretch read(KeyRange range, long behind, long upTo);
@@ -101,7 +101,7 @@ final class Watches {
         }
     }
 
-    /** One watch. All that changes is guarded by the lock. */
+    /** One watch. The lock guards all mutable fields. */
     private final class Watch implements WatchStream {
         private final WatchRequest request;
         private final Condition signal = lock.newCondition();
@@ -148,7 +148,11 @@ final class Watches {
             }
         }
 
-        /** @param isBehind whether the reader has to look at the table, from one revision to another */
+        /**
+         * The result of a poll.
+         *
+         * @param isBehind whether the reader must read a range of revisions from the table
+         */
         private record Found(
                 boolean isBehind,
                 long from,

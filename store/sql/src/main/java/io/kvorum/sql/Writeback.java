@@ -10,9 +10,9 @@ import java.lang.invoke.MethodHandle;
 import java.nio.file.Path;
 
 /**
- * Has Linux write to the disk, piece by piece, what it still keeps of a file. A sync sends thousands of pages at once, behind which
- * the sync of another file waits for seconds on a slow disk. This replaces no sync: failures are told to nobody here, and the
- * disk may have kept all of it in its cache. One thread.
+ * Makes Linux write a file's dirty pages to disk incrementally. A sync submits thousands of pages at once, which delays the sync of
+ * another file by seconds on a slow disk. This does not replace a sync: it reports no write errors, and the data may stay in the disk's
+ * cache. Not thread-safe.
  */
 final class Writeback implements AutoCloseable {
     static final long PIECE_BYTES = 64 << 10;

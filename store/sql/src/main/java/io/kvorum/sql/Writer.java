@@ -19,9 +19,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The one thread that writes. Whoever wants to write waits in a bounded queue; those who wait go into one transaction of the
- * database, so that many clients share its statements and one write to the disk, and each is answered for itself once that
- * is done.
+ * The single writing thread. Writes wait in a bounded queue and are batched into one database transaction, so that they share its
+ * statements and one sync. Each write then gets its own response.
  */
 final class Writer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Writer.class);

@@ -1,4 +1,4 @@
-/** The {@link io.kvorum.store.Store} in a database of SQL: kine's table, which K3s keeps its cluster in. */
+/** The {@link io.kvorum.store.Store} on a SQL database, using kine's table as K3s does. */
 @NullMarked
 package io.kvorum.sql;
 

@@ -9,7 +9,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Database servers are named as K3s documents it. */
+/** Tests the database endpoint formats that K3s documents. */
 class AddressesTest {
     private static PostgresAddress postgres(String text) {
         return PostgresAddress.of(new Endpoint(text));
@@ -69,7 +69,7 @@ class AddressesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"mysql://u:secret@tcp(h:x)/db", "mysql://u:secret@pipe(h)/db"})
-    void whatIsNoAddressIsRefusedWithoutThePassword(String text) {
+    void invalidAddressIsRejectedWithoutRevealingThePassword(String text) {
         assertThatThrownBy(() -> mySql(text))
                 .isInstanceOf(OperatorError.class)
                 .hasMessageContaining("mysql://USER:PASSWORD@tcp(HOST:3306)/DATABASE")
@@ -78,7 +78,7 @@ class AddressesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"postgres://u:sec/ret@h/db", "postgres://u:sec?ret@h/db", "postgres://u@x:sec/ret@h/db"})
-    void aPasswordThatAddressesEndAtIsRefusedAndNotTakenForAHost(String text) {
+    void passwordWithUrlDelimitersIsRejectedAndNotParsedAsAHost(String text) {
         assertThatThrownBy(() -> postgres(text))
                 .isInstanceOf(OperatorError.class)
                 .hasMessageContaining("%2F")

@@ -12,7 +12,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.time.InstantSource;
 
-/** An authority, and what a client of it is given. */
+/** A CA and the client credentials that it issues. */
 record ClientKeys(CertificateAuthority authority, TlsFiles files) {
     static ClientKeys in(Path folder) {
         try {

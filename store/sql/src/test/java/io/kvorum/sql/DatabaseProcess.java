@@ -22,7 +22,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** A database server of its own folder and loopback port; as nobody where the tests run as root, which it refuses. */
+/**
+ * A database server process with its own directory and loopback port. It rejects root, so it runs as an unprivileged user if the tests
+ * run as root.
+ */
 final class DatabaseProcess implements AutoCloseable {
     private static final String USER = "nobody";
 

@@ -1,6 +1,6 @@
 package io.kvorum.sql;
 
-/** A database server that a test starts, kills and starts again. */
+/** A database server that a test starts, kills and restarts. */
 interface DatabaseServer extends AutoCloseable {
     /** Returns when it answers. */
     void start();

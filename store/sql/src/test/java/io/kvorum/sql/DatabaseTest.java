@@ -43,7 +43,7 @@ class DatabaseTest {
     }
 
     @Test
-    void whoIsRefusedWhileTheDatabaseIsAwayHearsOfTheDatabaseAndNotOfMembers() {
+    void outageErrorMentionsTheDatabaseAndNotMembers() {
         try (var database = new Database(new AbsentDialect(), SqlSettings.DEFAULT, () -> Instant.EPOCH)) {
             assertThat(database.refusal(new SQLException("connection refused")))
                     .isInstanceOf(StoreException.NoQuorum.class)

@@ -50,7 +50,7 @@ class DatastoreTest {
     }
 
     @Test
-    void anythingElseIsRefusedWithWhatThereIs() {
+    void unsupportedEndpointIsRejectedWithTheSupportedForms() {
         assertThatThrownBy(() -> parse("postgre://k3s:secret@db/k3s"))
                 .isInstanceOf(OperatorError.class)
                 .hasMessageContaining("use postgres://")

@@ -19,7 +19,7 @@ class ElectionTest {
     @TempDir
     Path folder;
 
-    /** As if other servers used it too. */
+    /** A SQLite file that is treated as shared with other servers. */
     private static final class SharedFile extends PausedFile {
         private SharedFile(Path file) {
             super(file);

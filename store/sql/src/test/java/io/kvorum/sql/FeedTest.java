@@ -23,7 +23,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A server that has not looked at the table for a while, in which another one has written and compacted. */
+/** Tests a server that has not polled the table while another server wrote and compacted. */
 class FeedTest implements StoreCalls {
     @TempDir
     Path folder;
@@ -68,7 +68,7 @@ class FeedTest implements StoreCalls {
     }
 
     @Test
-    void aWatchOfHistoryThatAnotherServerHasCompactedIsRefused() {
+    void watchOfHistoryThatAnotherServerCompactedIsRejected() {
         Revision start = put("k/gone", "1");
         delete("k/gone");
         Revision newest = put("k/kept", "1");
@@ -101,7 +101,7 @@ class FeedTest implements StoreCalls {
     }
 
     @Test
-    void whoeverWaitsForALookThatHangsIsToldInTime() throws Exception {
+    void callerWaitingForAHangingPollTimesOut() throws Exception {
         Revision newest = put("k/a", "1");
         SqlSettings impatient = new SqlSettings(1 << 20, Duration.ofMillis(200), 100, 1 << 20, 4);
         HangingFile file = new HangingFile(folder.resolve("state.db"));
@@ -120,7 +120,7 @@ class FeedTest implements StoreCalls {
         }
     }
 
-    /** Answers when the test lets it. */
+    /** Blocks until the test releases it. */
     private static final class HangingFile extends SqliteDialect {
         private final CountDownLatch isAsked = new CountDownLatch(1);
         private final CountDownLatch mayAnswer = new CountDownLatch(1);
@@ -143,7 +143,7 @@ class FeedTest implements StoreCalls {
     }
 
     @Test
-    void aWatchThatBeginsBehindWhatThisServerHasSeenMissesNothing() throws Exception {
+    void watchThatStartsAheadOfThisServerMissesNothing() throws Exception {
         Feed feed = feedThatSaw(put("k/gone", "1"));
         delete("k/gone");
         Revision seenElsewhere = put("k/kept", "1");

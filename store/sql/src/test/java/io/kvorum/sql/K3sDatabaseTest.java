@@ -27,7 +27,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** K3s's own database opens, and K3s can take it back. */
+/** Tests that a K3s database can be opened and stays usable by K3s. */
 class K3sDatabaseTest implements StoreCalls {
     @TempDir
     Path folder;
@@ -106,7 +106,7 @@ class K3sDatabaseTest implements StoreCalls {
     }
 
     @Test
-    void k3sGoesOnAFewIdsBehindAServerThatWasKilled() throws Exception {
+    void k3sContinuesAFewIdsAfterAKilledServer() throws Exception {
         open();
         long newest = put("/registry/pods/a", "a3").value();
         Datastore.Sqlite left = Datastore.defaultIn(folder.resolve("killed"));
@@ -144,7 +144,7 @@ class K3sDatabaseTest implements StoreCalls {
     }
 
     @Test
-    void roomThatIsFreeInAFileOfK3sIsNotCopied() throws Exception {
+    void freePagesOfAK3sFileAreNotCopied() throws Exception {
         try (K3sDatabase k3s = K3sDatabase.open(datastore.file())) {
             k3s.run("INSERT INTO kine (name, value) VALUES ('/gone', zeroblob(60000000))");
             k3s.run("DELETE FROM kine WHERE name = '/gone'");
@@ -162,7 +162,7 @@ class K3sDatabaseTest implements StoreCalls {
     }
 
     @Test
-    void aFileWhoseDiskHasNoRoomForACopyIsServedAsItIs() throws Exception {
+    void fileWithoutDiskSpaceForACopyIsServedUnconverted() throws Exception {
         SqliteDialect onFullDisk = new SqliteDialect(datastore.file()) {
             @Override
             long roomBytes() {
@@ -222,7 +222,7 @@ class K3sDatabaseTest implements StoreCalls {
     }
 
     @Test
-    void aDatabaseThatK3sHasOpenIsRefused() throws Exception {
+    void databaseThatK3sHasOpenIsRejected() throws Exception {
         try (K3sDatabase k3s = K3sDatabase.open(datastore.file())) {
             assertThat(k3s.rows()).hasSize(8);
 

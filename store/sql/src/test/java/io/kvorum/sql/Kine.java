@@ -20,7 +20,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** K3s's own store in a database of SQL, as a judge: its etcd API is driven by etcd's client. One thread. */
+/** K3s's kine as the reference implementation, driven through its etcd API by etcd's client. Not thread-safe. */
 final class Kine implements AutoCloseable {
     static final String MISSING =
             "no kine and etcdctl on this machine: go install github.com/k3s-io/kine@latest, name the"

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** What K3s's own program has written is taken over, and that program takes it back. */
+/** Tests that Kvorum and kine can each take over the other's database. */
 @Timeout(180)
 class KineTest {
     private Optional<Kine> installed = Optional.empty();

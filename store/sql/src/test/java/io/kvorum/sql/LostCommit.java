@@ -8,7 +8,7 @@ import java.sql.SQLException;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/** A database whose connection breaks while new rows are committed, once for each time that a test asks for it. */
+/** A database whose connection fails during a commit of new rows, once for each request of the test. */
 final class LostCommit {
     private final Dialect real;
     private final AtomicReference<@Nullable Moment> wanted = new AtomicReference<>();
@@ -18,7 +18,7 @@ final class LostCommit {
         this.real = real;
     }
 
-    /** What the connection does not carry any more. */
+    /** The point at which the connection fails. */
     enum Moment {
         REQUEST,
         ANSWER

@@ -10,7 +10,7 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
-/** Debian's MariaDB, or the MySQL that {@code KVORUM_TEST_MYSQLD} names; each test takes a database of its own. */
+/** Debian's MariaDB, or the MySQL that {@code KVORUM_TEST_MYSQLD} names. Each test uses its own database. */
 final class MySqlServer implements DatabaseServer {
     private static final Path MARIADB = Path.of("/usr/sbin/mariadbd");
     private static final Duration SET_UP_LIMIT = Duration.ofMinutes(2);

@@ -17,7 +17,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Several servers on one MariaDB, and a database that an earlier K3s has made. */
+/** Tests several servers on one MariaDB, and a database created by an earlier K3s release. */
 class MySqlServersTest extends SharedDatabase {
     @Override
     MySqlServer startServer() {
@@ -25,7 +25,7 @@ class MySqlServersTest extends SharedDatabase {
     }
 
     @Test
-    void withFilesForTlsBothSidesKnowEachOther(@TempDir Path folder) throws Exception {
+    void tlsFilesEnableMutualAuthentication(@TempDir Path folder) throws Exception {
         Datastore.MySql plain = (Datastore.MySql) database();
         TlsFiles files = ((MySqlServer) server()).keys().files();
         MySqlDialect dialect = new MySqlDialect(new Datastore.MySql(plain.endpoint(), files));
@@ -42,7 +42,7 @@ class MySqlServersTest extends SharedDatabase {
     }
 
     @Test
-    void aTableOfEarlierK3sIsTakenOverAndK3sCanTakeItBack() throws Exception {
+    void tableOfEarlierK3sIsMigratedAndStaysUsableByK3s() throws Exception {
         MySqlDialect dialect = new MySqlDialect((Datastore.MySql) database());
         dialect.prepare();
         try (Connection connection = dialect.connect();
@@ -72,7 +72,7 @@ class MySqlServersTest extends SharedDatabase {
     }
 
     @Test
-    void aUserWithAPasswordFindsAMissingDatabaseMadeAndAWrongOneIsToldSo() throws SQLException {
+    void missingDatabaseIsCreatedAndAWrongPasswordIsReported() throws SQLException {
         MySqlServer server = (MySqlServer) server();
         try (Connection connection =
                         new MySqlDialect(MySqlServer.at("root@unix(" + server.socket() + ")/mysql")).connect();

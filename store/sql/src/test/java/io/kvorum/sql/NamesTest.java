@@ -55,7 +55,7 @@ class NamesTest {
     }
 
     @Test
-    void whatIsNoTextOrLooksLikeANumberIsNoName() {
+    void binaryOrNumericKeyHasNoName() {
         List<Bytes> refused = new ArrayList<>(List.of(Bytes.utf8("5"), Bytes.utf8("-1.5e3"), Bytes.utf8("a\0b")));
         refused.add(Bytes.wrap(new byte[] {'/', (byte) 0xff}));
 

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.TestInstance;
 
-/** One database server for all tests of a class, and a database of its own for each of them. */
+/** Provides one database server per test class and one database per test. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 abstract class OnDatabaseServer {
     private @Nullable DatabaseServer server;

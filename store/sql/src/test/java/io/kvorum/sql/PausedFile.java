@@ -4,7 +4,7 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.util.concurrent.Semaphore;
 
-/** A file that takes no write while a test holds the permit, as a database that hangs. */
+/** A file that blocks writes while a test holds the permit, to simulate a hanging database. */
 class PausedFile extends SqliteDialect {
     final Semaphore writing = new Semaphore(1);
 

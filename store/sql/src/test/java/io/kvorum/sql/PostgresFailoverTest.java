@@ -20,7 +20,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** A primary and a streaming replica in one endpoint. */
+/** Tests an endpoint that lists a primary and a streaming replica. */
 @Timeout(180)
 class PostgresFailoverTest {
     private PostgresServer primary;

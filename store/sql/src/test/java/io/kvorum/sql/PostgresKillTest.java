@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 
-/** A server that is killed in a transaction keeps nobody from going on. */
+/** Tests that a server killed during a transaction does not block the others. */
 class PostgresKillTest extends KillConformance {
     private @Nullable PostgresServer server;
 
@@ -58,7 +58,7 @@ class PostgresKillTest extends KillConformance {
         return Writers.class;
     }
 
-    /** The child. */
+    /** The child process. */
     static final class Writers {
         private Writers() {}
 

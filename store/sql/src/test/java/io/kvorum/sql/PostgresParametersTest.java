@@ -59,7 +59,7 @@ class PostgresParametersTest {
     }
 
     @Test
-    void searchPathSelectsTheSchemaBesideAnotherCluster() throws SQLException {
+    void searchPathSelectsASchemaSeparateFromAnotherCluster() throws SQLException {
         run(prepared("two"), "CREATE SCHEMA edge; CREATE TABLE kvorum_facts ()");
 
         assertThat(run(prepared("two?search_path=edge"), "SELECT count(*) FROM edge.kine"))

@@ -15,7 +15,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Several servers on one PostgreSQL, and a database that an earlier K3s has made. */
+/** Tests several servers on one PostgreSQL, and a database created by an earlier K3s release. */
 class PostgresServersTest extends SharedDatabase {
     private static final String TABLE_OF_EARLIER_K3S =
             "CREATE TABLE kine (id SERIAL PRIMARY KEY, name VARCHAR(630), created INTEGER, deleted INTEGER,"
@@ -27,7 +27,7 @@ class PostgresServersTest extends SharedDatabase {
     }
 
     @Test
-    void withFilesForTlsBothSidesKnowEachOther(@TempDir Path folder) throws Exception {
+    void tlsFilesEnableMutualAuthentication(@TempDir Path folder) throws Exception {
         Datastore.PostgreSql plain = (Datastore.PostgreSql) database();
         TlsFiles files = ((PostgresServer) server()).keys().files();
         PostgresDialect dialect = new PostgresDialect(new Datastore.PostgreSql(plain.endpoint(), files));
@@ -85,7 +85,7 @@ class PostgresServersTest extends SharedDatabase {
     }
 
     @Test
-    void whoIsRefusedByTheDatabaseIsNotToldTheValue() throws Exception {
+    void databaseErrorDoesNotRevealTheValue() throws Exception {
         PostgresDialect dialect = new PostgresDialect((Datastore.PostgreSql) database());
         dialect.prepare();
         try (Connection connection = dialect.connect();
@@ -105,7 +105,7 @@ class PostgresServersTest extends SharedDatabase {
     }
 
     @Test
-    void aTableOfEarlierK3sIsTakenOverAndK3sCanTakeItBack() throws Exception {
+    void tableOfEarlierK3sIsMigratedAndStaysUsableByK3s() throws Exception {
         PostgresDialect dialect = new PostgresDialect((Datastore.PostgreSql) database());
         dialect.prepare();
         try (Connection connection = dialect.connect();
@@ -133,7 +133,7 @@ class PostgresServersTest extends SharedDatabase {
     }
 
     @Test
-    void aLargeTableOfEarlierK3sMayTakeLongToChange() throws Exception {
+    void migrationOfALargeK3sTableMayBeSlow() throws Exception {
         PostgresDialect dialect = new PostgresDialect((Datastore.PostgreSql) database());
         dialect.prepare();
         try (Connection connection = dialect.connect();

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A server is stopped, an older copy of its database put in place, and the server started again. */
+/** Tests a server that restarts after its database was replaced by an older copy. */
 class RestoredCopyTest implements StoreCalls {
     @TempDir
     Path folder;
@@ -43,7 +43,7 @@ class RestoredCopyTest implements StoreCalls {
     }
 
     @Test
-    void revisionsGoOnBehindThoseThatClientsHaveSeen() throws Exception {
+    void revisionsContinueAfterThoseThatClientsHaveSeen() throws Exception {
         Path file = Datastore.defaultIn(folder).file();
         put("a", "kept");
         store.close();

@@ -17,7 +17,7 @@ import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 
-/** The store on a database server does what every {@link Store} must. */
+/** Runs the {@link Store} conformance suite on a database server. */
 abstract class ServerConformance extends OnDatabaseServer {
     /** How many a transaction may have. */
     int mostOperations() {

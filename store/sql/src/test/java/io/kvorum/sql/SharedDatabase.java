@@ -35,7 +35,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Several servers on one database, which goes away and comes back. */
+/** Tests several servers on one database, including its outage and recovery. */
 @Timeout(180)
 abstract class SharedDatabase extends OnDatabaseServer {
     private static final Duration SOON = Duration.ofSeconds(40);
@@ -115,7 +115,7 @@ abstract class SharedDatabase extends OnDatabaseServer {
     }
 
     @Test
-    void afterAnOlderCopyIsRestoredWatchersHearThatTheyMustListAgain() throws Exception {
+    void watchersMustRelistAfterAnOlderCopyIsRestored() throws Exception {
         Store one = open();
         Store two = open();
         StoreCalls first = () -> one;
@@ -166,7 +166,7 @@ abstract class SharedDatabase extends OnDatabaseServer {
     }
 
     @Test
-    void oneServerLeadsAndWhenItStopsTheOtherOneDoes() throws Exception {
+    void oneServerIsElectedAndTheOtherSucceedsItWhenItStops() throws Exception {
         Store one = open();
         BlockingQueue<String> heardByOne = listen(one);
         assertThat(heardByOne.poll(SOON.toSeconds(), TimeUnit.SECONDS)).isEqualTo("leads");
@@ -184,7 +184,7 @@ abstract class SharedDatabase extends OnDatabaseServer {
     }
 
     @Test
-    void whileTheDatabaseIsAwayCallsSaySoAndAfterwardsAllGoesOn() {
+    void callsFailDuringAnOutageAndSucceedAfterwards() {
         Store store = open();
         StoreCalls calls = () -> store;
         calls.put("a", "1");
@@ -203,7 +203,7 @@ abstract class SharedDatabase extends OnDatabaseServer {
     }
 
     @Test
-    void readersHearWithinSecondsOfADatabaseThatHangs() {
+    void readsFailWithinSecondsWhenTheDatabaseHangs() {
         Store store = open();
         StoreCalls calls = () -> store;
         calls.put("a", "1");
@@ -222,12 +222,12 @@ abstract class SharedDatabase extends OnDatabaseServer {
     }
 
     @Test
-    void aCommitWhoseAnswerIsLostIsToldAsUnknownAndItsWritesAreThere() {
+    void commitWithALostResponseIsReportedAsUnknownAndItsWritesExist() {
         assertThat(afterALostCommit(LostCommit.Moment.ANSWER)).containsOnly("2");
     }
 
     @Test
-    void aCommitThatIsLostItselfIsToldAsUnknownAndNoneOfItsWritesIsThere() {
+    void lostCommitIsReportedAsUnknownAndItsWritesDoNotExist() {
         assertThat(afterALostCommit(LostCommit.Moment.REQUEST)).containsOnly("1");
     }
 
@@ -264,11 +264,11 @@ abstract class SharedDatabase extends OnDatabaseServer {
         }
     }
 
-    /** Of one key, with a value of its own for each attempt: what it was told. */
+    /** The outcomes of the writes to one key, each with a unique value. */
     private record Attempts(Map<String, Revision> acknowledged, Set<String> refused) {}
 
     @Test
-    void whatWritersAreToldStaysTrueWhenTheDatabaseIsKilledUnderThem() throws Exception {
+    void writeResultsStayCorrectWhenTheDatabaseIsKilled() throws Exception {
         Store one = open();
         Store two = open();
         StoreCalls second = () -> two;

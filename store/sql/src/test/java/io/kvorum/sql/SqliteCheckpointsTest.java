@@ -94,7 +94,7 @@ class SqliteCheckpointsTest {
     }
 
     @Test
-    void aLongLogGoesIntoTheFileWithoutTheConnectionThatWritesAndThenBeginsAnew() throws SQLException {
+    void longLogIsCheckpointedInTheBackgroundAndThenRestarts() throws SQLException {
         writeLongLog();
         await(() -> log().inFile() >= PAGES);
 

@@ -9,7 +9,7 @@ import java.time.InstantSource;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The store in SQLite does what every {@link Store} must. */
+/** Runs the {@link Store} conformance suite on SQLite. */
 class SqliteConformanceTest {
     /** Watchers that lag a little read the table. */
     private static final SqlSettings LITTLE_MEMORY = new SqlSettings(3 << 20, Duration.ofSeconds(10), 5000, 1000, 4);

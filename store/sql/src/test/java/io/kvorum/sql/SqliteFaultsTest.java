@@ -32,7 +32,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A full disk and a damaged file: a clear word, and nothing acknowledged is lost. */
+/** Tests that a full disk or a damaged file gives a clear error and loses no acknowledged write. */
 class SqliteFaultsTest implements StoreCalls {
     @TempDir
     Path folder;
@@ -57,7 +57,7 @@ class SqliteFaultsTest implements StoreCalls {
         file = Datastore.defaultIn(folder).file();
     }
 
-    /** A disk on which the file can have so many pages only. */
+    /** A disk that limits the number of pages in the file. */
     private static final class SmallDisk extends SqliteDialect {
         private final List<Connection> connections = new ArrayList<>();
         private int pages = 200;
@@ -91,7 +91,7 @@ class SqliteFaultsTest implements StoreCalls {
     }
 
     @Test
-    void onAFullDiskWritesAreRefusedAndGoOnOnceThereIsRoom() throws Exception {
+    void fullDiskRejectsWritesUntilThereIsSpace() throws Exception {
         SmallDisk disk = new SmallDisk(file);
         store = SqlStore.open(disk, SqlSettings.DEFAULT, InstantSource.system());
         List<String> written = new ArrayList<>();
@@ -111,7 +111,7 @@ class SqliteFaultsTest implements StoreCalls {
         assertThat(put("more", "x".repeat(10_000)).value()).isEqualTo(before + 1);
     }
 
-    /** Another program takes the right to write between two transactions, and keeps it for a while. */
+    /** Simulates another process that takes the write lock between two transactions and holds it for a while. */
     private static final class ContendedFile extends SqliteDialect {
         private final List<Connection> connections = new ArrayList<>();
         private volatile boolean isContended;
@@ -191,7 +191,7 @@ class SqliteFaultsTest implements StoreCalls {
     }
 
     @Test
-    void aWriteIsMadeOnceWhenAnotherProgramTakesTheLockBehindIt() throws Exception {
+    void writeIsAppliedOnceWhenAnotherProcessLocksTheDatabaseAfterIt() throws Exception {
         ContendedFile contended = new ContendedFile(file);
         store = SqlStore.open(contended, SqlSettings.DEFAULT, InstantSource.system());
         try (WatchStream watch = watch("a", 0)) {
@@ -209,7 +209,7 @@ class SqliteFaultsTest implements StoreCalls {
     }
 
     @Test
-    void aWriteOfWhichNobodyKnowsTheOutcomeIsOnTheDiskBeforeItIsSeen() throws Exception {
+    void writeWithUnknownOutcomeIsDurableBeforeItIsVisible() throws Exception {
         ContendedFile contended = new ContendedFile(file);
         store = SqlStore.open(contended, SqlSettings.DEFAULT, InstantSource.system());
         contended.isContended = true;
@@ -224,7 +224,7 @@ class SqliteFaultsTest implements StoreCalls {
     }
 
     @Test
-    void aFileThatIsNoDatabaseIsRefused() throws Exception {
+    void fileThatIsNotADatabaseIsRejected() throws Exception {
         Files.createDirectories(file.getParent());
         Files.writeString(file, "no database at all ".repeat(1000));
 
@@ -258,7 +258,7 @@ class SqliteFaultsTest implements StoreCalls {
     }
 
     @Test
-    void theFileItsLogAndItsFolderAreForTheOwnerAloneSinceSecretsAreInThem() throws IOException {
+    void fileLogAndDirectoryAreAccessibleOnlyToTheOwner() throws IOException {
         store = SqlStore.open(Datastore.defaultIn(folder), SqlSettings.DEFAULT, InstantSource.system());
         put("a", "1");
 

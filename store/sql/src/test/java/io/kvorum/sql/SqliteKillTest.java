@@ -20,7 +20,7 @@ class SqliteKillTest extends KillConformance {
         return Writers.class;
     }
 
-    /** The child. */
+    /** The child process. */
     static final class Writers {
         private Writers() {}
 

@@ -65,7 +65,7 @@ class SqliteLogTest {
     }
 
     @Test
-    void bothFilesStayOpenSoThatAFailureThatSqliteHeardOfFirstIsToldHereToo() throws IOException {
+    void bothFilesStayOpenSoThatAnErrorSeenBySqliteIsReportedHereToo() throws IOException {
         log.open();
         log.sync();
         log.sync();
@@ -76,7 +76,7 @@ class SqliteLogTest {
     }
 
     @Test
-    void aLogThatSqliteBeganAnewIsTheOneThatIsSynced() throws IOException {
+    void logThatSqliteRecreatedIsTheOneThatIsSynced() throws IOException {
         log.open();
         Files.delete(file);
         log.open();
@@ -104,7 +104,7 @@ class SqliteLogTest {
     }
 
     @Test
-    void whenTheDatabasesOwnFileWasNotSyncedNoWriteCountsAsSafe() throws IOException {
+    void noWriteIsDurableAfterTheDatabaseFileFailedToSync() throws IOException {
         Path unfit = Files.createSymbolicLink(folder.resolve("unfit.db"), Path.of("/dev/null"));
         try (SqliteLog beside = new SqliteLog(unfit)) {
             beside.open();
@@ -154,7 +154,7 @@ class SqliteLogTest {
     }
 
     @Test
-    void theLogLiesBesideTheFileThatALinkNames() throws Exception {
+    void logIsNextToTheTargetOfASymlink() throws Exception {
         Path link = Files.createSymbolicLink(folder.resolve("link.db"), database);
         try (SqliteDialect linked = new SqliteDialect(link);
                 Connection connection = linked.connect()) {

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** How compacted rows are removed, one by one. */
+/** Tests the incremental deletion of compacted rows. */
 class SweepTest {
     private static final KeyRange ALL = KeyRange.prefix(Key.of("k/"));
     private static final int KEYS = 5;
@@ -91,7 +91,7 @@ class SweepTest {
     }
 
     @Test
-    void aRemovalThatWasCutOffBeginsAnewAndLeavesNothing() throws SQLException {
+    void interruptedSweepRestartsAndLeavesNothing() throws SQLException {
         writeHistory();
         CompactedRows rows = CompactedRows.next(table);
         int _ = turn().sweep(fence, rows, 0, rows.ids().size() / 2);

@@ -50,7 +50,7 @@ class TurnTest {
     }
 
     @Test
-    void transactionsThatShareATurnDoWhatEachDoesInATurnOfItsOwn() throws SQLException {
+    void batchedTransactionsBehaveAsIfRunSeparately() throws SQLException {
         Random random = new Random(7);
         KineTable shared = open("shared.db");
         KineTable single = open("single.db");

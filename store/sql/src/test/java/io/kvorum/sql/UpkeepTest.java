@@ -23,7 +23,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Keys end in time, compacted history goes, and the file shrinks. */
+/** Tests that keys expire on time, compacted history is deleted, and the file shrinks. */
 class UpkeepTest implements StoreCalls {
     @TempDir
     Path folder;
@@ -70,7 +70,7 @@ class UpkeepTest implements StoreCalls {
     }
 
     @Test
-    void aKeyEndsWhenItsTimeIsUpAlsoAfterARestart() throws Exception {
+    void keyExpiresOnTimeAlsoAfterARestart() throws Exception {
         putFor("k/short", 60);
         putFor("k/renewed", 60);
         now.addAndGet(50_000);
@@ -125,7 +125,7 @@ class UpkeepTest implements StoreCalls {
     }
 
     @Test
-    void compactedRowsGoAndTheirRoomIsGivenBack() throws Exception {
+    void compactedRowsAreDeletedAndTheirSpaceIsReleased() throws Exception {
         for (int i = 0; i < 40; i++) {
             put("k/big", "x".repeat(1_000_000));
         }
@@ -146,7 +146,7 @@ class UpkeepTest implements StoreCalls {
     }
 
     @Test
-    void aFullFileTakesDeletesAndCompactionOnlyUntilTheAlarmIsEnded() {
+    void fullFileAcceptsOnlyDeletesAndCompactionUntilTheAlarmIsDisarmed() {
         SqlSettings limited = SqlSettings.DEFAULT.withQuotaBytes(2_000_000);
         store.close();
         open(limited);
@@ -169,7 +169,7 @@ class UpkeepTest implements StoreCalls {
     }
 
     @Test
-    void anAlarmThatIsEndedTooEarlyBeginsAgain() {
+    void alarmDisarmedTooEarlyIsRaisedAgain() {
         store.close();
         open(SqlSettings.DEFAULT.withQuotaBytes(2_000_000));
         fill();

@@ -55,7 +55,7 @@ class WriterTest implements StoreCalls {
     }
 
     @Test
-    void aWriteThatItsCallerHasGivenUpIsNotMadeLater() {
+    void writeAbandonedByItsCallerIsNotAppliedLater() {
         Revision before = put("a", "1");
         file.writing.acquireUninterruptibly();
         try {
@@ -96,7 +96,7 @@ class WriterTest implements StoreCalls {
         return answers;
     }
 
-    /** Notes the text of each prepared statement when it is run. */
+    /** Records the text of each prepared statement when it runs. */
     private static final class RecordedFile extends PausedFile {
         private final List<String> ran = new CopyOnWriteArrayList<>();
 
@@ -155,7 +155,7 @@ class WriterTest implements StoreCalls {
         assertThat(keys("k")).hasSize(10);
     }
 
-    /** A database that does not take one of the keys. */
+    /** A database that rejects one of the keys. */
     private static final class RefusingFile extends PausedFile {
         private RefusingFile(Path file) {
             super(file);
@@ -171,7 +171,7 @@ class WriterTest implements StoreCalls {
     }
 
     @Test
-    void aWriteThatTheDatabaseRefusesDoesNotFailThoseThatShareItsTransaction() throws Exception {
+    void rejectedWriteDoesNotFailTheOthersInItsTransaction() throws Exception {
         store.close();
         RefusingFile refusing = new RefusingFile(folder.resolve("refusing.db"));
         store = SqlStore.open(refusing, SqlSettings.DEFAULT, InstantSource.system());
@@ -187,7 +187,7 @@ class WriterTest implements StoreCalls {
         assertThat(keys("k")).containsExactly("k1", "k2", "k3", "k4");
     }
 
-    /** A disk that takes its time, or fails. */
+    /** A slow or failing disk. */
     private static final class SlowDisk extends SqliteDialect {
         private final Semaphore syncing = new Semaphore(1);
         private volatile boolean isBroken;
@@ -211,7 +211,7 @@ class WriterTest implements StoreCalls {
     }
 
     @Test
-    void nobodyHearsOfAWriteBeforeItIsOnTheDiskWhileOthersAreMade() throws Exception {
+    void writeIsInvisibleUntilDurableWhileOtherWritesProceed() throws Exception {
         store.close();
         SlowDisk disk = new SlowDisk(folder.resolve("slow.db"));
         store = SqlStore.open(disk, SqlSettings.DEFAULT, InstantSource.system());

@@ -2,7 +2,7 @@ package io.kvorum.jraft.log;
 
 import java.nio.file.Path;
 
-/** The log's files hold what no crash can explain: going on could lose acknowledged entries, so the member must not start. */
+/** The log files have damage that a crash cannot explain. Continuing could lose acknowledged entries, so the member must not start. */
 public final class LogCorrupt extends RuntimeException {
     private final Path file;
     private final long offset;

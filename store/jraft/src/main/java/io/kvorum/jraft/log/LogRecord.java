@@ -6,17 +6,17 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One record of a segment: a header of 40 bytes, the payload, zeros up to a multiple of 8. Pure.
+ * One record of a segment: a 40-byte header, the payload, and zero padding to a multiple of 8.
  *
  * <pre>
  *  0 length of the payload   4 crc32c of all but itself   8 batch   16 index   24 term   32 place   36 kind
  * </pre>
  *
- * Batch and place are what tell a torn tail from corruption: a batch is written after the one before it was synced, so
- * a crash can only damage the last one.
+ * Batch and place distinguish a torn tail from corruption: a batch is written only after the previous one was synced, so
+ * a crash can damage only the last one.
  *
- * @param batch grows from batch to batch
- * @param place this record's place in its batch, from 0
+ * @param batch increases with each batch
+ * @param place the record's position in its batch, from 0
  */
 record LogRecord(StoredEntry entry, long batch, int place) {
     static final int HEADER = 40;

@@ -15,13 +15,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads the log's files at the start: cuts a torn tail off, refuses corruption. Used by one thread, once.
+ * Reads the log files at startup, truncates a torn tail and rejects corruption. Single-use and not thread-safe.
  *
  * <pre>
- *  good records | damage | nothing valid behind                          torn tail, cut
- *  good records | damage | valid records of the damaged batch behind     torn tail, cut (pages reach the disk unordered)
- *  good records | damage | a valid record of a later batch behind        corruption, refused: the damage was synced before
- *  damage in a segment that is not the last                              corruption, refused
+ *  good records | damage | nothing valid                        torn tail, truncated
+ *  good records | damage | valid records of the damaged batch   torn tail, truncated (pages reach the disk out of order)
+ *  good records | damage | a valid record of a later batch      corruption: the damaged batch had been synced
+ *  damage in a segment that is not the last                     corruption
  * </pre>
  */
 final class LogRecovery {

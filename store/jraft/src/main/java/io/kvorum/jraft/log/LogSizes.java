@@ -1,10 +1,10 @@
 package io.kvorum.jraft.log;
 
 /**
- * How the log's files grow.
+ * The sizes of the log files.
  *
- * @param segmentBytes a segment this large gets no further batch; only whole segments can be deleted
- * @param preallocateBytes zeros written ahead, so that most syncs need not write the file's size and block list too
+ * @param segmentBytes a segment of this size gets no further batch; only whole segments can be deleted
+ * @param preallocateBytes zeros written in advance, so that most syncs need not update the file's size and block list
  */
 public record LogSizes(int segmentBytes, int preallocateBytes) {
     /** 8 MiB: about one snapshot interval of ordinary objects, so that a truncated log really gives its space back. */

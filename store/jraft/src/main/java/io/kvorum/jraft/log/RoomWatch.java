@@ -2,7 +2,7 @@ package io.kvorum.jraft.log;
 
 import java.io.IOException;
 
-/** Is told when the disk has no room for more entries. Called by the thread that appends. */
+/** Is notified when the disk has no space for more entries. Called by the appending thread. */
 public interface RoomWatch {
     /** Nobody waits: the log then takes no more. */
     RoomWatch NONE = new RoomWatch() {
@@ -23,7 +23,7 @@ public interface RoomWatch {
     /** There was room after all. */
     void roomAgain();
 
-    /** A write that leaves nothing behind when the disk is full. */
+    /** A write that leaves no partial data when the disk is full. */
     interface Write<T> {
         T run() throws IOException;
     }

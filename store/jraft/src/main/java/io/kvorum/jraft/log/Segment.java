@@ -13,8 +13,8 @@ import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 
 /**
- * One file of the log and where its entries stand in it. Written by one thread; the index of entries is guarded by the
- * lock of {@link SegmentedLog}, reading an entry's bytes needs no lock.
+ * One log file and the offsets of its entries. One thread writes it. The lock of {@link SegmentedLog} guards the offsets; reading an
+ * entry's bytes needs no lock.
  */
 final class Segment implements Closeable {
     /** Of the kernel's cache, which keeps in one piece what was written in one piece. */

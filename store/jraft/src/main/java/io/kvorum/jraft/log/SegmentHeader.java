@@ -5,10 +5,10 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The first 40 bytes of a segment. Pure.
+ * The first 40 bytes of a segment.
  *
- * @param birth drawn from the same counter as the batch numbers: of two segments the later made has the larger one
- * @param voidsEarlier every segment with a smaller birth is void, though a crash may have left it behind
+ * @param birth taken from the same counter as the batch numbers, so a newer segment has a larger value
+ * @param voidsEarlier whether all segments with a smaller birth are obsolete, even if a crash left them on disk
  */
 record SegmentHeader(long firstIndex, long birth, boolean voidsEarlier) {
     static final int SIZE = 40;

@@ -19,8 +19,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The log on disk: append a batch (one sync), read, cut at either end, start over. One thread at a time may change it;
- * any thread may read it meanwhile.
+ * The Raft log on disk: appends a batch with one sync, reads, truncates at either end, and resets. One thread at a time may modify it;
+ * any thread may read it concurrently.
  */
 public final class SegmentedLog implements Closeable {
     private static final int KEPT_BUFFER = 1 << 20;

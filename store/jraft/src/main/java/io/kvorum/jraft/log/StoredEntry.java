@@ -2,9 +2,9 @@ package io.kvorum.jraft.log;
 
 import io.kvorum.model.Bytes;
 
-/** An entry as the log's files keep it. */
+/** An entry as stored in the log files. */
 public record StoredEntry(long index, long term, Kind kind, Bytes payload) {
-    /** What the payload is; the code is part of the file format. */
+    /** The payload type. The code is part of the file format. */
     public enum Kind {
         /** Opens a term; the payload is empty. */
         NO_OPERATION(1),

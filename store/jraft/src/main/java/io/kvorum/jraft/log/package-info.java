@@ -1,4 +1,4 @@
-/** The log's files: segments of checksummed records, safe against crashes and told apart from corruption. */
+/** The Raft log files: crash-safe segments of checksummed records, with corruption detection. */
 @NullMarked
 package io.kvorum.jraft.log;
 

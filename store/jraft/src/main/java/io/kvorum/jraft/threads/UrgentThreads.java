@@ -12,9 +12,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Votes and heartbeats come first: on a machine that is too busy the kernel runs their threads before others, or the members
- * would take each other for dead. Not the threads that write and apply entries: those would be woken for each entry, where
- * they take many at once. Only root may ask for that; for others everything stays as it is. Any thread.
+ * Raises the scheduling priority of the threads for votes and heartbeats, so that members on an overloaded host do not consider each
+ * other failed. The threads that write and apply entries are excluded: they would wake for each entry instead of batching. Has an effect
+ * only as root. Thread-safe.
  */
 public final class UrgentThreads {
     private static final Logger LOG = LoggerFactory.getLogger(UrgentThreads.class);

@@ -1,4 +1,4 @@
-/** Whose turn it is on a busy machine. */
+/** Scheduling priority of the Raft threads. */
 @NullMarked
 package io.kvorum.jraft.threads;
 

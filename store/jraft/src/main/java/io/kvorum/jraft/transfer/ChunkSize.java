@@ -4,7 +4,7 @@ import java.time.Duration;
 
 /**
  * Sizes the chunks of a download. Heartbeats queue behind a chunk at the slowest hop, so a chunk should not occupy the link for long.
- * Used by one thread.
+ * Not thread-safe.
  */
 final class ChunkSize {
     private static final int MIN_BYTES = 16 << 10;

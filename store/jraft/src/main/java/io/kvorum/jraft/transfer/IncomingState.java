@@ -19,8 +19,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Downloads the files of the leader's state and verifies them. What has arrived is kept for a while after a failure or a restart, and the next
- * download continues with it if the leader offers the same content. Thread-safe; one download runs at a time.
+ * Downloads and verifies the files of the leader's state. A partial download is kept for a while after a failure or a restart, and
+ * resumes if the leader offers the same content. Thread-safe; one download runs at a time.
  */
 public final class IncomingState {
     private static final Logger LOG = LoggerFactory.getLogger(IncomingState.class);

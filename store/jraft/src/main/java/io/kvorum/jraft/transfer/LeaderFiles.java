@@ -13,7 +13,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.ExecutionException;
 
-/** Reads the leader's files over the peer connection. Used by one thread. */
+/** Reads the leader's files over the peer connection. Not thread-safe. */
 public final class LeaderFiles implements RemoteFiles {
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(30);
     private static final Duration COPY_TIMEOUT = Duration.ofHours(1);

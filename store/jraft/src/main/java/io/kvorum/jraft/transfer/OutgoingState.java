@@ -19,7 +19,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Copies the state for members that need it, on a thread of its own. Receivers share a copy, and it is kept for a while after a broken
+ * Copies the state for members that need it, on a dedicated thread. Receivers share a copy, which is kept for a while after a failed
  * transfer so that the transfer can resume. Thread-safe; only the constructor waits for the disk.
  */
 public final class OutgoingState {

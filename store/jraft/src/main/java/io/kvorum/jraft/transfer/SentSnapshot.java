@@ -10,8 +10,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An open snapshot that can be sent. Only a sender asks for its URI, with the library's locks held, so that must not block. The library
- * closes it when the transfer has ended. Used by one thread at a time.
+ * An open snapshot that can be sent. Only a sender requests its URI, with JRaft's locks held, so that call must not block. JRaft closes
+ * it when the transfer finishes. Not thread-safe.
  */
 public final class SentSnapshot extends SnapshotReader {
     private final SnapshotReader files;

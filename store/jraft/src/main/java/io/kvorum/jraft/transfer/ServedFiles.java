@@ -18,7 +18,7 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Answers one receiver's requests for files, and tells it to retry while the state is being copied. Thread-safe. */
+/** Serves one receiver's file requests, and makes it retry while the state is being copied. Thread-safe. */
 final class ServedFiles implements FileReader {
     private static final long MAX_CHUNK_BYTES = 512 << 10;
 

@@ -20,8 +20,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Receives the leader's state as the newest snapshot, on a thread of its own. Every failure is reported as EBUSY, so that the leader
- * retries: the library would stop this member after EIO. Called by the library's threads.
+ * Receives the leader's state as the newest snapshot, on a dedicated thread. Every failure is reported as EBUSY, so that the leader
+ * retries: JRaft would stop this member after EIO. Called by JRaft's threads.
  */
 public final class SnapshotDownload extends SnapshotCopier {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotDownload.class);

@@ -19,10 +19,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Where members are reached, beside the addresses the log's configuration was made with: what they said themselves, what
- * others heard of them, what an operator told. A wrong entry does no harm: who answers is asked to prove who it is, and
- * the next address is tried. Kept in a file, so that a cluster that was renumbered while it was off finds together. Any
- * thread.
+ * Member addresses in addition to those in the Raft configuration, reported by the members themselves, by other members or
+ * by an operator. A wrong entry is harmless: the peer must authenticate, and otherwise the next address is tried. The
+ * addresses are stored in a file, so that members reconnect after their addresses changed while they were down. Thread-safe.
  *
  * <pre>
  *  one line each:  {@code <member> <number> <host> <port>}
@@ -41,7 +40,11 @@ public final class AddressBook {
     /** Held while the disk is waited for, which may take a slow one seconds: who dials does not wait with it. */
     private final Object writing = new Object();
 
-    /** @param number a later place of the same member has a larger one */
+    /**
+     * One address of a member.
+     *
+     * @param number is larger for a newer address of the same member
+     */
     public record Place(MemberId member, InetSocketAddress address, long number) {}
 
     public AddressBook(Path file, MemberId self, InetSocketAddress advertised) {

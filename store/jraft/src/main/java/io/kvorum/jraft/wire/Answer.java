@@ -2,7 +2,7 @@ package io.kvorum.jraft.wire;
 
 import com.google.protobuf.Message;
 
-/** What becomes of a request: exactly one of the two is called, once, on a thread that must not be blocked. */
+/** The callback of a request. Exactly one method is called, once, on a thread that must not block. */
 interface Answer {
     void arrived(Message answer);
 

@@ -7,7 +7,7 @@ import java.util.function.LongSupplier;
 /**
  * Limits the committed entries that a follower holds in memory while it applies them more slowly than they arrive. Thread-safe.
  *
- * <p>The library's own limit counts uncommitted entries too. A follower over that limit could reject the very entry that commits them.
+ * <p>JRaft's own limit includes uncommitted entries. A follower over that limit could reject the very entry that commits them.
  */
 final class ApplyBacklog {
     static final long MAX_BYTES = 16 << 20;

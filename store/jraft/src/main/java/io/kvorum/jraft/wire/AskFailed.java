@@ -1,8 +1,8 @@
 package io.kvorum.jraft.wire;
 
-/** A request got no answer. */
+/** A request received no response. */
 public final class AskFailed extends Exception {
-    /** How far the request surely did not, or may have, come. */
+    /** Indicates whether the request may have reached the peer. */
     public enum Reach {
         /** It never left this member. */
         NOT_SENT,

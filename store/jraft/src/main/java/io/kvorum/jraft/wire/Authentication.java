@@ -17,7 +17,7 @@ import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 
-/** Who stands at the other end of a connection. Any thread. */
+/** Authenticates the peer of a connection. Thread-safe. */
 final class Authentication {
     private final PeerSecurity security;
 

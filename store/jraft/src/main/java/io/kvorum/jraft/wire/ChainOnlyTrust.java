@@ -8,8 +8,8 @@ import javax.net.ssl.X509ExtendedTrustManager;
 import javax.net.ssl.X509TrustManager;
 
 /**
- * Checks a chain of certificates but not whether it names the host that was dialled: who the peer is, is decided by its
- * member id once the connection stands. Being an extended manager keeps TLS from adding the host check. Any thread.
+ * Verifies a certificate chain without hostname verification; the peer is identified by its member ID after the handshake. It is an
+ * extended trust manager so that TLS does not add the hostname check. Thread-safe.
  */
 final class ChainOnlyTrust extends X509ExtendedTrustManager {
     private final X509TrustManager chains;

@@ -15,8 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Which cluster a member belongs to, kept beside its log. Members of different clusters do not talk. A joining member
- * belongs to none until the first member of one speaks to it. Any thread.
+ * The ID of a member's cluster, stored next to its log. Members of different clusters reject each other. A joining member adopts the ID
+ * of the first member that connects to it. Thread-safe.
  */
 public final class ClusterName {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterName.class);

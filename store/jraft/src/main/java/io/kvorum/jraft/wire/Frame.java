@@ -5,6 +5,6 @@ import com.google.protobuf.Message;
 /**
  * A message on a stream.
  *
- * @param id chosen by who asks; the answer carries it too
+ * @param id chosen by the sender of a request and repeated in the response
  */
 record Frame(long id, Message message) {}

@@ -15,7 +15,7 @@ import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 
-/** A frame's bytes: 8 of id, 1 of type, the message. Any thread. */
+/** Encodes a frame: 8 bytes of ID, 1 byte of type, then the message. Thread-safe. */
 final class FrameMarshaller implements MethodDescriptor.Marshaller<Frame> {
     private static final int HEADER = 9;
 
@@ -34,7 +34,7 @@ final class FrameMarshaller implements MethodDescriptor.Marshaller<Frame> {
         return new Encoded(bytes);
     }
 
-    /** Tells gRPC its length and hands itself over in one piece, which spares copies. */
+    /** An encoded frame that reports its length to gRPC and drains in one piece, which avoids copies. */
     private static final class Encoded extends ByteArrayInputStream implements KnownLength, Drainable {
         Encoded(byte[] bytes) {
             super(bytes);

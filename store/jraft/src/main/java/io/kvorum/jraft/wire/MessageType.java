@@ -20,7 +20,7 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The messages that may travel between members; the code is part of the protocol, so never reuse one. */
+/** The types of peer messages. The codes are part of the protocol, so never reuse one. */
 enum MessageType {
     PING(1, RpcRequests.PingRequest.getDefaultInstance()),
     ERROR(2, RpcRequests.ErrorResponse.getDefaultInstance()),

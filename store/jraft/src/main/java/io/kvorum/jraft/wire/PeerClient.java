@@ -29,7 +29,7 @@ import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** The asking side of a member, as the consensus library wants it. Any thread. */
+/** JRaft's RPC client for one member. Thread-safe. */
 public final class PeerClient implements RpcClient {
     private static final long SWEEP_MILLIS = 50;
     /** A handshake on a starved machine takes seconds. */

@@ -6,7 +6,7 @@ import java.security.cert.X509Certificate;
 import java.util.Collection;
 import java.util.List;
 
-/** Decides whether a certificate, whose chain was found valid already, may speak for a member. Any thread. */
+/** Decides whether a certificate with a verified chain may authenticate as a member. Thread-safe. */
 @FunctionalInterface
 public interface PeerIdentity {
     String MEMBER = "kvorum://member/";

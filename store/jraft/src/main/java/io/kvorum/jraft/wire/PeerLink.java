@@ -23,8 +23,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The link to one peer: a TCP connection with one stream for each lane, both or none. It is made on demand and anew after it broke. Any thread; nothing
- * here blocks but {@link #awaitFirst}.
+ * The link to one peer: a TCP connection with one stream for each lane, which open and close together. It connects on demand and
+ * reconnects after a failure. Thread-safe; only {@link #awaitFirst} blocks.
  */
 final class PeerLink {
     private static final Logger LOG = LoggerFactory.getLogger(PeerLink.class);
@@ -176,7 +176,7 @@ final class PeerLink {
         drop("this member is stopping");
     }
 
-    /** One connection, from the first try to its end. */
+    /** One connection, from the attempt to connect until it closes. */
     private final class Attempt {
         private final InetSocketAddress address = network.addresses().toDial(name);
         private final List<ManagedChannel> channels = new CopyOnWriteArrayList<>();

@@ -7,8 +7,8 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 
 /**
- * A member's name inside the consensus library, which knows peers as {@code host:port}: here the host is
- * {@code <16 hex digits of the id>@<host>}, so that identity and address travel together. Pure.
+ * A member's name in JRaft, which identifies peers as {@code host:port}. The host is {@code <16 hex digits of the id>@<host>}, so that
+ * the name carries both the ID and the address. Stateless.
  */
 public final class PeerName {
     private PeerName() {}

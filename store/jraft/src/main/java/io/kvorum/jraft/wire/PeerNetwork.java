@@ -31,7 +31,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** What the two ends of a member's connections share: identity, keys, threads. Any thread. */
+/** The identity, keys and threads that a member's peer client and server share. Thread-safe. */
 public final class PeerNetwork implements AutoCloseable {
     /** Well above the largest message: a batch of entries stops growing at half a MiB, but one entry may be larger. */
     private static final int LARGEST_MESSAGE = 32 << 20;

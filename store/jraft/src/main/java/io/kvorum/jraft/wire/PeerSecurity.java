@@ -4,11 +4,11 @@ import io.kvorum.model.TlsRules;
 import javax.net.ssl.X509ExtendedKeyManager;
 import javax.net.ssl.X509TrustManager;
 
-/** How members prove to each other who they are. */
+/** The authentication method between members. */
 public sealed interface PeerSecurity {
     /**
-     * Both sides show a certificate. The managers are asked at each handshake, so they may change what they answer while
-     * the log runs. Host names and addresses are not compared: a member is known by its id, whatever its address.
+     * Mutual TLS. The managers are queried at each handshake, so certificates can change at run time. Hostnames and addresses are not
+     * verified: a member is identified by its ID.
      */
     record MutualTls(X509ExtendedKeyManager keys, X509TrustManager trust, PeerIdentity identity, TlsRules rules)
             implements PeerSecurity {
@@ -17,6 +17,6 @@ public sealed interface PeerSecurity {
         }
     }
 
-    /** Nobody proves anything: for tests and for a lone member, and only on a loopback address. */
+    /** No authentication: for tests and single-member clusters, and only on a loopback address. */
     record PlainOnLoopback() implements PeerSecurity {}
 }

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The answering side of a member, as the consensus library wants it; it listens on the given address only. Any thread. */
+/** JRaft's RPC server for one member. Listens only on the given address. Thread-safe. */
 public final class PeerServer implements RpcServer {
     private static final Logger LOG = LoggerFactory.getLogger(PeerServer.class);
 

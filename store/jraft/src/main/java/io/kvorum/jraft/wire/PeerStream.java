@@ -20,10 +20,10 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The asking end of one stream to a peer. Any thread may ask; answers arrive on the network's threads.
+ * The client side of one stream to a peer. Any thread may send; responses arrive on the network threads.
  *
  * <pre>
- *  opening --headers of a proven peer--> open --closed by either side--> closed
+ *  opening --headers of an authenticated peer--> open --closed by either side--> closed
  * </pre>
  */
 final class PeerStream {
@@ -39,7 +39,7 @@ final class PeerStream {
         CLOSED
     }
 
-    /** What the stream tells its link, on a thread of the network. */
+    /** Receives the stream's events on a network thread. */
     interface Listener {
         /** Why the other end is not who it should be; null when it is. */
         @Nullable

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The answering end of one stream from a proven peer. Requests arrive on a network thread, answers come from any. */
+/** The server side of one stream from an authenticated peer. Requests arrive on a network thread; any thread may respond. */
 final class ServedStream extends ServerCall.Listener<Frame> implements Connection {
     private static final Logger LOG = LoggerFactory.getLogger(ServedStream.class);
 

@@ -5,7 +5,7 @@ import io.grpc.ServerStreamTracer;
 import io.kvorum.raft.MemberId;
 import org.jspecify.annotations.Nullable;
 
-/** Counts what other members ask of this one, and what they are answered. Any thread. */
+/** Counts the traffic of requests from other members and of the responses to them. Thread-safe. */
 final class ServedTraffic extends ServerStreamTracer.Factory {
     private final PeerNetwork network;
 
@@ -18,7 +18,7 @@ final class ServedTraffic extends ServerStreamTracer.Factory {
         return new Tracer(headers);
     }
 
-    /** One stream; what comes before the caller has proven who it is counts for nobody. */
+    /** Traces one stream. Traffic before the peer is authenticated is not counted. */
     private final class Tracer extends ServerStreamTracer {
         private final Metadata headers;
         private volatile @Nullable TrafficCounter counter;

@@ -6,7 +6,7 @@ import io.kvorum.raft.Durations;
 import io.kvorum.raft.PeerTraffic;
 import java.util.concurrent.atomic.LongAdder;
 
-/** Counts what goes between this member and one other, whoever of the two asked. Any thread. */
+/** Counts the traffic between this member and one peer, in both directions. Thread-safe. */
 final class TrafficCounter {
     private final Durations roundTrips = Durations.ofRoundTrip();
     private final LongAdder sentBytes = new LongAdder();

@@ -1,4 +1,4 @@
-/** How members talk to each other: two gRPC streams to each peer, mutual TLS, frames. */
+/** The peer transport: two gRPC streams of frames to each peer, with mutual TLS. */
 @NullMarked
 package io.kvorum.jraft.wire;
 

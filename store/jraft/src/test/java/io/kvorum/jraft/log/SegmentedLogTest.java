@@ -56,7 +56,7 @@ class SegmentedLogTest {
     }
 
     @Test
-    void configurationsAreHandedOverWhenTheLogIsOpened() {
+    void configurationsAreReportedWhenTheLogIsOpened() {
         var configuration = new StoredEntry(2, 1, StoredEntry.Kind.CONFIGURATION, Bytes.utf8("voters=a"));
         try (var log = open()) {
             log.append(List.of(entry(1, 1, "a"), configuration));
@@ -241,7 +241,7 @@ class SegmentedLogTest {
     }
 
     @Test
-    void damageBeforeALaterBatchIsCorruptionAndTheStartIsRefused() throws IOException {
+    void damageBeforeALaterBatchIsCorruptionAndStartupFails() throws IOException {
         long begin;
         try (var log = SegmentedLog.open(folder, new LogSizes(1 << 20, 0), configurations::add)) {
             log.append(List.of(entry(1, 1, "one")));
@@ -261,7 +261,7 @@ class SegmentedLogTest {
     }
 
     @Test
-    void damageAfterACutSuffixIsStillToldApart() throws IOException {
+    void damageAfterATruncatedSuffixIsStillClassifiedCorrectly() throws IOException {
         long begin;
         try (var log = SegmentedLog.open(folder, new LogSizes(1 << 20, 0), configurations::add)) {
             log.append(List.of(entry(1, 1, "one"), entry(2, 1, "two"), entry(3, 1, "three")));

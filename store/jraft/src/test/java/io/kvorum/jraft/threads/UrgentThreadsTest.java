@@ -38,7 +38,7 @@ class UrgentThreadsTest {
     }
 
     @Test
-    void anUrgentThreadComesFirstAndThoseItStartsAreOrdinary() throws Exception {
+    void priorityIsRaisedButNotInheritedByChildThreads() throws Exception {
         int usual = niceness(SELF);
         var startedByIt = new FutureTask<>(() -> nicenessIn(USUAL));
 

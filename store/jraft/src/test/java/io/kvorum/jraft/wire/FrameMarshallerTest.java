@@ -43,7 +43,7 @@ class FrameMarshallerTest {
     }
 
     @Test
-    void aFrameThatIsCutOffIsRefused() throws IOException {
+    void truncatedFrameIsRejected() throws IOException {
         byte[] whole = bytes();
 
         for (int length : new int[] {0, 8, 9 + 2, whole.length - 1}) {

@@ -68,7 +68,7 @@ class PeerClientTest {
 
     /** Its caller would wait for ever, and what it keeps for the answer would never be free again. */
     @Test
-    void anAnswerArrivesThoughTheMembersThreadsTakeNothingMore() throws Exception {
+    void responseArrivesWhileTheThreadPoolIsSaturated() throws Exception {
         var burst = new CountDownLatch(1);
         try (ScheduledExecutorService timers = Executors.newSingleThreadScheduledExecutor();
                 PeerNetwork asking = network(here, timers);

@@ -26,7 +26,7 @@ class PeerLinkTest {
     private Path folder;
 
     @Test
-    void aPeerThatTakesTheConnectionAndNeverAnswersIsGivenUp() throws Exception {
+    void connectionToAPeerThatNeverRespondsIsAbandoned() throws Exception {
         InetAddress loopback = InetAddress.getLoopbackAddress();
         try (ServerSocket silent = new ServerSocket(0, 8, loopback);
                 ScheduledExecutorService timers = Executors.newSingleThreadScheduledExecutor()) {

@@ -23,7 +23,7 @@ class PeerStreamTest {
 
     /** Whoever asks would get an exception from a call that was cancelled, and the consensus library takes none. */
     @Test
-    void whoAsksWhileTheStreamIsClosedIsToldThatNothingWasSent() {
+    void requestOnAClosedStreamFailsAsNotSent() {
         var channel = new OneCallChannel();
         var traffic = new TrafficCounter();
         var stream = new PeerStream(channel, Lane.BULK, new Metadata(), traffic, new Indifferent());
@@ -118,7 +118,7 @@ class PeerStreamTest {
         public void quiet() {}
     }
 
-    /** As gRPC's: it takes no message once it is cancelled. */
+    /** A call that, like gRPC's, accepts no message after it is cancelled. */
     private static final class Call extends ClientCall<Frame, Frame> {
         private @Nullable Listener<Frame> listener;
         private boolean isCancelled;

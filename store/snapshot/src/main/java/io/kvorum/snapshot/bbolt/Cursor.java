@@ -6,10 +6,7 @@ import java.util.BitSet;
 import java.util.Deque;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Walks one tree in the order of its keys and proves that order on the way; holds one page of each level. Used by one
- * thread.
- */
+/** Iterates over one tree in key order and verifies that order. Holds one page per level. Not thread-safe. */
 public final class Cursor {
     private final Pages pages;
     private final BitSet seen;

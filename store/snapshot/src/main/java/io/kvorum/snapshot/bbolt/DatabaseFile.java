@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * An open file of the format, read page by page; buckets within buckets are refused. Any thread may open cursors; each
- * cursor belongs to one thread and dies with the file's {@link #close()}.
+ * An open bbolt file, read page by page. Nested buckets are rejected. Any thread may open cursors; each cursor belongs to one thread and
+ * is invalid after {@link #close()}.
  */
 public final class DatabaseFile implements AutoCloseable {
     private final Path file;
@@ -140,7 +140,7 @@ public final class DatabaseFile implements AutoCloseable {
         }
     }
 
-    /** Sees the whole file in order. */
+    /** Visits the whole file in order. */
     public interface Visitor {
         void bucket(Bytes name);
 

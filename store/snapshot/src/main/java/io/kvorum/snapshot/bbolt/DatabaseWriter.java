@@ -13,8 +13,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes a new, compact file from front to back, its meta pages last; what it holds in memory does not grow with the
- * file. A file that was not finished has no meta page and is refused by every reader. Used by one thread.
+ * Writes a new, compact file sequentially, in constant memory. The meta pages are written last, so every reader rejects an unfinished
+ * file. Not thread-safe.
  */
 public final class DatabaseWriter implements AutoCloseable {
     public static final int PAGE_SIZE = 4096;

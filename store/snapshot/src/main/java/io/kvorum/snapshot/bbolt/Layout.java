@@ -1,9 +1,9 @@
 package io.kvorum.snapshot.bbolt;
 
 /**
- * Numbers of the file format, all little-endian. A page has a header (id u64, flags u16, count u16, overflow u32) and
- * goes on over {@code overflow} more pages; then come {@code count} elements of 16 bytes, then keys and values, which
- * the elements point to relative to their own place. Stateless.
+ * Constants of the file format, which is little-endian. A page has a header (id u64, flags u16, count u16, overflow u32) and spans
+ * {@code overflow} additional pages. The header is followed by {@code count} elements of 16 bytes, then by the keys and values, whose
+ * offsets are relative to their element. Stateless.
  */
 final class Layout {
     static final int HEADER = 16;

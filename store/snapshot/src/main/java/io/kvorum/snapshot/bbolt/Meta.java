@@ -5,9 +5,9 @@ import java.nio.ByteOrder;
 import java.util.Optional;
 
 /**
- * The root of the file, kept twice in its first two pages: the valid one of the later transaction counts.
+ * The root of the file, stored in each of the first two pages. The valid copy with the later transaction is used.
  *
- * @param pages how many pages are in use or free: the first id never given out
+ * @param pages the number of used and free pages, which is the first unallocated ID
  */
 record Meta(int pageSize, long root, long sequence, long freelist, long pages, long transaction) {
     static final int BYTES = Layout.HEADER + 64;

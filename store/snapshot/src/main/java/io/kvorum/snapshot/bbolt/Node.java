@@ -5,10 +5,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Path;
 
-/**
- * One branch or leaf of a tree, read as a whole and proven to keep inside its own bytes. An immutable value; what it
- * gives out shares its memory.
- */
+/** A branch or leaf page, read whole and bounds-checked. Immutable; the returned bytes share its memory. */
 final class Node {
     private final Path file;
     private final long at;

@@ -9,10 +9,9 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Writes pages one behind the other through one buffer and counts their ids. Used by one thread.
+ * Writes pages sequentially through one buffer and assigns their IDs. Not thread-safe.
  *
- * <p>Brings what it wrote to the disk from time to time: a gigabyte that waits for the end would then hold up everybody
- * else's writes on the same disk, the store's log first.
+ * <p>Syncs periodically, because one large sync at the end would stall other writes to the same disk, above all the Raft log's.
  */
 final class PageSink {
     private static final int BUFFER_BYTES = 1 << 20;

@@ -10,7 +10,7 @@ import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Optional;
 
-/** Reads pages by their id and trusts nothing they say about their size. Any thread may call it. */
+/** Reads pages by ID and validates their declared sizes. Thread-safe. */
 final class Pages {
     private final Path file;
     private final FileChannel channel;
@@ -207,7 +207,7 @@ final class Pages {
         }
     }
 
-    /** Where a page and those it goes on over lie, as its header says, within the file. */
+    /** The location of a page and its overflow pages in the file, according to its header. */
     private record Extent(Path file, long id, int flags, int count, long overflow, long pageSize) {
         long pages() {
             return overflow + 1;

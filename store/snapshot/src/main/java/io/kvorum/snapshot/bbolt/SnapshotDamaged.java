@@ -2,7 +2,7 @@ package io.kvorum.snapshot.bbolt;
 
 import java.nio.file.Path;
 
-/** The content of a snapshot is not what it must be; says where in the file. Immutable. */
+/** A snapshot is corrupt. The message gives the location in the file. */
 public final class SnapshotDamaged extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

@@ -3,7 +3,7 @@ package io.kvorum.snapshot.bbolt;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** The disk refused an act on a snapshot's file: it is missing, forbidden, full or failing. Immutable. */
+/** An I/O error on a snapshot file: it is missing, access is denied, or the disk is full or failing. */
 public final class SnapshotInaccessible extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

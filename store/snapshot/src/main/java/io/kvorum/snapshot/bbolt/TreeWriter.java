@@ -11,11 +11,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds one tree from the bottom while its entries pass by in order; holds one unwritten page of each level. Used by
- * one thread.
+ * Builds one tree bottom-up from sorted entries. Holds one unwritten page per level. Not thread-safe.
  *
- * <p>A leaf is written once it fills its pages to nine tenths. Two entries of 2.1 KiB therefore share a leaf of several
- * pages instead of leaving half of a page of 4 KiB empty each.
+ * <p>A leaf is written once its pages are 90% full. Entries of 2.1 KiB therefore share a multi-page leaf instead of each leaving half of
+ * a 4 KiB page empty.
  */
 final class TreeWriter {
     private static final int MOST_LEAF_BYTES = 64 << 10;

@@ -1,4 +1,4 @@
-/** The file format of bbolt, the key-value file that etcd keeps and snapshots: reading it and writing it afresh. */
+/** Reads and writes the file format of bbolt, which etcd uses for its database and snapshots. */
 @NullMarked
 package io.kvorum.snapshot.bbolt;
 

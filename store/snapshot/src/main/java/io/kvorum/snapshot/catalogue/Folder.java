@@ -16,7 +16,7 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** The files of a catalogue: snapshots in their folder, what is known of them beside it. Used under the catalogue's lock. */
+/** The files of a catalogue: the snapshot directory and the metadata next to it. Guarded by the catalogue's lock. */
 record Folder(Path snapshots, Path metadata) {
     /** What a save under way is called; left behind only by a process that was killed. */
     static final String PART = ".part";

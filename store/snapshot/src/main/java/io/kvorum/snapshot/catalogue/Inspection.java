@@ -19,14 +19,14 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * What a look through a whole snapshot found: what a restore of it would bring. A value.
+ * A summary of what a snapshot would restore.
  *
- * @param clusterUid what Kubernetes tells clusters apart by, the uid of kube-system; empty when it has none
- * @param objects how many of Kubernetes there are alive, by kind
- * @param otherKeys how many keys are alive that hold no object of Kubernetes
- * @param nodes names of the cluster's nodes, at most a thousand
- * @param bootstrap the cluster's authorities, sealed to a token, by the names of their entries
- * @param isComplete whether all keys could be told apart; if not, the numbers of objects are too large
+ * @param clusterUid the UID of the kube-system namespace, which identifies the cluster; empty if there is none
+ * @param objects the number of live Kubernetes objects, by kind
+ * @param otherKeys the number of live keys that are not Kubernetes objects
+ * @param nodes the names of up to 1,000 nodes
+ * @param bootstrap the cluster's CAs, encrypted with a token, by entry name
+ * @param isComplete whether all keys could be deduplicated; if not, the object counts are too high
  */
 public record Inspection(
         SnapshotStatus status,
@@ -94,7 +94,7 @@ public record Inspection(
         return objects.values().stream().mapToLong(Long::longValue).sum();
     }
 
-    /** Counts while the history passes by. */
+    /** Counts objects during a scan of the history. */
     private static final class Tally {
         private final SeenKeys alive = new SeenKeys();
         private final SortedMap<String, Long> objects = new TreeMap<>();

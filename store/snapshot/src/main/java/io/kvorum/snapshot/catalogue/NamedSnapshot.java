@@ -2,7 +2,7 @@ package io.kvorum.snapshot.catalogue;
 
 import java.time.Instant;
 
-/** A snapshot wherever it is kept, as people tell it from others. */
+/** The identity of a snapshot, regardless of where it is stored. */
 public interface NamedSnapshot {
     SnapshotName name();
 

@@ -2,7 +2,7 @@ package io.kvorum.snapshot.catalogue;
 
 import java.util.Optional;
 
-/** Which kind of object a key of Kubernetes holds. Stateless. */
+/** Derives the object kind from a Kubernetes storage key. Stateless. */
 final class ObjectKind {
     private static final String REGISTRY = "/registry/";
     static final String NODES = "nodes";

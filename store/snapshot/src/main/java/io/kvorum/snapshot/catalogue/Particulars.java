@@ -12,11 +12,11 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * What was known of a snapshot when it was saved, kept in a small file beside it. A value.
+ * The metadata recorded when a snapshot is saved, stored in a small file next to it.
  *
- * @param hash as etcdctl shows it
- * @param tokenHash by which the token can be told that opens the cluster's authorities in it; empty when not known
- * @param objects how many of Kubernetes were alive, by kind
+ * @param hash as shown by etcdctl
+ * @param tokenHash identifies the token that decrypts the cluster's CAs in the snapshot; empty if unknown
+ * @param objects the number of live Kubernetes objects, by kind
  */
 public record Particulars(
         String node,

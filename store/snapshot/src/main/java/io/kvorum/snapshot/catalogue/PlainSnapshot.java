@@ -5,7 +5,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** A snapshot's file as it can be read: itself, or what its archive holds, unpacked until this is closed. One thread. */
+/**
+ * An uncompressed snapshot file: the file itself, or a temporary extraction of its archive that lasts until this is closed. Not
+ * thread-safe.
+ */
 public final class PlainSnapshot implements AutoCloseable {
     private final Path file;
     private final boolean isUnpacked;

@@ -9,12 +9,20 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Which snapshot somebody means who wrote a name, a part of one, or a date. */
+/** The result of looking up a snapshot by a name, part of a name, or a date. */
 public sealed interface Resolution<S extends NamedSnapshot> {
-    /** @param isExact whether it is called so; otherwise it is the newest of those that fit */
+    /**
+     * A snapshot was found.
+     *
+     * @param isExact whether the name matches exactly; otherwise it is the newest match
+     */
     record Found<S extends NamedSnapshot>(S snapshot, boolean isExact) implements Resolution<S> {}
 
-    /** @param candidates what there is, the newest first */
+    /**
+     * No snapshot was selected.
+     *
+     * @param candidates the available snapshots, newest first
+     */
     record Missing<S extends NamedSnapshot>(List<S> candidates) implements Resolution<S> {
         public Missing {
             candidates = List.copyOf(candidates);

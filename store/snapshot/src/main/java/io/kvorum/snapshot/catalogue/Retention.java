@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
 /**
  * Selects the snapshots to delete among those that one node saved under one name.
  *
- * @param justSaved counts as the newest, even if the clock has gone back
+ * @param justSaved is treated as the newest, even if the clock was set back
  */
 public record Retention(String prefix, String node, int keep, Optional<SnapshotName> justSaved) {
     public Retention(String prefix, String node, int keep) {

@@ -1,6 +1,6 @@
 package io.kvorum.snapshot.catalogue;
 
-/** Another snapshot is being saved, and one at a time is enough for the disk. Immutable. */
+/** Another snapshot is being saved. Only one runs at a time, to limit the disk load. */
 public final class SaveBusy extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

@@ -1,10 +1,10 @@
 package io.kvorum.snapshot.catalogue;
 
 /**
- * How to save a snapshot. A value.
+ * The parameters for saving a snapshot.
  *
- * @param prefix first part of its name
- * @param node that saves it, the second part
- * @param tokenHash by which the cluster's token can be told; empty when not known
+ * @param prefix the first part of its name
+ * @param node the node that saves it, which is the second part
+ * @param tokenHash identifies the cluster's token; empty if unknown
  */
 public record SaveOrder(String prefix, String node, boolean isCompressed, String tokenHash) {}

@@ -1,12 +1,12 @@
 package io.kvorum.snapshot.catalogue;
 
-/** Hears how far a save is; called by the thread that saves, often, and must not block. */
+/** Receives the progress of a save. Called frequently by the saving thread; must not block. */
 @FunctionalInterface
 public interface SaveProgress {
     /** @param done entries in this step; bytes when compressing and uploading */
     void reached(Step step, long done);
 
-    /** What is under way. */
+    /** The current step. */
     enum Step {
         WRITING,
         VERIFYING,

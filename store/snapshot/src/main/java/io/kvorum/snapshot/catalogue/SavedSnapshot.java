@@ -5,10 +5,10 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * A snapshot on this server's disk. A value.
+ * A snapshot on this server's disk.
  *
- * @param sizeBytes of the file as it is
- * @param particulars empty for a file that was not saved here
+ * @param sizeBytes the size of the file as stored
+ * @param particulars empty for a file that this server did not save
  */
 public record SavedSnapshot(
         SnapshotName name, Path file, long sizeBytes, Instant createdAt, Optional<Particulars> particulars)

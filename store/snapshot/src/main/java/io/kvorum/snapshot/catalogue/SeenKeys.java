@@ -2,10 +2,7 @@ package io.kvorum.snapshot.catalogue;
 
 import io.kvorum.model.Bytes;
 
-/**
- * Remembers keys by a hash of 64 bits each, in a table that grows up to a bound, so that a snapshot of any size can be
- * counted in little memory. Used by one thread.
- */
+/** A bounded set of 64-bit key hashes, used to count the keys of any snapshot in little memory. Not thread-safe. */
 final class SeenKeys {
     private static final int LEAST_SLOTS = 1 << 12;
     /** 32 MiB, room for two million keys; beyond it nothing new is remembered. */

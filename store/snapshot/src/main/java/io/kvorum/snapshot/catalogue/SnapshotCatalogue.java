@@ -18,8 +18,8 @@ import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * The snapshots in a folder. A snapshot is there under its name only once the disk has it and it was read through again.
- * Any thread may call; one process at a time saves.
+ * The snapshots in a directory. A snapshot gets its final name only after it is synced and verified. Thread-safe; one process at a time
+ * saves.
  */
 public final class SnapshotCatalogue {
     private final Path path;

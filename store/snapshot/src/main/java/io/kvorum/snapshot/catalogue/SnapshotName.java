@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** What a snapshot's file is called: {@code <prefix>-<node>-<unix seconds>}, and {@code .zip} when it is compressed. */
+/** The file name of a snapshot: {@code <prefix>-<node>-<unix seconds>}, with {@code .zip} if it is compressed. */
 public record SnapshotName(String text) implements Comparable<SnapshotName> {
     public static final String COMPRESSED = ".zip";
     private static final Pattern TIMED = Pattern.compile(".*-(\\d{1,11})(\\.zip)?");

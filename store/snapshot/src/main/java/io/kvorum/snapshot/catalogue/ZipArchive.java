@@ -21,7 +21,7 @@ import java.util.zip.ZipException;
 import java.util.zip.ZipInputStream;
 import java.util.zip.ZipOutputStream;
 
-/** A snapshot packed as K3s packs it: a zip file with the one file in it. Stateless. */
+/** A compressed snapshot in K3s's format: a zip archive with one file. Stateless. */
 final class ZipArchive {
     private static final int BUFFER_BYTES = 1 << 18;
 

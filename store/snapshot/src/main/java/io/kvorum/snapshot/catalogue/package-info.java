@@ -1,4 +1,4 @@
-/** The snapshots of a server: named, saved, verified, listed, pruned, found again. */
+/** Names, saves, verifies, lists, prunes and looks up the snapshots of a server. */
 @NullMarked
 package io.kvorum.snapshot.catalogue;
 

@@ -18,8 +18,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * Writes what a snapshot holds into a new state: all records, leases, users and roles. Members and alarms stay behind,
- * for they belong to the old cluster. Stateless; any thread may call it.
+ * Writes the records, leases, users and roles of a snapshot into a new state. Members and alarms are omitted, because they belong to the
+ * old cluster. Stateless.
  */
 public final class SnapshotRestore {
     /**

@@ -26,15 +26,15 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Writes all keys of another store into a new state of the embedded one. They keep their revisions, and all history before
- * the present counts as compacted. Stateless.
+ * Copies all keys of another store into a new state of the embedded store. The keys keep their revisions, and all earlier history is
+ * marked as compacted. Stateless.
  */
 public final class StoreCopy {
     private static final long CONTENT_BYTES = 1L << 30;
 
     private StoreCopy() {}
 
-    /** What was copied: so many keys, as they stood at the revision. */
+    /** The number of copied keys and the revision at which they were read. */
     public record Copied(Revision revision, long keys) {}
 
     /**

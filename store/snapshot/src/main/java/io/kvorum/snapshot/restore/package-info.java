@@ -1,4 +1,4 @@
-/** A snapshot becomes the state of a new cluster. */
+/** Restores a snapshot as the state of a new cluster. */
 @NullMarked
 package io.kvorum.snapshot.restore;
 

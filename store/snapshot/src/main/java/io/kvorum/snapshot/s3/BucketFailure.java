@@ -1,6 +1,6 @@
 package io.kvorum.snapshot.s3;
 
-/** A bucket did not do what was asked; the message says what was attempted and found. Immutable. */
+/** A failed S3 operation. The message gives the operation and the cause. */
 public final class BucketFailure extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

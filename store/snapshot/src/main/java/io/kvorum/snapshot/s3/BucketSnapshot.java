@@ -5,10 +5,10 @@ import io.kvorum.snapshot.catalogue.SnapshotName;
 import java.time.Instant;
 
 /**
- * A snapshot in a bucket. A value.
+ * A snapshot in a bucket.
  *
- * @param bucket by which settings it is found there
- * @param tokenHash of the server token that opens it; empty when nobody has looked or the bucket does not tell
+ * @param bucket the settings that locate it
+ * @param tokenHash the hash of the server token that decrypts it; empty if it was not fetched or is not available
  */
 public record BucketSnapshot(SnapshotName name, S3Settings bucket, long sizeBytes, Instant createdAt, String tokenHash)
         implements NamedSnapshot {

@@ -14,7 +14,7 @@ import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.S3Configuration;
 
-/** Makes clients of S3 as the settings say. Stateless. */
+/** Creates S3 clients from the settings. Stateless. */
 final class Connections {
     /** With pauses that double up to 20 seconds. */
     private static final int TRIES = 5;

@@ -3,7 +3,7 @@ package io.kvorum.snapshot.s3;
 import java.time.Duration;
 import software.amazon.awssdk.awscore.AwsRequestOverrideConfiguration;
 
-/** When one piece of work with a bucket must be over, however many requests it takes. Immutable. */
+/** The deadline of one S3 operation, across all its requests. Immutable. */
 record Deadline(long atNanos, Duration limit) {
     static Deadline in(Duration limit) {
         return new Deadline(System.nanoTime() + limit.toNanos(), limit);

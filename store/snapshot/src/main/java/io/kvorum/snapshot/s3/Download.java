@@ -17,7 +17,7 @@ import software.amazon.awssdk.core.sync.ResponseTransformer;
 import software.amazon.awssdk.http.AbortableInputStream;
 import software.amazon.awssdk.services.s3.model.GetObjectResponse;
 
-/** Takes an object's content into a file of its owner alone and checks its sum. One thread. */
+/** Downloads an object to a file that only its owner can read, and verifies the checksum. Not thread-safe. */
 final class Download implements ResponseTransformer<GetObjectResponse, Long> {
     private static final int BUFFER_BYTES = 1 << 17;
     private static final Set<StandardOpenOption> ANEW =

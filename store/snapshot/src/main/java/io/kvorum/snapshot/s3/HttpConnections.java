@@ -20,7 +20,7 @@ import javax.net.ssl.TrustManager;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.http.urlconnection.UrlConnectionFactory;
 
-/** Opens connections to a bucket, through a proxy where the settings or the environment want one. Any thread. */
+/** Opens connections to a bucket, through a proxy if the settings or the environment specify one. Thread-safe. */
 final class HttpConnections implements UrlConnectionFactory {
     private static final Duration CONNECT_LIMIT = Duration.ofSeconds(10);
     private static final Duration SILENCE_LIMIT = Duration.ofSeconds(60);
@@ -94,7 +94,10 @@ final class HttpConnections implements UrlConnectionFactory {
         }
     }
 
-    /** Tells a proxy once who uses it: when it asks again it has refused, and many wrong answers can lock an account. */
+    /**
+     * Sends the proxy credentials only once: a second challenge means that they were rejected, and repeated failures can lock an
+     * account.
+     */
     private static final class SingleUseAuthenticator extends Authenticator {
         private final ProxyAddress.Credentials credentials;
         private final AtomicBoolean isGiven = new AtomicBoolean();

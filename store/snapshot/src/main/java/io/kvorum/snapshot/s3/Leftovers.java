@@ -11,8 +11,8 @@ import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.MultipartUpload;
 
 /**
- * Parts that a killed process sent of a large snapshot: no list shows them and they cost money, until somebody aborts
- * their upload. Used by one thread, while no other upload of the same node and prefix is under way.
+ * Aborts the incomplete multipart uploads of killed processes, which listings do not show but which incur storage charges. Used by one
+ * thread, while no other upload with the same node and prefix is in progress.
  */
 final class Leftovers {
     private static final Logger LOG = LoggerFactory.getLogger(Leftovers.class);

@@ -8,9 +8,8 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * The hosts that are reached without a proxy, by the words of {@code NO_PROXY} as Go's programs understand them: a name with
- * all below it, {@code .example.com} for those below alone, an address, a range of addresses, each but the last with a port
- * if only that is meant, or {@code *}. What is none of these counts for nothing. Immutable.
+ * The hosts that bypass the proxy, parsed from {@code NO_PROXY} as Go does: a domain with its subdomains, {@code .example.com} for
+ * subdomains only, an IP address (these three with an optional port), a CIDR, or {@code *}. Other entries are ignored. Immutable.
  */
 final class NoProxyList {
     private final List<Entry> entries;
@@ -19,10 +18,14 @@ final class NoProxyList {
         this.entries = entries;
     }
 
-    /** @param address when the name is one */
+    /**
+     * A host to match.
+     *
+     * @param address present if the name is an IP address
+     */
     private record Host(String name, Optional<InetAddress> address, int port) {}
 
-    /** One word of the list. */
+    /** One entry of the list. */
     private interface Entry {
         boolean covers(Host host);
     }

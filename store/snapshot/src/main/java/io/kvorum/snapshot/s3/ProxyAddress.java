@@ -9,13 +9,13 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Where a proxy is, and as whom to use it. A value; its text hides who. */
+/** The address and credentials of a proxy. {@code toString} hides the credentials. */
 record ProxyAddress(Proxy.Type type, String host, int port, Optional<Credentials> credentials) {
     private static final Pattern FORM = Pattern.compile(
             "(?:([a-z][a-z0-9+.-]*)://)?(?:([^/]*)@)?(\\[[^]/]+]|[^]\\[:/@\\s]+)(?::(\\d{1,5}))?/?",
             Pattern.CASE_INSENSITIVE);
 
-    /** What the proxy asks for before it passes anything on. */
+    /** The proxy credentials. */
     record Credentials(String user, String password) {
         @Override
         public String toString() {

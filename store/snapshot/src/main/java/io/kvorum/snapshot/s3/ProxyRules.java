@@ -8,8 +8,8 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Through which proxy a bucket is reached: the one that is named for it; else what {@code HTTPS_PROXY}, {@code HTTP_PROXY}
- * and {@code NO_PROXY} say, as K3s's client reads them. A value; its text hides passwords.
+ * Selects the proxy for a bucket: the configured one, or else the one from {@code HTTPS_PROXY}, {@code HTTP_PROXY} and {@code NO_PROXY},
+ * as in K3s. {@code toString} hides passwords.
  */
 public final class ProxyRules {
     private static final Set<String> VARIABLES =

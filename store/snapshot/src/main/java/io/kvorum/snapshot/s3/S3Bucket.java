@@ -30,8 +30,8 @@ import software.amazon.awssdk.services.s3.model.S3Object;
 import software.amazon.awssdk.services.s3.model.ServerSideEncryption;
 
 /**
- * The snapshots in a bucket: {@code <folder>/<name>}, each with what tells its content, its node and its token in its
- * metadata. Any thread; every call ends at the deadline of the settings.
+ * The snapshots in a bucket, stored as {@code <prefix>/<name>} with metadata that identifies the content, node and token. Thread-safe;
+ * every call is limited by the configured timeout.
  */
 public final class S3Bucket implements AutoCloseable {
     static final String SUM = "kvorum-sha256";
@@ -250,7 +250,7 @@ public final class S3Bucket implements AutoCloseable {
                 cause);
     }
 
-    /** Requests that belong together. */
+    /** The requests of one operation. */
     private interface Work<T> {
         T run() throws IOException;
     }

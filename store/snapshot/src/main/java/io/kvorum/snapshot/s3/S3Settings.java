@@ -7,13 +7,17 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * Where snapshots are copied to, and how to get there. A value.
+ * The S3 destination of snapshots and its connection settings.
  *
- * @param credentials empty to take those of the machine, as Amazon's tools do
- * @param timeout of one upload, download or listing, all its tries together
+ * @param credentials empty to use the host's credentials, as the AWS tools do
+ * @param timeout the limit for one upload, download or listing, including retries
  */
 public record S3Settings(Place place, Connection connection, Optional<Credentials> credentials, Duration timeout) {
-    /** @param folder in the bucket, without slashes at its ends; empty for none */
+    /**
+     * The location of the snapshots.
+     *
+     * @param folder the key prefix, without leading or trailing slashes; may be empty
+     */
     public record Place(String bucket, String region, String folder) {
         String prefix() {
             return folder.isEmpty() ? "" : folder + "/";
@@ -25,12 +29,13 @@ public record S3Settings(Place place, Connection connection, Optional<Credential
     }
 
     /**
-     * @param endpoint host and perhaps port
-     * @param isPlain HTTP without TLS
-     * @param isUnverified any certificate is taken
-     * @param authority file that holds the certificates to trust besides the system's, or themselves, in PEM form or
-     *     that in base64; may be empty
-     * @param proxies on the way there
+     * The connection settings.
+     *
+     * @param endpoint the host and an optional port
+     * @param isPlain whether to use HTTP without TLS
+     * @param isUnverified whether to skip certificate verification
+     * @param authority CA certificates to trust in addition to the system's: a file name, PEM, or base64-encoded PEM; may be empty
+     * @param proxies the rules that select a proxy
      */
     public record Connection(
             String endpoint,
@@ -77,7 +82,7 @@ public record S3Settings(Place place, Connection connection, Optional<Credential
         }
     }
 
-    /** Where the bucket's name stands in an address. */
+    /** The bucket addressing style. */
     public enum Lookup {
         /** In the host's name at Amazon, in the path elsewhere. */
         AUTO,
@@ -86,7 +91,7 @@ public record S3Settings(Place place, Connection connection, Optional<Credential
     }
 
     /**
-     * Keys of an account; its text hides them.
+     * The keys of an account. {@code toString} hides them.
      *
      * @param sessionToken may be empty
      */

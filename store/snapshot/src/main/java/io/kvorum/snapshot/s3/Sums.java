@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.util.HexFormat;
 
-/** Sums by which a file is known on either side. Stateless. */
+/** Computes the checksums of local and uploaded files. Stateless. */
 final class Sums {
     private Sums() {}
 

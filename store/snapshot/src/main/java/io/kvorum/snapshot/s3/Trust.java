@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Whom to believe that a server is the bucket's: authorities named by the settings, this machine's, Java's. Stateless. */
+/** Builds the trust store for the S3 endpoint from the configured CAs, the host's and the Java runtime's. Stateless. */
 final class Trust {
     private static final Logger LOG = LoggerFactory.getLogger(Trust.class);
 

@@ -22,7 +22,7 @@ import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.CompletedMultipartUpload;
 import software.amazon.awssdk.services.s3.model.CompletedPart;
 
-/** One file on its way into a bucket, in parts if it is large; nothing but buffers is held in memory. One thread. */
+/** Uploads one file to a bucket, as a multipart upload if it is large. Holds only buffers in memory. Not thread-safe. */
 final class Upload {
     private static final int BUFFER_BYTES = 1 << 17;
     private static final long LEAST_PART_BYTES = 16L << 20;

@@ -1,4 +1,4 @@
-/** Snapshots in a bucket of S3 or of a server that speaks its protocol. */
+/** Snapshots in S3 or S3-compatible object storage. */
 @NullMarked
 package io.kvorum.snapshot.s3;
 

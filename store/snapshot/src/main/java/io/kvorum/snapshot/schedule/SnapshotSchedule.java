@@ -11,8 +11,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes a snapshot at each of the schedule's times, on a thread of its own. Times that passed while nobody could, are
- * caught up by one snapshot. A snapshot that fails is tried again at the next time.
+ * Takes snapshots on a schedule, on a dedicated thread. One snapshot makes up for all missed times. A failed snapshot is retried at the
+ * next scheduled time.
  */
 public final class SnapshotSchedule implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotSchedule.class);

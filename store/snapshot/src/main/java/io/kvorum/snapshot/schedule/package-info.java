@@ -1,4 +1,4 @@
-/** When snapshots are taken by themselves. */
+/** Scheduled snapshots. */
 @NullMarked
 package io.kvorum.snapshot.schedule;
 

@@ -103,7 +103,7 @@ class DatabaseTest {
     }
 
     @Test
-    void keysOutOfOrderAreRefused() {
+    void keysOutOfOrderAreRejected() {
         try (DatabaseWriter writer = DatabaseWriter.create(folder.resolve("a"))) {
             writer.bucket(Bytes.utf8("b"));
             writer.put(Bytes.utf8("k"), Bytes.EMPTY);
@@ -115,7 +115,7 @@ class DatabaseTest {
     }
 
     @Test
-    void theOlderMetaIsTakenWhenTheNewerIsTorn() throws Exception {
+    void olderMetaIsUsedWhenTheNewerIsTorn() throws Exception {
         Path file = folder.resolve("a");
         NavigableMap<Bytes, NavigableMap<Bytes, Bytes>> model = randomModel(new SplittableRandom(8));
         write(file, model);
@@ -127,7 +127,7 @@ class DatabaseTest {
     }
 
     @Test
-    void aFileThatWasNotFinishedIsRefused() {
+    void unfinishedFileIsRejected() {
         Path file = folder.resolve("a");
         try (DatabaseWriter writer = DatabaseWriter.create(file)) {
             writer.bucket(Bytes.utf8("b"));

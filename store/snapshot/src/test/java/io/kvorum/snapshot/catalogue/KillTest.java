@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A process that saves and prunes is killed at any moment: what is listed is whole, and nothing else stays. */
+/** Kills a process at random while it saves and prunes: every listed snapshot must be complete, and no other file may remain. */
 class KillTest {
     private static final int ROUNDS = 6;
 

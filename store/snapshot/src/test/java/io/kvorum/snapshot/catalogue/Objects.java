@@ -12,7 +12,7 @@ import io.kvorum.snapshot.SnapshotContent;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 
-/** A content made of a few objects; used by one thread. */
+/** Snapshot content with a few objects. Not thread-safe. */
 final class Objects implements SnapshotContent {
     private final NavigableMap<Bytes, Bytes> records = new TreeMap<>();
     private long revision = 1;

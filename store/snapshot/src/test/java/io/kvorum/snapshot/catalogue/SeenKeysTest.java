@@ -18,7 +18,7 @@ final class SeenKeysTest {
     }
 
     @Test
-    void keysThatCameAndWentTakeNoRoom() {
+    void deletedKeysUseNoCapacity() {
         for (int i = 0; i < 100_000; i++) {
             assertThat(seen.add(key(i))).isTrue();
             assertThat(i < 100 || seen.remove(key(i - 100))).isTrue();
@@ -27,7 +27,7 @@ final class SeenKeysTest {
     }
 
     @Test
-    void moreKeysThanThereIsRoomForAreSaidToBe() {
+    void exceedingTheCapacityIsReported() {
         for (int i = 0; i < 5000; i++) {
             seen.add(key(i));
         }

@@ -52,7 +52,7 @@ class SnapshotCatalogueTest {
     }
 
     @Test
-    void whatIsKnownOfASnapshotLiesBesideItAndCountsLivingObjects() {
+    void metadataIsStoredNextToTheSnapshotAndCountsLiveObjects() {
         SavedSnapshot saved = save("etcd-snapshot", NOON, false);
 
         assertThat(saved.particulars()).hasValueSatisfying(known -> {
@@ -99,7 +99,7 @@ class SnapshotCatalogueTest {
     }
 
     @Test
-    void aSecondSaveAtTheSameTimeIsRefused() throws Exception {
+    void concurrentSaveIsRejected() throws Exception {
         var order = new SaveOrder("etcd-snapshot", "h1", false, "");
         var refused = new AtomicReference<Throwable>();
         SaveProgress meanwhile = (step, done) -> {
@@ -124,7 +124,7 @@ class SnapshotCatalogueTest {
     }
 
     @Test
-    void whatAKilledProcessLeftIsNotShownAndGoesWithTheNextSave() throws Exception {
+    void filesOfAKilledProcessAreHiddenAndDeletedByTheNextSave() throws Exception {
         save("etcd-snapshot", NOON, false);
         Files.writeString(folder.resolve("etcd-snapshot-h1-1.db.part"), "half");
         Files.writeString(base.resolve(".metadata/etcd-snapshot-h1-1"), "{}");
@@ -176,7 +176,7 @@ class SnapshotCatalogueTest {
     }
 
     @Test
-    void deletingWhatIsNotThereSaysSo() {
+    void deletingAMissingSnapshotIsReported() {
         SavedSnapshot saved = save("etcd-snapshot", NOON, false);
 
         assertThat(catalogue.delete(saved.name())).isTrue();
@@ -184,7 +184,7 @@ class SnapshotCatalogueTest {
     }
 
     @Test
-    void aDamagedSnapshotIsRefusedWithThePlaceOfTheDamage() throws Exception {
+    void damagedSnapshotIsRejectedWithTheLocationOfTheDamage() throws Exception {
         SavedSnapshot saved = save("etcd-snapshot", NOON, false);
         byte[] bytes = Files.readAllBytes(saved.file());
         bytes[5000] ^= 1;
@@ -225,7 +225,7 @@ class SnapshotCatalogueTest {
     }
 
     @Test
-    void aNameCannotLeadOutOfTheFolder() {
+    void nameCannotEscapeTheDirectory() {
         assertThatThrownBy(() -> new SnapshotName("../token")).isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> new SnapshotName(".metadata")).isInstanceOf(IllegalArgumentException.class);
     }

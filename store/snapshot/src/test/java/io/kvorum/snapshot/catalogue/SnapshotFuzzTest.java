@@ -14,7 +14,7 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Whatever bytes are flipped or cut: a snapshot is told apart from what was saved, or is what was saved. */
+/** Tests that a snapshot with flipped or truncated bytes is either rejected or equal to what was saved. */
 class SnapshotFuzzTest {
     private static final int ROUNDS = 600 * Integer.getInteger("fuzz.scale", 1);
     private static final int TRAILER = 32;
@@ -25,21 +25,21 @@ class SnapshotFuzzTest {
     private Path base;
 
     @Test
-    void aDamagedFileIsNeverTakenForAWholeOne() throws Exception {
+    void damagedFileIsNeverAcceptedAsIntact() throws Exception {
         Path file = save(false);
         Inspection whole = SnapshotCatalogue.inspect(file);
         fuzz(file, 1, false, seen -> assertThat(seen).isEqualTo(whole));
     }
 
     @Test
-    void aDamagedArchiveIsNeverTakenForAWholeOne() throws Exception {
+    void damagedArchiveIsNeverAcceptedAsIntact() throws Exception {
         Path file = save(true);
         Inspection whole = SnapshotCatalogue.inspect(file);
         fuzz(file, 2, false, seen -> assertThat(seen).isEqualTo(whole));
     }
 
     @Test
-    void aFileThatSomebodySealedAgainNeverBreaksTheReader() throws Exception {
+    void damagedFileWithARecomputedChecksumNeverBreaksTheReader() throws Exception {
         fuzz(save(false), 3, true, seen -> assertThat(seen.objectCount()).isNotNegative());
     }
 

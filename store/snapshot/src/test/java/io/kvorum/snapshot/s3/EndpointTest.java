@@ -49,7 +49,7 @@ class EndpointTest {
         assertThat(asked.addresses).containsOnly(expected);
     }
 
-    /** Notes where requests would go, and sends none. */
+    /** Records the destinations of requests without sending them. */
     private static final class Asked implements SdkHttpClient {
         private final List<String> addresses = new ArrayList<>();
 

@@ -12,13 +12,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Expectations are those of Go's {@code golang.org/x/net/http/httpproxy}. */
+/** Tests proxy selection against the behavior of Go's {@code golang.org/x/net/http/httpproxy}. */
 class ProxyRulesTest {
     private static final Map<String, String> BOTH =
             Map.of("HTTPS_PROXY", "http://secure:3128", "HTTP_PROXY", "http://plain:3128");
 
     @Test
-    void eachSchemeHasAVariableOfItsOwn() {
+    void eachSchemeHasASeparateVariable() {
         assertThat(proxy("https://s3.example", BOTH)).contains("secure:3128");
         assertThat(proxy("http://s3.example", BOTH)).contains("plain:3128");
         assertThat(proxy("https://s3.example", Map.of("HTTP_PROXY", "http://plain:3128")))
@@ -54,14 +54,14 @@ class ProxyRulesTest {
             https://localhost:9000     | ''                                                  | true
             https://127.0.0.9:9000     | ''                                                  | true
             """)
-    void noProxyStandsBeforeTheHostsThatAreListed(String target, String list, boolean isDirect) {
+    void hostsInNoProxyBypassTheProxy(String target, String list, boolean isDirect) {
         Map<String, String> environment = Map.of("HTTPS_PROXY", "proxy", "NO_PROXY", list);
 
         assertThat(proxy(target, environment).isEmpty()).isEqualTo(isDirect);
     }
 
     @Test
-    void aProxyThatIsNamedCountsForAllHosts() {
+    void configuredProxyAppliesToAllHosts() {
         var rules = new ProxyRules("http://own:8080", Map.of("HTTPS_PROXY", "other:1", "NO_PROXY", "*"));
 
         assertThat(rules.forTarget(URI.create("https://localhost")))
@@ -70,7 +70,7 @@ class ProxyRulesTest {
     }
 
     @Test
-    void aProxysAddressMaySayWhoUsesItAndLeaveOutThePort() {
+    void proxyAddressMayHaveCredentialsAndOmitThePort() {
         ProxyAddress address = ProxyAddress.parse("http://shop%40site:a+b%25:c@[fd00::1]", "it");
 
         assertThat(address.credentials()).contains(new ProxyAddress.Credentials("shop@site", "a+b%:c"));
@@ -91,7 +91,7 @@ class ProxyRulesTest {
                 "user:s3cret",
                 "http://"
             })
-    void whatIsNoProxysAddressIsRefusedWithoutTellingThePassword(String text) {
+    void invalidProxyAddressIsRejectedWithoutRevealingThePassword(String text) {
         assertThatThrownBy(() -> new ProxyRules(text, Map.of()))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("--etcd-s3-proxy must be")

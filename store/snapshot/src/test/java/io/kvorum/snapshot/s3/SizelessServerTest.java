@@ -22,7 +22,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A server of S3, or a proxy before it, whose answers have no {@code Content-Length}. */
+/** Tests an S3 server, or a proxy in front of it, whose responses have no {@code Content-Length}. */
 class SizelessServerTest {
     private static final SnapshotName NAME = new SnapshotName("on-demand-h1-1770000000");
 
@@ -80,7 +80,7 @@ class SizelessServerTest {
     }
 
     @Test
-    void aSnapshotIsReadBackWhereTheServerTellsNoSize() throws IOException {
+    void snapshotIsReadBackWhenTheServerReportsNoSize() throws IOException {
         Path file = Files.writeString(folder.resolve("sent"), "a snapshot");
         var saved = new SavedSnapshot(NAME, file, Files.size(file), Instant.EPOCH, Optional.empty());
 

@@ -28,7 +28,7 @@ final class TrustTest {
     private Path folder;
 
     @Test
-    void theAuthoritiesOfTheMachineAreBelievedBesideJavas() throws IOException {
+    void hostCasAreTrustedInAdditionToJavas() throws IOException {
         Path bundle = Files.writeString(folder.resolve("ca-certificates.crt"), SITE);
 
         assertThat(subjects("", List.of(folder.resolve("none"), bundle))).contains("CN=site");
@@ -36,12 +36,12 @@ final class TrustTest {
     }
 
     @Test
-    void anAuthorityThatIsNamedIsBelievedBesideThem() {
+    void configuredCaIsAlsoTrusted() {
         assertThat(subjects(SITE, List.of())).contains("CN=site").hasSizeGreaterThan(1);
     }
 
     @Test
-    void aMachineWhoseAuthoritiesCannotBeReadBelievesJavas() throws IOException {
+    void javaCasAreTrustedWhenTheHostCasCannotBeRead() throws IOException {
         Path bundle = Files.writeString(folder.resolve("ca-certificates.crt"), "-----BEGIN CERTIFICATE-----\nno\n");
 
         assertThat(subjects("", List.of(bundle))).isNotEmpty();

@@ -55,7 +55,7 @@ class SnapshotScheduleTest {
                 "CRON_TZ=Nowhere 0 6 * * *",
                 "TZ=UTC"
             })
-    void whatIsNoScheduleIsRefused(String text) {
+    void invalidScheduleIsRejected(String text) {
         assertThatThrownBy(() -> CronTimes.parse(text, ZoneOffset.UTC)).isInstanceOf(IllegalArgumentException.class);
     }
 
@@ -78,7 +78,7 @@ class SnapshotScheduleTest {
     }
 
     @Test
-    void aTimeThatComesIsKept() throws Exception {
+    void snapshotIsTakenAtTheScheduledTime() throws Exception {
         now.set(Instant.parse("2026-02-09T12:59:59.900Z"));
         Semaphore started = new Semaphore(0);
         Supplier<Optional<Instant>> latest = () -> {

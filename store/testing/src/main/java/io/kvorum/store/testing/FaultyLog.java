@@ -10,7 +10,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** A log of one member that loses its leader or the room on its disk when a test says so. Any thread. */
+/** A single-member log that simulates the loss of its leader or a full disk on request. Thread-safe. */
 public final class FaultyLog extends SingleMemberLog {
     private final CountDownLatch barrierAsked = new CountDownLatch(1);
     private final CountDownLatch closed = new CountDownLatch(1);

@@ -15,7 +15,7 @@ import java.time.Instant;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Passes every call on to another store; a test overrides what is to go wrong. */
+/** Forwards every call to another store. A test overrides the calls that should fail. */
 public abstract class ForwardingStore implements Store {
     private final Store store;
 

@@ -13,7 +13,7 @@ import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What is acknowledged survives {@code kill -9} of the process that holds the store. */
+/** Tests that acknowledged writes survive {@code kill -9} of the store's process. */
 public abstract class KillConformance {
     private static final int ROUNDS = 4;
     private static final int WRITERS = 8;

@@ -19,9 +19,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A log of one member in this process that commits at once and keeps nothing on disk. What the state machine has not
- * persisted is lost when the process is killed, and nothing when the log is closed. Any thread may call it; the state
- * machine is driven by a thread of its own.
+ * An in-process, single-member log that commits immediately and stores nothing on disk. Entries that the state machine has not persisted
+ * are lost if the process is killed, but not if the log is closed. Thread-safe; a dedicated thread drives the state machine.
  */
 public class SingleMemberLog implements ReplicatedLog {
     private static final MemberId SELF = new MemberId(1);

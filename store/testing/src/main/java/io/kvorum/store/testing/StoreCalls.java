@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** A store's calls with text for keys, values and events, so that a test reads as a script. */
+/** Wraps a store with text keys, values and events, to keep tests short. */
 public interface StoreCalls {
     /** How long a test waits for what must happen. */
     Duration PATIENCE = Duration.ofSeconds(20);

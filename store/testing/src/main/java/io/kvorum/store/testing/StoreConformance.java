@@ -22,8 +22,8 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 /**
- * What every {@link Store} must do when it is read and written, whatever it keeps its data in. The tests of an
- * implementation extend this class and {@link WatchConformance}.
+ * The conformance suite for reads and writes of every {@link Store}. The tests of an implementation extend this class and {@link
+ * WatchConformance}.
  */
 public abstract class StoreConformance extends StoreFixture {
     @Test

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** etcd's guarantees for watches, which every store gives: ordered, unique, reliable, atomic, resumable, bookmarkable. */
+/** Tests etcd's watch guarantees, which every store provides: ordered, unique, reliable, atomic, resumable and bookmarkable. */
 public abstract class WatchConformance extends StoreFixture {
     @Test
     void aWatchSeesChangesInOrderWithWhatWasBefore() throws Exception {

@@ -1,4 +1,4 @@
-/** What tests of several rooms need of a store: logs of one member, and the suite that every {@code Store} must pass. */
+/** Shared store test support: single-member logs, and the conformance suite for every {@code Store}. */
 @NullMarked
 package io.kvorum.store.testing;
 
