@@ -8,7 +8,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>engine</artifactId>
-  <description>The store's one door: propose, commit, apply, answer.</description>
+  <description>The embedded datastore: proposes, commits and applies requests through Raft.</description>
 
   <dependencies>
     <dependency>

@@ -8,7 +8,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>external-etcd</artifactId>
-  <description>The Store on an etcd cluster that runs elsewhere.</description>
+  <description>The Store on an external etcd cluster.</description>
 
   <dependencies>
     <dependency>

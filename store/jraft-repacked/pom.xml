@@ -8,10 +8,10 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>jraft-repacked</artifactId>
-  <description>SOFAJRaft's core with its protobuf classes generated anew: docs/decisions/consensus.md says why.</description>
+  <description>SOFAJRaft's core with regenerated protobuf classes; see docs/decisions/consensus.md.</description>
 
   <dependencies>
-    <!-- Only read at build time: its classes are unpacked into this module, the stale generated ones left out. -->
+    <!-- Only read at build time: its classes are unpacked into this module, except for the outdated generated ones. -->
     <dependency>
       <groupId>com.alipay.sofa</groupId>
       <artifactId>jraft-core</artifactId>
@@ -81,7 +81,7 @@
               </artifactItems>
             </configuration>
           </execution>
-          <!-- The providers are left out too: this product's own stand in META-INF/services of the jraft module. -->
+          <!-- The service providers are excluded too: Kvorum's are in META-INF/services of the jraft module. -->
           <execution>
             <id>classes</id>
             <phase>process-resources</phase>

@@ -8,7 +8,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>jraft</artifactId>
-  <description>The replicated log on SOFAJRaft, the only importer of it.</description>
+  <description>The replicated log on SOFAJRaft. No other module uses that library.</description>
 
   <dependencies>
     <dependency>

@@ -8,7 +8,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>mvcc</artifactId>
-  <description>etcd's data model as a pure machine.</description>
+  <description>etcd's data model as a deterministic state machine.</description>
 
   <dependencies>
     <dependency>

@@ -8,7 +8,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>raft</artifactId>
-  <description>The replicated log as the rest of the house sees it.</description>
+  <description>The interface of the replicated log, independent of the Raft library.</description>
 
   <dependencies>
     <dependency>

@@ -8,7 +8,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>snapshot</artifactId>
-  <description>etcd's own snapshot file: format, catalogue, schedule, restore.</description>
+  <description>Snapshots in etcd's file format: catalogue, schedule, S3 and restore.</description>
 
   <dependencies>
     <dependency>

@@ -8,7 +8,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>sql</artifactId>
-  <description>External datastores behind the Store interface.</description>
+  <description>The Store on SQLite, PostgreSQL and MySQL, using kine's table.</description>
 
   <dependencies>
     <dependency>

@@ -8,7 +8,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>store-testing</artifactId>
-  <description>For tests: logs of one member, and the suite that every Store must pass.</description>
+  <description>Test support: single-member logs, and the conformance suite for every Store.</description>
 
   <dependencies>
     <dependency>

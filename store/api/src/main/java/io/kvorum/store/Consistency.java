@@ -2,8 +2,8 @@ package io.kvorum.store;
 
 /** The consistency level of a read. */
 public enum Consistency {
-    /** Sees every write acknowledged before the read began; needs a quorum. */
+    /** Sees every write acknowledged before the read started; needs a quorum. */
     LINEARIZABLE,
-    /** Sees this replica as it is; works without a quorum. */
+    /** Reads this replica's current state; works without a quorum. */
     SERIALIZABLE
 }

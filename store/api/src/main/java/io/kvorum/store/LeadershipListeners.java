@@ -13,7 +13,7 @@ public final class LeadershipListeners implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(LeadershipListeners.class);
     private static final int MOST_WAITING = 256;
 
-    /** When it is full the oldest news is dropped: only the newest still means something. */
+    /** When the queue is full, the oldest notification is dropped, because only the newest matters. */
     private final BlockingQueue<Runnable> news = new ArrayBlockingQueue<>(MOST_WAITING);
 
     private final List<Store.LeadershipListener> listeners = new ArrayList<>();
@@ -30,7 +30,7 @@ public final class LeadershipListeners implements AutoCloseable {
         post(() -> listener.leadership(now));
     }
 
-    /** @param now null while this server does not lead */
+    /** @param now null while this server is not the leader */
     public synchronized void changed(@Nullable Fence now) {
         fence = now;
         for (Store.LeadershipListener listener : listeners) {
@@ -38,7 +38,7 @@ public final class LeadershipListeners implements AutoCloseable {
         }
     }
 
-    /** What listeners are told of in a moment. */
+    /** The current fence, of which listeners may not have been notified yet. */
     public synchronized @Nullable Fence fence() {
         return fence;
     }

@@ -39,24 +39,24 @@ public interface Store extends AutoCloseable {
                 if (consistency == Consistency.LINEARIZABLE) {
                     throw e;
                 }
-                consistency = Consistency.LINEARIZABLE; // the member that answered lags behind
+                consistency = Consistency.LINEARIZABLE; // the member that responded is lagging
             }
         }
     }
 
     /**
-     * Runs a transaction; a single put or delete is one without compares. All it writes is there at the revision of the
-     * answer, which is also the one that its first writing operation gave its key. The embedded store makes one revision of
-     * a transaction, as etcd does; a store in a database makes one for each key.
+     * Runs a transaction; a single put or delete is one without compares. All its writes are visible at the response's revision, which
+     * is also the revision of its first write operation. The embedded store creates one revision per transaction, as etcd does; a SQL
+     * store creates one per key.
      */
     default Answered<Answer.OfTxn> txn(Operation.Txn txn) {
         return txn(txn, null);
     }
 
-    /** Runs a transaction that only the leader of the fence's term may make. */
+    /** Runs a transaction that succeeds only in the fence's term. */
     Answered<Answer.OfTxn> txn(Operation.Txn txn, @Nullable Fence fence);
 
-    /** Forgets history before the revision; reads and watches of it then answer {@link StoreException.Compacted}. */
+    /** Compacts the history before the revision. Reads and watches of it then fail with {@link StoreException.Compacted}. */
     void compact(Revision revision);
 
     /** @throws StoreException.Compacted at once when the start is compacted */
@@ -66,16 +66,15 @@ public interface Store extends AutoCloseable {
     Revision readBarrier();
 
     /**
-     * As {@link #readBarrier()}, for a reader that has something better to do than wait for a leader that is gone: after
-     * its patience it goes on waiting only while this replica knows who leads.
+     * Like {@link #readBarrier()}, but after {@code patience} it keeps waiting only while this replica has a leader.
      *
-     * @throws StoreException.NoQuorum also when patience is over and no leader is known
+     * @throws StoreException.NoQuorum also if that time has passed and there is no leader
      */
     Revision readBarrier(Duration patience);
 
     /**
-     * Whether a serializable read would find the key as it was written at this revision. False also if the store would have to read
-     * to know.
+     * Returns true if a serializable read would find the key with this modified revision. Returns false if checking would require a
+     * read.
      */
     default boolean isCurrent(Key key, Revision modified) {
         return false;
@@ -83,10 +82,10 @@ public interface Store extends AutoCloseable {
 
     StoreStatus status();
 
-    /** Since when this replica knows of no leader; empty while it knows one. For every read: it costs next to nothing. */
+    /** The time since which this replica has had no leader; empty if it has one. Cheap enough for every read. */
     Optional<Instant> leaderlessSince();
 
-    /** Why writes are refused while its data is out of reach, for people: such as {@code no quorum}. */
+    /** A human-readable reason why writes are rejected during an outage, such as {@code no quorum}. */
     default String outageReason() {
         return "no quorum";
     }
@@ -97,7 +96,7 @@ public interface Store extends AutoCloseable {
     /** Receives leadership changes. */
     @FunctionalInterface
     interface LeadershipListener {
-        /** @param fence the fence to write under while this member leads; null while it does not */
+        /** @param fence the fence for writes while this member is the leader; otherwise null */
         void leadership(@Nullable Fence fence);
     }
 

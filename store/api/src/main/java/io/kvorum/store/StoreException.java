@@ -40,7 +40,7 @@ public abstract sealed class StoreException extends RuntimeException {
             this(since, "no quorum since " + since + "; writes are rejected until quorum is restored");
         }
 
-        /** For a store that keeps its data elsewhere, which has its own words for what is missing. */
+        /** With a custom message, for an external datastore. */
         public NoQuorum(Instant since, String message) {
             super(message);
             this.since = since;

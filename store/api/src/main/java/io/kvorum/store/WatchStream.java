@@ -8,15 +8,15 @@ public interface WatchStream extends AutoCloseable {
     /**
      * Waits for the next events.
      *
-     * @return empty when nothing happened in time
-     * @throws StoreException.Compacted when the reader fell behind compaction and must read everything anew
-     * @throws StoreException.Stopped when the store stops
+     * @return empty on timeout
+     * @throws StoreException.Compacted if the reader fell behind compaction and must relist
+     * @throws StoreException.Stopped if the store stops
      */
     Optional<WatchBatch> next(Duration patience) throws InterruptedException;
 
     /**
-     * Makes {@link #next} answer soon, if need be with an empty batch that tells how far the stream has come: at least to
-     * the revision this replica has now. Any thread may ask.
+     * Makes {@link #next} return soon, if necessary with an empty batch that reports progress to at least this replica's current
+     * revision. Thread-safe.
      */
     default void requestProgress() {}
 

@@ -17,7 +17,7 @@ public final class Accounts {
     /** etcd's default. */
     private static final int BCRYPT_COST = 10;
 
-    /** bcrypt looks at no more of a password. */
+    /** The limit of bcrypt. */
     private static final int MOST_PASSWORD_BYTES = 72;
 
     private static final int SALT_BYTES = 16;
@@ -35,13 +35,13 @@ public final class Accounts {
         this.tokens = tokens;
     }
 
-    /** Who may do what now, as this member knows. */
+    /** This member's current view of users, roles and permissions. */
     public AuthState state() {
         return currentReplica.get().mvcc().auth();
     }
 
     public void change(AuthChange change, Allowance allowance) {
-        // Not left to the machine: members of an earlier version would take it, and differ from then on.
+        // Not checked in the state machine: members of an earlier release would accept it and diverge.
         if (change instanceof AuthChange.GrantPermission grant
                 && !grant.permission().hasKeys()) {
             throw new StoreException.AuthRefused(AuthProblem.INVALID_MANAGEMENT);
@@ -50,9 +50,9 @@ public final class Accounts {
     }
 
     /**
-     * A password as it is kept.
+     * Hashes a password for storage.
      *
-     * @throws StoreException.Invalid when it is longer than what is looked at, as in etcd
+     * @throws StoreException.Invalid if it exceeds bcrypt's limit, as in etcd
      */
     public AuthChange.Secret hashed(String password) {
         int bytes = password.getBytes(StandardCharsets.UTF_8).length;
@@ -66,9 +66,9 @@ public final class Accounts {
     }
 
     /**
-     * Lets a user in.
+     * Authenticates a user.
      *
-     * @return the token it is known by at every member from now on
+     * @return a token that is valid at every member
      */
     public AuthChange.Secret authenticate(String name, String password) {
         AuthState state = state();
@@ -83,23 +83,23 @@ public final class Accounts {
         for (int i = 0; i < TOKEN_LETTERS; i++) {
             token.append(LETTERS.charAt(random.nextInt(LETTERS.length())));
         }
-        // As in etcd the part behind the dot is a number of the store's; here it only makes the form the same.
+        // The index after the dot only imitates etcd's token format.
         token.append('.').append(currentReplica.get().applied().index());
         AuthChange.Secret secret = new AuthChange.Secret(token.toString());
         change(new AuthChange.AssignToken(name, secret), new Allowance(state.revision()));
         return secret;
     }
 
-    /** Of a longer password the first 72 bytes count, as in etcd: earlier versions took such ones. */
+    /** As in etcd, only the first 72 bytes of a password are compared. Earlier releases accepted longer ones. */
     private static boolean matches(AuthUser user, String password) {
         try {
             return OpenBSDBCrypt.checkPassword(user.password().text(), password.toCharArray());
         } catch (IllegalArgumentException | DataLengthException e) {
-            return false; // what a client gave as the hash is none
+            return false; // the client supplied an invalid hash
         }
     }
 
-    /** Who came in with the token; empty when it is not, or no longer, known here. */
+    /** The user of the token; empty if the token is unknown or has expired. */
     public Optional<String> userOf(String token) {
         return tokens.userOf(token);
     }

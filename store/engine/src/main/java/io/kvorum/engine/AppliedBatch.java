@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
 final class AppliedBatch {
     private static final Logger log = LoggerFactory.getLogger(AppliedBatch.class);
 
-    /** After so many bytes there is a look at how much waits for the disk, so that a catch-up of a long log stays small. */
+    /** The unflushed backlog is checked after this many bytes, to bound memory while a long log is replayed. */
     private static final long MOST_BYTES_AT_ONCE = 8 << 20;
 
     private final List<Committed> batch;
@@ -68,7 +68,7 @@ final class AppliedBatch {
         return next;
     }
 
-    /** Whether there is something for the file. */
+    /** Returns true if there are changes to flush. */
     boolean hasChanged() {
         return hasChanged;
     }
@@ -93,7 +93,7 @@ final class AppliedBatch {
         }
     }
 
-    /** Those before the failed entry went well, and do so again. */
+    /** The entries before the failed one succeeded, and will succeed again. */
     private void applyAround(int failed, RuntimeException failure) {
         log.atWarn()
                 .setCause(failure)
@@ -129,7 +129,7 @@ final class AppliedBatch {
             while (reached < end && changes.bytes() < MOST_BYTES_AT_ONCE) {
                 next = reached;
                 Committed committed = batch.get(reached++);
-                // A snapshot may be newer than the log thinks: what is in it already must not happen twice.
+                // A snapshot may be newer than the log's position: entries that it covers must not be applied twice.
                 if (committed.position().index() > behind && !committed.entry().isEmpty()) {
                     applied.add(apply(committed, changes, next == retried));
                 }

@@ -25,7 +25,7 @@ final class AppliedIndex {
         }
     }
 
-    /** Nothing more will be applied: nobody is to wait for it. */
+    /** Releases all waiters, because nothing more will be applied. */
     void stop() {
         lock.lock();
         try {
@@ -54,7 +54,7 @@ final class AppliedIndex {
         }
     }
 
-    /** Whether it was reached, in time and before the end. */
+    /** Returns true if the index was reached before the timeout and before the store stopped. */
     boolean await(long wanted, Duration patience) throws InterruptedException {
         long left = patience.toNanos();
         lock.lock();

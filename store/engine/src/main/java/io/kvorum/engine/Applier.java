@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
 final class Applier implements StateMachine {
     private static final Logger log = LoggerFactory.getLogger(Applier.class);
 
-    /** As etcd has it. */
+    /** The same threshold as etcd's. */
     static final Duration SLOW = Duration.ofMillis(100);
 
     private final LongAdder slowApplies = new LongAdder();
@@ -192,7 +192,7 @@ final class Applier implements StateMachine {
         parts.hub().restart();
         parts.appliedIndex().moveTo(applied().index());
         parts.sweeper().wake();
-        // What came with the snapshot is never applied here: nobody else would tell those who wait for it.
+        // Entries covered by the snapshot are never applied here, so their waiters would never be notified.
         parts.waiters().loseAll("the state was replaced by a snapshot from another member");
     }
 

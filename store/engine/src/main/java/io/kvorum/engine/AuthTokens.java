@@ -10,7 +10,7 @@ import java.util.function.LongSupplier;
 
 /** The tokens of authenticated users, kept only in memory as in etcd. The oldest are evicted at the limit. Thread-safe. */
 final class AuthTokens {
-    /** As in etcd: a token that nobody shows for so long is forgotten. */
+    /** As in etcd, a token expires if it is unused for this long. */
     private static final Duration LIFETIME = Duration.ofMinutes(5);
 
     private static final int MOST = 10_000;
@@ -38,7 +38,7 @@ final class AuthTokens {
         return new Held(user, nanoTime.getAsLong() + LIFETIME.toNanos());
     }
 
-    /** An applied change of users: whoever it throws out must come in again. */
+    /** Invalidates the tokens that an applied auth change affects. */
     synchronized void changed(AuthChange change) {
         switch (change) {
             case AuthChange.AssignToken assign -> assign(assign.token().text(), assign.user());

@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
 /** Compacts history automatically on a dedicated thread while this member is the leader. Starts no thread if disabled. */
 final class AutoCompactor implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(AutoCompactor.class);
-    /** etcd's: by revision it looks every five minutes, by time ten times a period. */
+    /** As in etcd, revision mode checks every five minutes, and periodic mode ten times per period. */
     private static final Duration LOOK_AT_REVISIONS = Duration.ofMinutes(5);
 
     private static final int LOOKS_A_PERIOD = 10;
@@ -62,7 +62,7 @@ final class AutoCompactor implements AutoCloseable {
         }
     }
 
-    /** Revisions are noted on every member, so that a new leader knows what was when. */
+    /** Every member samples revisions, so that a new leader has their times. */
     void look() {
         Revision now = newest.get();
         switch (wish) {
@@ -95,7 +95,7 @@ final class AutoCompactor implements AutoCloseable {
             compact.accept(revision);
             log.atInfo().addKeyValue("revision", revision).log("compacted history");
         } catch (StoreException.Compacted e) {
-            // Nothing has happened since, or somebody else was quicker.
+            // Nothing was written since, or another client compacted first.
             log.atDebug().addKeyValue("revision", revision).log("history is already compacted");
         } catch (StoreException e) {
             log.atWarn().setCause(e).addKeyValue("revision", revision).log("failed to compact history");

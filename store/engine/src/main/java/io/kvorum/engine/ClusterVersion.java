@@ -31,7 +31,7 @@ public final class ClusterVersion implements AutoCloseable {
     static final long SUPPORTED = ENTRY_CHECKSUMS;
 
     private static final Logger LOG = LoggerFactory.getLogger(ClusterVersion.class);
-    /** Version 1 takes it for a future revision, and sends an empty response. Later ones send their version minus one. */
+    /** Version 1 treats it as a future revision and sends an empty response. Later versions send their version minus one. */
     private static final long QUESTION = Long.MAX_VALUE;
 
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
@@ -45,8 +45,8 @@ public final class ClusterVersion implements AutoCloseable {
     private volatile long reported = FIRST;
 
     /**
-     * @param others asks each other member for its version; empty for one that does not respond
-     * @param raise proposes a version if this member leads
+     * @param others queries the version of each other member; empty for one that does not respond
+     * @param raise proposes a version if this member is the leader
      */
     ClusterVersion(Supplier<List<OptionalLong>> others, LongSupplier recorded, LongConsumer raise) {
         this.others = others;
@@ -73,7 +73,7 @@ public final class ClusterVersion implements AutoCloseable {
         }
     }
 
-    /** Returns nothing for another kind of question. */
+    /** Returns empty for another type of query. */
     static Optional<Bytes> answer(Bytes question) {
         if (new ByteReader(question).number() != QUESTION) {
             return Optional.empty();
@@ -83,7 +83,7 @@ public final class ClusterVersion implements AutoCloseable {
         return Optional.of(answer.toBytes());
     }
 
-    /** The reason why this program cannot use data of that version, if there is one. */
+    /** The reason why this release cannot use data of that version, if there is one. */
     static Optional<String> problemWith(long version) {
         return version <= SUPPORTED
                 ? Optional.empty()
@@ -92,7 +92,7 @@ public final class ClusterVersion implements AutoCloseable {
                         .formatted(version, SUPPORTED));
     }
 
-    /** Asks the members every few seconds, until the cluster has this program's version. */
+    /** Queries the members every few seconds, until the cluster has this release's version. */
     public void start() {
         Thread.ofVirtual().name("cluster-version").start(() -> {
             try {
@@ -124,7 +124,7 @@ public final class ClusterVersion implements AutoCloseable {
         return Math.clamp(recorded.getAsLong(), FIRST, reported);
     }
 
-    /** Asks the members if the version is not recorded yet, which may take seconds. */
+    /** Queries the members if the version is not recorded yet, which may take seconds. */
     boolean isSupportedByAll(long version) {
         try {
             return current() >= version || areAllAtLeast(version, others.get());

@@ -28,7 +28,7 @@ final class CurrentReplica implements AutoCloseable {
     private final Replica.Monitoring monitoring;
     private volatile Replica current;
 
-    /** @param damaged is told of whatever in the file turns out not to be what was written; must not block */
+    /** @param damaged is called when corruption is found; must not block */
     CurrentReplica(EngineConfig config, Consumer<BackendException.Corrupt> damaged) {
         this.config = config;
         this.monitoring = new Replica.Monitoring(damaged, Durations.ofDisk());
@@ -44,7 +44,7 @@ final class CurrentReplica implements AutoCloseable {
         return data.scratch();
     }
 
-    /** Copies the state into the folder. The copy itself says how far it goes. */
+    /** Copies the state into the directory, and returns the log position of the copy. */
     LogPosition save(Path folder) {
         Replica replica = current;
         replica.copyTo(folder);
@@ -64,8 +64,8 @@ final class CurrentReplica implements AutoCloseable {
     }
 
     /**
-     * The new state is opened and proven readable before it counts; the old one goes when its readers are done. After a
-     * failure nothing has changed: it may be called again.
+     * Opens and verifies the new state before switching to it. The old state is deleted when its readers finish. A failure changes
+     * nothing, so the call may be retried.
      */
     synchronized void replace(Path snapshot) {
         Replica old = current;
@@ -93,7 +93,7 @@ final class CurrentReplica implements AutoCloseable {
         }
     }
 
-    /** Whoever looks at the whole state for long holds the file, of which there is one until {@link #release}. */
+    /** Prevents defragmentation until {@link #release}, for a long read of the whole state. */
     void hold(Duration patience) {
         take(1, patience, "the database is being defragmented");
     }
@@ -118,8 +118,8 @@ final class CurrentReplica implements AutoCloseable {
     }
 
     /**
-     * Gives the disk back what compaction freed; readers and writers go on meanwhile. The old file cannot go while
-     * somebody looks at all of it: that is waited for.
+     * Releases the disk space that compaction freed, while reads and writes continue. Waits for readers of the whole state, which need
+     * the old file.
      */
     void defragment(Duration patience) {
         take(MOST_HOLDS, patience, "a snapshot is being saved; defragment after it finishes");

@@ -46,7 +46,7 @@ final class DataFolder {
         return scratch;
     }
 
-    /** The folder that counts; what a crash left beside it is removed. */
+    /** Returns the current state directory, and deletes others that a crash left. */
     Path open() {
         try {
             Files.createDirectories(states);
@@ -73,7 +73,7 @@ final class DataFolder {
         }
     }
 
-    /** Puts a snapshot beside the folder that counts; its file must not be used otherwise any more. */
+    /** Puts a snapshot next to the current state directory. The snapshot's file must not be used afterwards. */
     void takeIn(Path snapshot, Path fresh) {
         Path file = fresh.resolve(DATA_FILE);
         try {
@@ -89,7 +89,7 @@ final class DataFolder {
         }
     }
 
-    /** How large the database in the folder is; 0 when there is none. */
+    /** The size of the database in the directory; 0 if there is none. */
     static long fileBytes(Path folder) {
         try {
             Path file = folder.resolve(DATA_FILE);
@@ -99,7 +99,7 @@ final class DataFolder {
         }
     }
 
-    /** An empty folder for what may come after the one that counts. */
+    /** Creates an empty directory for the next state. */
     Path newBeside(Path chosen) {
         try {
             long number = Long.parseLong(chosen.getFileName().toString()) + 1;
@@ -111,7 +111,7 @@ final class DataFolder {
         }
     }
 
-    /** Makes the folder the one that counts, for good once this returns. */
+    /** Durably makes the directory the current one. */
     void choose(Path folder) {
         try {
             AtomicFile.write(current, folder.getFileName() + "\n", "rw-r--r--");

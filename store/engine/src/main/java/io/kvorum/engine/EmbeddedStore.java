@@ -130,19 +130,19 @@ public final class EmbeddedStore implements Store {
     }
 
     /**
-     * Opens the state, or makes a new one, and starts the log on it. The store owns the log from here on and closes it.
-     * Returns at once: while there is no leader yet, writes are refused with {@link StoreException.NoQuorum}.
+     * Opens or creates the state and starts the log, which the store then owns and closes. Does not wait for a leader: until there is
+     * one, writes fail with {@link StoreException.NoQuorum}.
      */
     public static EmbeddedStore open(EngineConfig config, ReplicatedLog log, InstantSource clock) {
         return open(config, log, clock, System::nanoTime, new FlushThread());
     }
 
-    /** With a clock of the caller's for leases, which only ever goes forward. */
+    /** Opens the store with a custom monotonic clock for leases. */
     static EmbeddedStore open(EngineConfig config, ReplicatedLog log, InstantSource clock, LongSupplier nanoTime) {
         return open(config, log, clock, nanoTime, new FlushThread());
     }
 
-    /** With a clock of the caller's for leases, which only ever goes forward, and its own time to write to the file. */
+    /** Opens the store with a custom monotonic clock for leases and a custom flush schedule. */
     static EmbeddedStore open(
             EngineConfig config, ReplicatedLog log, InstantSource clock, LongSupplier nanoTime, FlushSchedule flushes) {
         EmbeddedStore store = new EmbeddedStore(config, log, clock, nanoTime, flushes);
@@ -160,8 +160,8 @@ public final class EmbeddedStore implements Store {
     }
 
     /**
-     * Told by whoever read what is not what was written, maybe with locks held. This member alone is wrong, so it alone
-     * stops, and gives up its place in the log too: it must not lead, and nobody can rely on what it would keep.
+     * Handles corruption found by a reader, which may hold locks. Only this member is affected, so only it stops. It also closes its
+     * Raft log, because it must not lead and its data is unreliable.
      */
     private void damaged(BackendException.Corrupt damage) {
         health.stop(String.valueOf(damage.getMessage()));
@@ -173,32 +173,32 @@ public final class EmbeddedStore implements Store {
         }
     }
 
-    /** How long the log's disk took for entries. */
+    /** The durations of the Raft log's disk syncs. */
     public Durations logSyncs() {
         return log.syncs();
     }
 
-    /** How long the database's disk took for what was applied. */
+    /** The durations of the database's disk commits. */
     public Durations commits() {
         return currentReplica.commits();
     }
 
-    /** What this member and each other one sent each other. */
+    /** The traffic between this member and each peer. */
     public Map<MemberId, PeerTraffic> traffic() {
         return log.traffic();
     }
 
-    /** How often applying entries took longer than etcd's 100 ms. */
+    /** The number of applies that exceeded etcd's threshold of 100 ms. */
     public long slowApplies() {
         return applier.slowApplies();
     }
 
-    /** Whether this member's own file turned out to be damaged. */
+    /** Returns true if this member's database file was found to be corrupt. */
     public boolean isDamaged() {
         return isDamaged.get();
     }
 
-    /** What hampers this member and an operator has to mend, such as a full disk; empty while all is well. */
+    /** A problem that an operator must fix, such as a full disk; empty if there is none. */
     public Optional<String> trouble() {
         return health.trouble().or(this::troubleOfLog);
     }
@@ -226,10 +226,10 @@ public final class EmbeddedStore implements Store {
         proposer.propose(new Command.LeaseExpire(lease, renewals), fence);
     }
 
-    /** Nobody else began to lead before this was asked. */
+    /** Returns true if no other member had become the leader when this call started. */
     private boolean stillLeads(Fence fence) {
         readRounds.await();
-        // the log knows before this store has heard that another leads
+        // the log sees a leader change before this store does
         return log.leadership().isSelf() && fence.equals(leadershipListeners.fence());
     }
 
@@ -268,7 +268,7 @@ public final class EmbeddedStore implements Store {
         return transact(txn, fence, Allowance.ANYONE);
     }
 
-    /** Runs a transaction that the caller is allowed only as long as users and roles stay as they are. */
+    /** Runs a transaction only if users and roles have not changed since the caller was authorized. */
     public Answered<Answer.OfTxn> txn(Operation.Txn txn, Allowance allowance) {
         return transact(txn, null, allowance);
     }
@@ -289,7 +289,7 @@ public final class EmbeddedStore implements Store {
                                 answered(proposer.propose(allowance.of(new Command.Transact(bounded, rules)), fence)));
     }
 
-    /** etcd's own where they make a difference: members of the first release do not know them. */
+    /** Uses etcd's rules only where they make a difference, because members of the first release do not support them. */
     private TxnRules rulesFor(Operation.Txn txn) {
         boolean isDifferent = TxnRules.FIRST.violation(txn).isPresent()
                 && TxnRules.ETCD.violation(txn).isEmpty();
@@ -311,11 +311,11 @@ public final class EmbeddedStore implements Store {
     }
 
     /**
-     * A write whose caller has no thread to wait with: it does not block. The answer, or the {@link StoreException}, comes in
-     * a thread of the log, which must not be held up.
+     * Runs a put without blocking. The future completes, possibly with a {@link StoreException}, on a thread of the log, which must not
+     * be blocked.
      *
-     * @return empty when it could not be done without waiting; {@link #txn} can
-     * @throws StoreException when it is refused at once
+     * @return empty if the put would have to wait; use {@link #txn} then
+     * @throws StoreException if the put is rejected immediately
      */
     public Optional<CompletableFuture<Answered<Answer.OfTxn>>> putWithoutWaiting(Operation.Put put) {
         if (quota.isFull()) {
@@ -331,17 +331,17 @@ public final class EmbeddedStore implements Store {
         compact(revision, Allowance.ANYONE);
     }
 
-    /** Compacts for a caller that is allowed to only as long as users and roles stay as they are. */
+    /** Compacts only if users and roles have not changed since the caller was authorized. */
     public void compact(Revision revision, Allowance allowance) {
         proposer.propose(allowance.of(new Command.Compact(revision)), null);
     }
 
-    /** As {@link #compact}, and returns when the compacted history is gone from the disk too, or after the deadline. */
+    /** Like {@link #compact}, but waits until the compacted history is deleted from disk or the deadline passes. */
     public void compactPhysically(Revision revision) {
         compactPhysically(revision, Allowance.ANYONE);
     }
 
-    /** As {@link #compactPhysically(Revision)}, with an allowance as for {@link #compact(Revision, Allowance)}. */
+    /** Like {@link #compactPhysically(Revision)}, with an authorization check as in {@link #compact(Revision, Allowance)}. */
     public void compactPhysically(Revision revision, Allowance allowance) {
         compact(revision, allowance);
         sweeper.awaitIdle(config.requestDeadline());
@@ -352,14 +352,14 @@ public final class EmbeddedStore implements Store {
     }
 
     /**
-     * Compares the members' histories now; this member must lead. The alarm is then on for those that differ, which are
-     * returned: all of them where no majority agrees.
+     * Runs the corruption check now; this member must be the leader. Raises the alarm for the members that differ and returns them: all
+     * members if no majority agrees.
      */
     public List<MemberId> checkHistories() {
         return historyCheck.check();
     }
 
-    /** Why this member serves nothing any more; empty while it serves. */
+    /** The reason why this member stopped serving; empty while it serves. */
     public Optional<String> stopReason() {
         return health.stopReason();
     }
@@ -385,9 +385,9 @@ public final class EmbeddedStore implements Store {
     }
 
     /**
-     * The whole state as it stands now, to be copied somewhere while writes go on.
+     * Returns a point-in-time view of the whole state, to be copied while writes continue.
      *
-     * @throws StoreException.Busy when too much is being read already
+     * @throws StoreException.Busy if too many reads are in progress
      */
     public FrozenState freeze() {
         currentReplica.hold(config.requestDeadline());
@@ -431,7 +431,7 @@ public final class EmbeddedStore implements Store {
         return new LoneWatch(hub, request);
     }
 
-    /** For watches that one thread reads in turn. */
+    /** Creates a group of watches that one thread reads. */
     public <T> WatchGroup<T> watches() {
         return new WatchGroup<>(hub, this::refuseUnwatchable);
     }
@@ -463,7 +463,7 @@ public final class EmbeddedStore implements Store {
         return currentReplica.get().newest();
     }
 
-    /** Who leads, as this member knows. */
+    /** The current leader, as known to this member. */
     public Leadership leadership() {
         return log.leadership();
     }
@@ -475,7 +475,7 @@ public final class EmbeddedStore implements Store {
                 replica.newest(), replica.compacted(), quorum.lostAt().orElse(null), quorum.lastContact());
     }
 
-    /** As {@link #status()}, with what only an embedded store has. */
+    /** Like {@link #status()}, with the fields that only an embedded store has. */
     public MemberStatus memberStatus() {
         Replica replica = currentReplica.get();
         try {
@@ -496,16 +496,16 @@ public final class EmbeddedStore implements Store {
         leadershipListeners.listen(listener);
     }
 
-    /** Lets another member lead, if this one does and there is another; to be called when this one is about to stop. */
+    /** Transfers leadership, if this member is the leader and there is another member. Call it before stopping. */
     public void handOverLeadership() {
         log.handOverLeadership();
     }
 
     /**
-     * Disaster recovery: makes this member the only one, whatever the others say, and of another cluster, and forgets them,
-     * so that they must join anew. For a store that serves nobody; it is to be closed and opened again afterwards.
+     * Disaster recovery: makes this member the only member of a new cluster, without a quorum. The others must rejoin. The store must
+     * not be serving clients, and must be closed and reopened afterwards.
      *
-     * @throws io.kvorum.raft.LogUnavailable when that takes longer than the deadline
+     * @throws io.kvorum.raft.LogUnavailable if the deadline passes
      */
     public void resetToSelf(long newClusterId, Duration deadline) {
         learnerPromoter.close();
@@ -514,7 +514,7 @@ public final class EmbeddedStore implements Store {
         members.forgetOthers();
     }
 
-    /** First nothing new comes in, then the log ends, then what is applied is written and the file is closed. */
+    /** Stops accepting requests, closes the log, flushes the applied changes and closes the file, in that order. */
     @Override
     public void close() {
         health.stop("it is closed");

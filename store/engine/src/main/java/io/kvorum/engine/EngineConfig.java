@@ -33,7 +33,7 @@ public record EngineConfig(
         quotaBytes = quotaBytes < 0 ? Long.MAX_VALUE : quotaBytes;
     }
 
-    /** etcd's quota and request size; etcd waits 5 s and two elections, which is 10 s with slow disks in mind. */
+    /** etcd's quota and request size. etcd's timeout is 5 s plus two elections; 10 s allows for slow disks. */
     public static EngineConfig in(Path dataFolder) {
         return new EngineConfig(
                 dataFolder,

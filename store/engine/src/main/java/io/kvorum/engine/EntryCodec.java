@@ -17,7 +17,7 @@ import java.util.zip.CRC32C;
  */
 final class EntryCodec {
     private static final int PLAIN = 1;
-    /** From cluster version {@link ClusterVersion#ENTRY_CHECKSUMS}. */
+    /** Available from cluster version {@link ClusterVersion#ENTRY_CHECKSUMS}. */
     private static final int WITH_CHECKSUM = 2;
 
     private static final int TRANSACT = 1;
@@ -32,7 +32,7 @@ final class EntryCodec {
     private static final int AUTHORIZED = 10;
     private static final int LEASE_PROBE = 11;
     private static final int LEASE_EXPIRE = 12;
-    /** From cluster version {@link ClusterVersion#ETCD_TXN_RULES}. */
+    /** Available from cluster version {@link ClusterVersion#ETCD_TXN_RULES}. */
     private static final int TRANSACT_AS_ETCD = 13;
 
     private static final int RAISE_CLUSTER_VERSION = 14;
@@ -152,7 +152,7 @@ final class EntryCodec {
         }
     }
 
-    /** @throws Unreadable when the bytes are no entry that this program knows */
+    /** @throws Unreadable if this release cannot decode the bytes */
     static Entry decode(Bytes bytes) {
         try {
             return read(bytes);

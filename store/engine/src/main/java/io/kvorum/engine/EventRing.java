@@ -21,7 +21,7 @@ final class EventRing {
         this.first = newest.value() + 1;
     }
 
-    /** Forgets everything; the next page is the one behind the revision. */
+    /** Clears the ring. The next page is the one after the revision. */
     void restart(Revision newest) {
         pages = new @Nullable Page[256];
         first = newest.value() + 1;
@@ -62,7 +62,7 @@ final class EventRing {
         return (int) (revision & (pages.length - 1));
     }
 
-    /** The first revision in the ring; behind the newest one when the ring is empty. */
+    /** The first revision in the ring; one after the newest if the ring is empty. */
     long first() {
         return first;
     }

@@ -15,7 +15,7 @@ import java.util.function.Supplier;
 
 /** Forwards a follower's lease renewals to the leader outside the Raft log, so that no member writes them to disk. Thread-safe. */
 final class ForwardedRenewals {
-    /** Earlier releases take it for a future revision, and send an empty response. */
+    /** Earlier releases treat it as a future revision and send an empty response. */
     private static final long QUESTION = Long.MAX_VALUE - 1;
 
     private static final Bytes RENEWED = Bytes.utf8("renewed");
@@ -23,7 +23,7 @@ final class ForwardedRenewals {
 
     private final Supplier<Leadership> leadership;
     private final BiFunction<MemberId, Bytes, Bytes> asking;
-    /** The leader handles only a few questions at a time; the log batches what exceeds that. */
+    /** The leader handles only a few queries at a time; further renewals are batched through the log. */
     private final Semaphore turn = new Semaphore(1);
 
     ForwardedRenewals(Supplier<Leadership> leadership, BiFunction<MemberId, Bytes, Bytes> asking) {
@@ -54,7 +54,7 @@ final class ForwardedRenewals {
         }
     }
 
-    /** Returns nothing for another kind of question. */
+    /** Returns empty for another type of query. */
     static Optional<Bytes> answer(Bytes question, Predicate<LeaseId> renewInMemory) {
         var in = new ByteReader(question);
         return in.number() == QUESTION

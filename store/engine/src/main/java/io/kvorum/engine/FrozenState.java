@@ -30,7 +30,7 @@ public final class FrozenState implements AutoCloseable {
         this.sizeInUseBytes = sizeInUseBytes;
     }
 
-    /** Shows all entries of the table in ascending order of their keys. */
+    /** Visits all entries of the table in key order. */
     public void scan(Table table, Visitor visitor) {
         view.scan(table.text(), Bytes.EMPTY, (key, value) -> {
             visitor.visit(key, value);
@@ -43,12 +43,12 @@ public final class FrozenState implements AutoCloseable {
         return new LogPosition(view.applied().term(), view.applied().index());
     }
 
-    /** Up to where history was asked to be compacted; {@link Revision#ZERO} for never. */
+    /** The revision of the last requested compaction; {@link Revision#ZERO} if there was none. */
     public Revision compacted() {
         return Mvcc.compactedIn(state());
     }
 
-    /** Up to where compacted history is gone from the disk too; {@link Revision#ZERO} for never. */
+    /** The revision up to which compacted history is deleted from disk; {@link Revision#ZERO} if there is none. */
     public Revision swept() {
         return Mvcc.sweptIn(state());
     }
@@ -57,17 +57,17 @@ public final class FrozenState implements AutoCloseable {
         return new LayeredState(Layers.none(), () -> view);
     }
 
-    /** In the order of their ids, as the log knew them when the state was frozen. */
+    /** The members when the view was created, ordered by ID. */
     public List<ClusterMember> members() {
         return members;
     }
 
-    /** What all of it takes on disk, more or less. */
+    /** The approximate size on disk. */
     public long sizeInUseBytes() {
         return sizeInUseBytes;
     }
 
-    /** A folder for files in the making, on the disk of the state; emptied whenever the store is opened. */
+    /** A directory for temporary files on the state's disk. It is emptied whenever the store is opened. */
     public Path scratch() {
         return scratch;
     }

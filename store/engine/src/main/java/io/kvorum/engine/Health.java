@@ -33,7 +33,7 @@ final class Health {
         return stopReason().or(() -> Optional.ofNullable(hamperedBy));
     }
 
-    /** The first reason stays. */
+    /** Keeps the first reason. */
     synchronized void stop(String reason) {
         if (stopReason == null) {
             stopReason = reason;
@@ -49,7 +49,7 @@ final class Health {
         return Optional.ofNullable(stopReason);
     }
 
-    /** Waits for the stop; whether it came in time. */
+    /** Waits for the store to stop. Returns false on timeout. */
     boolean awaitStop(Duration patience) throws InterruptedException {
         return stopped.await(patience.toNanos(), TimeUnit.NANOSECONDS);
     }
@@ -63,8 +63,8 @@ final class Health {
     }
 
     /**
-     * @throws StoreException.Stopped when not even reads are served
-     * @throws StoreException.DiskFull when there is no room for writes
+     * @throws StoreException.Stopped if the store serves no requests
+     * @throws StoreException.DiskFull if there is no disk space for writes
      */
     void refuseWritesUnlessServing() {
         refuseReadsIfStopped();

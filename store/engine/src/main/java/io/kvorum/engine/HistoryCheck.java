@@ -80,8 +80,8 @@ final class HistoryCheck implements AutoCloseable {
     }
 
     /**
-     * Who differs; the alarm is then on. Members that do not answer, or have compacted elsewhere, are passed over. Since
-     * the alarm stops the cluster, it takes two looks that agree.
+     * Returns the members that differ, and raises the alarm for them. Skips members that do not respond or have another compaction
+     * revision. Two checks must agree, because the alarm stops the cluster.
      */
     List<MemberId> check() {
         if (log.members().size() < 2 || compare().isEmpty()) {
@@ -125,7 +125,7 @@ final class HistoryCheck implements AutoCloseable {
         return odd;
     }
 
-    /** Null when the member cannot say it of the same piece of history. */
+    /** Returns null if the member cannot hash the same range of history. */
     private @Nullable Integer hashAt(MemberId member, Upkeep.HistoryHash own) {
         ByteWriter question = new ByteWriter(16);
         question.number(own.upTo().value());
@@ -144,7 +144,7 @@ final class HistoryCheck implements AutoCloseable {
         }
     }
 
-    /** Another member leads and asks; empty when this one cannot say. */
+    /** Handles the leader's hash request. Returns empty bytes if this member cannot compute the hash. */
     Bytes answer(Bytes question) {
         Revision upTo = new Revision(new ByteReader(question).number());
         if (!hashing.tryAcquire()) {

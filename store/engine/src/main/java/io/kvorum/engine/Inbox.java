@@ -4,9 +4,9 @@ package io.kvorum.engine;
 interface Inbox {
     void ring();
 
-    /** Whether one more event may wait; otherwise the watch has to read it again from the history. */
+    /** Returns true if one more event may be queued. Otherwise the watch must read it from the history. */
     boolean hasRoom();
 
-    /** So many events more wait to be read, or less. */
+    /** Adjusts the number of queued events; the argument may be negative. */
     void grew(int events);
 }

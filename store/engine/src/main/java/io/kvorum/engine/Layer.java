@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * its flush starts. Any thread may read it concurrently.
  */
 final class Layer {
-    /** About what an entry takes in memory beside its bytes. */
+    /** The approximate memory overhead of an entry. */
     private static final int ENTRY_BYTES = 100;
 
     private final Map<Table, ConcurrentSkipListMap<Bytes, Changes.Change>> tables = new EnumMap<>(Table.class);
@@ -29,7 +29,7 @@ final class Layer {
         Arrays.stream(Table.values()).forEach(table -> tables.put(table, new ConcurrentSkipListMap<>()));
     }
 
-    /** @param position up to where the log's entries are applied once these changes are */
+    /** @param position the applied log position after these changes */
     void add(Changes changes, LogPosition position) {
         for (Changes.Change change : changes.list()) {
             table(change.table()).put(change.key(), change);
@@ -38,7 +38,7 @@ final class Layer {
         upTo = position;
     }
 
-    /** What became of the key; null when this layer does not know it. */
+    /** The last change of the key; null if this layer has none. */
     Changes.@Nullable Change find(Table table, Bytes key) {
         return table(table).get(key);
     }
@@ -76,7 +76,7 @@ final class Layer {
         return upTo;
     }
 
-    /** As {@link #add}, for entries that changed nothing. */
+    /** Like {@link #add}, for entries that changed nothing. */
     void reach(LogPosition position) {
         upTo = position;
     }

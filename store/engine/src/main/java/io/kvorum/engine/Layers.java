@@ -17,13 +17,13 @@ record Layers(@Nullable Layer leaving, Layer gathering) {
         return new Layers(null, new Layer());
     }
 
-    /** What became of the key; null when the file has to be asked. */
+    /** The last change of the key; null if the file must be read. */
     Changes.@Nullable Change find(Table table, Bytes key) {
         Changes.Change found = gathering.find(table, key);
         return found == null && leaving != null ? leaving.find(table, key) : found;
     }
 
-    /** What they know from the key (inclusive) on, in order. */
+    /** Iterates over the changes in order, starting at the key (inclusive). */
     Walk from(Table table, Bytes key) {
         return new Walk(
                 gathering.from(table, key).values().iterator(),
@@ -52,7 +52,7 @@ record Layers(@Nullable Layer leaving, Layer gathering) {
             return of != null && of.hasNext() ? of.next() : null;
         }
 
-        /** The next entry, which stays the next one until {@link #pass}; null at the end. */
+        /** The next entry, until {@link #pass} advances; null at the end. */
         Changes.@Nullable Change peek() {
             if (nextNewer == null || nextOlder == null) {
                 return nextNewer == null ? nextOlder : nextNewer;

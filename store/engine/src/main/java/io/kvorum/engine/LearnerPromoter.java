@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
 final class LearnerPromoter implements AutoCloseable {
     private static final Logger logger = LoggerFactory.getLogger(LearnerPromoter.class);
     private static final Duration LOOK = Duration.ofMillis(100);
-    /** While another leads: long enough to cost nothing. */
+    /** The polling interval of a follower, long enough to have no noticeable cost. */
     private static final Duration NAP = Duration.ofSeconds(1);
 
     private static final Duration PATIENCE = Duration.ofSeconds(10);
@@ -35,7 +35,7 @@ final class LearnerPromoter implements AutoCloseable {
     private final Supplier<List<MemberRecord>> records;
     private final CountDownLatch closed = new CountDownLatch(1);
     private final Thread thread;
-    /** Who was seen on the way to its vote. */
+    /** The members that were seen waiting for promotion. */
     private final Set<MemberId> learners = new HashSet<>();
 
     private volatile boolean isLeading;
@@ -87,7 +87,7 @@ final class LearnerPromoter implements AutoCloseable {
         }
         if (known.isEmpty()) {
             if (!learners.contains(id)) {
-                return; // the record is of another time, for example of a snapshot that was restored
+                return; // the record is outdated, for example from a restored snapshot
             }
             InetSocketAddress address = PeerUrls.address(record.peerUrls());
             log.addLearner(new Member(id, address, true), PATIENCE);

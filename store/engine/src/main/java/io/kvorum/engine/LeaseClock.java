@@ -29,11 +29,11 @@ import org.slf4j.LoggerFactory;
 final class LeaseClock implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(LeaseClock.class);
     private static final Duration TICK = Duration.ofMillis(250);
-    /** Longer than the election that made the leader took: nobody could renew meanwhile. */
+    /** Longer than the election, during which leases could not be renewed. */
     private static final Duration LEAST_AFTER_ELECTION = Duration.ofSeconds(2);
-    /** As in etcd: a lease that lives longer has what is left of it written down this often. */
+    /** As in etcd, the remaining TTL of a longer lease is checkpointed at this interval. */
     private static final Duration CHECKPOINT_EVERY = Duration.ofMinutes(5);
-    /** As many at a time are ended, so that a storm of expiries leaves the log to others too. */
+    /** Limits concurrent expiries, so that a burst of them does not starve other writes. */
     private static final int MOST_AT_ONCE = 64;
 
     private static final LeaseId LAST = new LeaseId(Long.MAX_VALUE);
@@ -45,7 +45,7 @@ final class LeaseClock implements AutoCloseable {
     /** One for each running lease, so that a tick costs nothing while nothing is due, however many leases there are. */
     private final NavigableSet<Look> looks = new ConcurrentSkipListSet<>();
 
-    /** Who waits until the leader has written down what is left. */
+    /** The requests that wait for the leader's checkpoint. */
     private final Map<LeaseId, CountDownLatch> asked = new ConcurrentHashMap<>();
 
     private final CountDownLatch closed = new CountDownLatch(1);
@@ -66,7 +66,7 @@ final class LeaseClock implements AutoCloseable {
     /** Expires a lease. */
     @FunctionalInterface
     interface Expiry {
-        /** @param renewals as many of it as were known when its time was up */
+        /** @param renewals the number of renewals known at the deadline */
         void expire(LeaseId lease, long renewals, Fence fence);
     }
 
@@ -152,7 +152,7 @@ final class LeaseClock implements AutoCloseable {
         });
     }
 
-    /** Something is due later than it was thought to be. */
+    /** Postpones a deadline of the lease. */
     private void putOff(LeaseId id, UnaryOperator<Running> change) {
         running.computeIfPresent(id, (ignored, one) -> {
             Running later = change.apply(one).lookedAt();
@@ -162,7 +162,7 @@ final class LeaseClock implements AutoCloseable {
         });
     }
 
-    /** Somebody wrote down what is left: a follower that was asked to renew does so too. */
+    /** Handles an applied checkpoint. A follower that renews a lease also writes one. */
     void checkpointed(Lease lease) {
         long left = lease.remainingSeconds() == 0 ? lease.ttlSeconds() : lease.remainingSeconds();
         start(lease, left, Duration.ZERO);
@@ -172,12 +172,12 @@ final class LeaseClock implements AutoCloseable {
         }
     }
 
-    /** Opens when somebody has written down what is left of the lease. */
+    /** Returns a latch that opens at the next checkpoint of the lease. */
     CountDownLatch ask(LeaseId id) {
         return asked.computeIfAbsent(id, ignored -> new CountDownLatch(1));
     }
 
-    /** A member without the lead wants to know what is left. */
+    /** Handles a follower's request for the remaining TTL. */
     void probed(LeaseId id) {
         Fence now = fence;
         Running one = running.get(id);
@@ -196,7 +196,7 @@ final class LeaseClock implements AutoCloseable {
         return fence;
     }
 
-    /** Gives the lease its whole time again; false when it has run out. */
+    /** Restarts the lease's TTL. Returns false if it has expired. */
     boolean renew(LeaseId id) {
         long now = nanoTime.getAsLong();
         Running renewed = running.computeIfPresent(
@@ -207,7 +207,7 @@ final class LeaseClock implements AutoCloseable {
         return renewed != null && renewed.deadline() > now && !renewed.isEnding();
     }
 
-    /** What is left, rounded to whole seconds as etcd does; empty for a lease it does not know. */
+    /** The remaining TTL, rounded to seconds as in etcd; empty for an unknown lease. */
     OptionalLong remainingSeconds(LeaseId id) {
         Running one = running.get(id);
         return one == null
@@ -266,13 +266,13 @@ final class LeaseClock implements AutoCloseable {
         parts.checkpoint().write(id, Math.max(1, left), now);
     }
 
-    /** A failed act is tried again at the next tick, if this member still leads. */
+    /** A failed action is retried at the next tick, if this member is still the leader. */
     private Thread act(LeaseId id, Runnable act) {
         return Thread.ofVirtual().name("lease-act").start(() -> {
             try {
                 act.run();
             } catch (StoreException.LeaseNotFound e) {
-                // It was ended while this member took stock of the leases.
+                // It was revoked while this member was listing the leases.
                 revoked(id);
             } catch (StoreException e) {
                 log.atDebug()

@@ -16,7 +16,7 @@ import java.util.function.Predicate;
 
 /** The lease API of the store. Thread-safe; calls block and throw a {@link StoreException} on failure. */
 public final class Leases {
-    /** etcd's with its own election time-out. */
+    /** etcd's minimum with its default election timeout. */
     private static final long LEAST_SECONDS = 2;
 
     private static final int ANSWER_SECONDS = 5;
@@ -29,7 +29,7 @@ public final class Leases {
     private final ForwardedRenewals forwarded;
     private final long leastSeconds;
 
-    /** @param stillLeads asks the others whether this member's lead has lasted until the moment it asks them */
+    /** @param stillLeads confirms with a quorum that this member was still the leader at the time of the call */
     Leases(
             Proposer proposer,
             LeaseClock clock,
@@ -46,13 +46,13 @@ public final class Leases {
         this.leastSeconds = leastSeconds(log.electionTimeout());
     }
 
-    /** As etcd: one and a half elections, rounded up, so that a change of leaders leaves time to renew. */
+    /** As in etcd: 1.5 election timeouts, rounded up, so that there is time to renew after a leader change. */
     private static long leastSeconds(Duration electionTimeout) {
         long millis = electionTimeout.toMillis() * 3 / 2;
         return Math.max(LEAST_SECONDS, Math.ceilDiv(millis, 1000));
     }
 
-    /** @return the time granted, which may be longer than asked for */
+    /** @return the granted TTL, which may be longer than requested */
     public long grant(LeaseId id, long ttlSeconds, Allowance allowance) {
         quota.refuseWhenFull();
         long granted = Math.max(leastSeconds, ttlSeconds);
@@ -60,17 +60,17 @@ public final class Leases {
         return granted;
     }
 
-    /** Ends the lease and deletes its keys. */
+    /** Revokes the lease and deletes its keys. */
     public void revoke(LeaseId id, Allowance allowance) {
         proposer.propose(allowance.of(new Command.LeaseRevoke(id)), null);
     }
 
     /**
-     * Gives the lease its whole time again. The leader does so in memory, and makes sure that it still leads: another
-     * may long be counting from the moment it was elected. A follower asks the leader, and uses the log if that fails.
+     * Renews the lease. The leader does so in memory and confirms its leadership, because a new leader would already be counting from
+     * its election. A follower forwards the renewal, and uses the log if that fails.
      *
-     * @return the whole time
-     * @throws StoreException.LeaseNotFound when there is none, or it has run out
+     * @return the full TTL
+     * @throws StoreException.LeaseNotFound if the lease does not exist or has expired
      */
     public long keepAlive(LeaseId id) {
         Lease lease = currentReplica.get().lease(id);
@@ -104,9 +104,9 @@ public final class Leases {
     }
 
     /**
-     * How a lease is. Only the leader knows what is left; another member has it write that down first.
+     * The state of a lease. Only the leader has the remaining TTL, so a follower first requests a checkpoint.
      *
-     * @throws StoreException.LeaseNotFound when there is none
+     * @throws StoreException.LeaseNotFound if the lease does not exist
      */
     public State state(LeaseId id) {
         Lease lease = currentReplica.get().lease(id);
@@ -123,7 +123,7 @@ public final class Leases {
     private void askLeader(LeaseId id) {
         CountDownLatch told = clock.ask(id);
         try {
-            // who is elected just then passes over a question
+            // a leader that was just elected may miss a request
             for (int second = 0; second < ANSWER_SECONDS; second++) {
                 proposer.propose(new Command.LeaseProbe(id), null);
                 if (told.await(1, TimeUnit.SECONDS)) {
@@ -137,7 +137,7 @@ public final class Leases {
         }
     }
 
-    /** What runs out first comes first. */
+    /** All leases, ordered by expiry time. */
     public List<LeaseId> all() {
         return currentReplica.get().leases().stream()
                 .sorted(Comparator.comparingLong(
@@ -146,7 +146,7 @@ public final class Leases {
                 .toList();
     }
 
-    /** The keys that go when the lease goes. */
+    /** The keys attached to the lease. */
     public List<Key> keysOf(LeaseId id) {
         return currentReplica.get().mvcc().keysOf(id);
     }

@@ -54,7 +54,7 @@ final class LoneWatch implements WatchStream, Inbox {
         }
     }
 
-    /** Waits until something was handed over, the time is up or the watch has to read for itself. */
+    /** Waits until events are delivered, the deadline passes or the watch starts lagging. */
     private Optional<WatchBatch> takeHanded(long deadline) throws InterruptedException {
         hub.lock().lock();
         try {

@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
  * automatically.
  */
 public final class Members {
-    /** A change of members waits for the new one to be reached, or for the log to agree without it. */
+    /** The timeout of a membership change, which waits for the new member or for a quorum without it. */
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 
     private static final Duration QUESTION = Duration.ofSeconds(3);
@@ -53,7 +53,8 @@ public final class Members {
             MemberRecord record = record(records, member.id()).orElseGet(() -> unnamed(member));
             members.add(clusterMember(record, member.isLearner() && !record.isVoteDue()));
         }
-        for (MemberRecord record : records) { // between learner and voter the log does not know it for a moment
+        for (MemberRecord record :
+                records) { // during a promotion, the member is briefly absent from the Raft configuration
             if (record.isVoteDue()
                     && members.stream().noneMatch(member -> member.id().value() == record.id())) {
                 members.add(clusterMember(record, false));
@@ -79,7 +80,7 @@ public final class Members {
         return new MemberRecord(member.id().value(), "", List.of(url), List.of());
     }
 
-    /** After a reset of the log to this member: what is known of others would only bring them back. */
+    /** Deletes the records of other members after a reset, because they would add those members again. */
     void forgetOthers() {
         for (MemberRecord record : currentReplica.get().mvcc().members()) {
             if (record.id() != log.self().value()) {
@@ -88,7 +89,7 @@ public final class Members {
         }
     }
 
-    /** Tells the others what this member is called and where clients reach it. */
+    /** Publishes this member's name and URLs. */
     public void describeSelf(String name, List<String> peerUrls, List<String> clientUrls) {
         List<MemberRecord> records = currentReplica.get().mvcc().members();
         boolean isVoteDue =
@@ -99,12 +100,12 @@ public final class Members {
         }
     }
 
-    /** Takes a new member in as a learner, without a vote until it is promoted. */
+    /** Adds a learner, which has no vote until it is promoted. */
     public ClusterMember add(MemberId id, List<String> peerUrls) {
         return add(id, peerUrls, true);
     }
 
-    /** Takes a new member in. Unless it is to stay a learner it gets its vote by itself as soon as it has caught up. */
+    /** Adds a member. Unless it is added as a learner, it is promoted automatically once it has caught up. */
     public ClusterMember add(MemberId id, List<String> peerUrls, boolean asLearner) {
         InetSocketAddress address = PeerUrls.address(peerUrls);
         if (all().stream().anyMatch(member -> !disjoint(member.peerUrls(), peerUrls))) {
@@ -117,7 +118,7 @@ public final class Members {
         return clusterMember(record, asLearner);
     }
 
-    /** How far a member is; empty when it does not answer. */
+    /** The replication progress of a member; empty if it does not respond. */
     public Optional<Progress> progress(MemberId id) {
         member(id);
         try {
@@ -127,7 +128,7 @@ public final class Members {
         }
     }
 
-    /** Waits until a learner may be promoted; it need not even run yet. Whether it was so in time. */
+    /** Waits until a learner, which need not be running yet, may be promoted. Returns false on timeout. */
     public boolean awaitCaughtUp(MemberId id, Duration patience) {
         member(id);
         try {
@@ -141,8 +142,8 @@ public final class Members {
     }
 
     /**
-     * Waits until a member has its vote, as this member's log knows; meant for a joining member that asks about itself,
-     * before which its store knows nothing. Whether it was so in time.
+     * Waits until a member is a voter in this member's log, and returns false on timeout. A joining member calls it for itself, because
+     * its store is empty before that.
      */
     public boolean awaitVote(MemberId id, Duration patience) {
         long end = System.nanoTime() + patience.toNanos();
@@ -164,7 +165,7 @@ public final class Members {
         return some.stream().noneMatch(others::contains);
     }
 
-    /** Gives a learner its vote. */
+    /** Promotes a learner to a voter. */
     public void promote(MemberId id) {
         ClusterMember member = member(id);
         if (!member.isLearner()) {
@@ -174,8 +175,8 @@ public final class Members {
     }
 
     /**
-     * Its description goes first: one that is left behind by a failure in between is a member without a name, which can
-     * be removed again, while a description without a member would bring back who was to get a vote.
+     * Deletes the member's record first. A failure then leaves a member without a name, which can be removed again, whereas a leftover
+     * record would add a member that awaits promotion again.
      */
     public void remove(MemberId id) {
         member(id);
@@ -202,7 +203,7 @@ public final class Members {
         }
     }
 
-    /** From now on the member is dialled at the new address; who it is stays. */
+    /** Changes the member's address; its ID stays the same. */
     public void update(MemberId id, List<String> peerUrls) {
         ClusterMember member = member(id);
         InetSocketAddress address = PeerUrls.address(peerUrls);
@@ -223,9 +224,8 @@ public final class Members {
     }
 
     /**
-     * Disaster recovery: makes this member the only one, whatever the others say, and of another cluster, so that they
-     * must join anew. For a server that was started for this, with the others stopped; what this member has not got of
-     * the others' last writes is lost.
+     * Disaster recovery: makes this member the only member of a new cluster, without a quorum. The others must be stopped and must
+     * rejoin. Writes that this member has not received are lost.
      */
     public void resetToSelf(long newClusterId, Duration patience) {
         change(() -> log.resetToSelf(newClusterId, patience), Reason.UNAVAILABLE);

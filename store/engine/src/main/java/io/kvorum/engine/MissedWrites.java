@@ -12,7 +12,7 @@ import java.util.ArrayDeque;
  */
 final class MissedWrites {
     private static final long MOST_BYTES = 128 << 20;
-    /** Left for the end, when writers wait. */
+    /** This many writes may remain for the final step, which blocks writers. */
     private static final int FEW = 16;
 
     private final ArrayDeque<Missed> waiting = new ArrayDeque<>();
@@ -29,14 +29,14 @@ final class MissedWrites {
         }
     }
 
-    /** While writers go on. */
+    /** Replays the buffered writes while writers continue. */
     void catchUp(Backend copy) {
         while (size() > FEW) {
             writeFirst(copy);
         }
     }
 
-    /** While writers wait. */
+    /** Replays the last writes while writers are blocked. */
     void finish(Backend copy) {
         while (size() > 0) {
             writeFirst(copy);

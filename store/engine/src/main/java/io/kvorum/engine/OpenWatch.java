@@ -4,7 +4,7 @@ import io.kvorum.store.WatchStream;
 
 /** One of the watches of a {@link WatchGroup}. Thread-safe. */
 public interface OpenWatch extends AutoCloseable {
-    /** As {@link WatchStream#requestProgress()}. */
+    /** See {@link WatchStream#requestProgress()}. */
     void requestProgress();
 
     @Override

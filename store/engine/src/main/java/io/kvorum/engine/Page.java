@@ -7,7 +7,7 @@ import java.util.List;
 
 /** All events of one revision. */
 record Page(Revision revision, List<Event> events) {
-    /** What objects cost beside their content, roughly. */
+    /** The approximate memory overhead of an event. */
     private static final int EVENT_OVERHEAD_BYTES = 200;
 
     Page {

@@ -15,9 +15,9 @@ final class PeerUrls {
     private PeerUrls() {}
 
     /**
-     * Where the first of them leads.
+     * The address of the first URL.
      *
-     * @throws MembersRefused when one of them is no address of a member
+     * @throws MembersRefused if a URL is not a valid peer URL
      */
     static InetSocketAddress address(List<String> urls) {
         if (urls.isEmpty()) {
@@ -43,7 +43,7 @@ final class PeerUrls {
         }
     }
 
-    /** Not by the URL's own host, which knows no names with underscores. */
+    /** Does not use the URI's host, which rejects names with underscores. */
     private static InetSocketAddress address(String url, @Nullable String authority) {
         int colon = authority == null ? -1 : authority.lastIndexOf(':');
         if (authority == null || colon < 1 || authority.endsWith("]")) {

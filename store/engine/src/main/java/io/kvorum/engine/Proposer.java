@@ -31,9 +31,9 @@ final class Proposer {
     record Parts(Health health, Waiters waiters, Quorum quorum, ClusterVersion clusterVersion) {}
 
     /**
-     * Waits for it.
+     * Proposes a command and waits until it is applied.
      *
-     * @throws StoreException when the command was refused, or its fate is not known
+     * @throws StoreException if the command was rejected or its outcome is unknown
      */
     Applied propose(Command command, @Nullable Fence fence) {
         Duration deadline = config.requestDeadline();
@@ -47,9 +47,9 @@ final class Proposer {
     }
 
     /**
-     * Does not block. The result, or the {@link StoreException}, comes in a thread of the log, which must not be held up.
+     * Does not block. The future completes, possibly with a {@link StoreException}, on a thread of the log, which must not be blocked.
      *
-     * @throws StoreException when it is refused at once
+     * @throws StoreException if the command is rejected immediately
      */
     CompletableFuture<Applied> proposeWithoutWaiting(Command command) {
         Duration deadline = config.requestDeadline();
@@ -85,7 +85,7 @@ final class Proposer {
             waiter.close();
             throw e;
         }
-        // Whoever stops the store between the check above and the entering does not know of this waiter.
+        // A stop between the check above and the registration would miss this waiter.
         parts.health().stopReason().ifPresent(reason -> parts.waiters().answer(id, new ProposalResult.Lost(reason)));
         return waiter;
     }

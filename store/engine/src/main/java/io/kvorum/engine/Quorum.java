@@ -26,7 +26,7 @@ final class Quorum {
         }
     }
 
-    /** A barrier was passed or a leader stands. */
+    /** Records that a read barrier succeeded or a leader was elected. */
     synchronized void confirmed() {
         lastContact = clock.instant();
         lostAt = null;

@@ -32,7 +32,7 @@ final class Quota {
         return currentReplica.get().sizeInUseBytes() >= quotaBytes;
     }
 
-    /** @throws StoreException.Full when the data takes as much as it may; the alarm is then on */
+    /** @throws StoreException.Full if the quota is exceeded; the alarm is then raised */
     void refuseWhenFull() {
         long used = currentReplica.get().sizeInUseBytes();
         if (used >= quotaBytes) {
@@ -44,7 +44,7 @@ final class Quota {
         }
     }
 
-    /** After something was applied that takes room, whoever wanted it; does not block. */
+    /** Checks the quota after any applied write that adds data. Does not block. */
     void grew() {
         if (currentReplica.get().sizeInUseBytes() < quotaBytes || isAlarmOn() || !raising.compareAndSet(false, true)) {
             return;

@@ -47,7 +47,7 @@ final class RangeGroups<W> {
         }
     }
 
-    /** Whether it was the last one of its group. */
+    /** Returns true if it was the last watcher of its group. */
     private static <K, W> boolean remove(Map<K, List<W>> groups, K group, W watcher) {
         List<W> members = groups.get(group);
         if (members == null || !members.remove(watcher) || !members.isEmpty()) {

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  */
 final class ReadRounds {
-    /** How often who is past its patience looks whether there is a leader. */
+    /** The interval at which a reader checks for a leader once its {@code patience} has passed. */
     private static final Duration LOOK = Duration.ofMillis(250);
 
     private final ReplicatedLog log;
@@ -56,8 +56,8 @@ final class ReadRounds {
     }
 
     /**
-     * As {@link #await()}, but after the patience it waits only while a leader is known: a read that a dead leader was
-     * asked for is not answered before its deadline.
+     * Like {@link #await()}, but after {@code patience} it waits only while there is a leader, because a request to a failed leader
+     * would wait until its deadline.
      */
     void await(Duration patience, BooleanSupplier isLeaderless) {
         CompletableFuture<Outcome> mine = join();
@@ -94,7 +94,7 @@ final class ReadRounds {
         return mine;
     }
 
-    /** Empty when it is not there by then. */
+    /** Returns empty on timeout. */
     private Optional<Outcome> outcome(CompletableFuture<Outcome> mine, Duration patience) {
         try {
             return Optional.of(timer.await(mine, patience));
@@ -116,7 +116,7 @@ final class ReadRounds {
         }
     }
 
-    /** The gathering round, whose readers now wait for it alone; null when there are none. */
+    /** Starts the gathering round and returns it; null if it has no readers. */
     private synchronized @Nullable CompletableFuture<Outcome> begin() {
         CompletableFuture<Outcome> round = gathering;
         if (isEmpty) {

@@ -39,7 +39,7 @@ final class Reads {
         this.onDamage = onDamage;
     }
 
-    /** @param asked the revision to look at; {@link Revision#ZERO} means the newest */
+    /** @param asked the revision to read; {@link Revision#ZERO} means the newest */
     <A> Read<A> read(Revision asked, Consistency consistency, Look<A> look) {
         health.refuseReadsIfStopped();
         quota.refuseWhenCorrupt();

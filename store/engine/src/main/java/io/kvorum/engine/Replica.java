@@ -43,7 +43,7 @@ final class Replica implements AutoCloseable {
     /** Address space costs nothing, and a file may grow past its quota while free pages wait for readers. */
     private static final long LEAST_MAP_BYTES = 1L << 30;
 
-    /** Some processors have 512 GiB of address space in all. */
+    /** Some CPUs have only 512 GiB of address space. */
     private static final long MOST_MAP_BYTES = 1L << 37;
 
     private volatile Path folder;
@@ -62,7 +62,7 @@ final class Replica implements AutoCloseable {
     private volatile Layers layers = Layers.none();
     private volatile LogPosition applied;
     private volatile Revision newest;
-    /** Set while the file is copied for defragmentation: what is written meanwhile, to be written to the copy too. */
+    /** Buffers concurrent writes while the file is copied for defragmentation; otherwise null. */
     private @Nullable MissedWrites missed;
 
     private Replica(Path folder, Backend backend, Mvcc mvcc, Monitoring monitoring) {
@@ -113,7 +113,7 @@ final class Replica implements AutoCloseable {
         return Math.max(byQuota, fileBytes + LEAST_MAP_BYTES);
     }
 
-    /** How far the copy in a folder goes; read through once, so that nobody is sent what a disk made of the state. */
+    /** The log position of the copy in a directory. Reads the whole copy, so that corrupt data is never sent. */
     LogPosition positionOf(Path copy, Path library, EngineConfig config) {
         try (Backend opened = openBackend(copy, library, config)) {
             opened.whenDamaged(damaged);
@@ -143,12 +143,12 @@ final class Replica implements AutoCloseable {
             return new LayeredState(layers, backend::viewOfWriter);
         }
 
-        /** @param isAwaited whether somebody here waits for the answer */
+        /** @param isAwaited whether a request at this member waits for the response */
         Applied apply(Command command, Changes changes, boolean isAwaited) {
             return mvcc.apply(command, changes, isAwaited);
         }
 
-        /** Makes the machine anew from what was committed: what it did since is as if it had not been. */
+        /** Rebuilds the state machine from the committed changes, discarding the uncommitted ones. */
         void restore() {
             try (LayeredState state = state()) {
                 mvcc = Mvcc.restore(state);
@@ -164,7 +164,7 @@ final class Replica implements AutoCloseable {
             return mvcc.revision();
         }
 
-        /** From here on the changes are read, and on their way to the file together with the position. */
+        /** Makes the changes visible to readers, and queues them for the flush together with the position. */
         void commit(Changes changes, LogPosition position) {
             if (changes.isEmpty()) {
                 layers.gathering().reach(position);
@@ -182,7 +182,7 @@ final class Replica implements AutoCloseable {
             return mvcc.hasToSweep();
         }
 
-        /** Whether there is something for the file now. */
+        /** Returns true if there are changes to flush. */
         boolean sweep(int mostEntries) {
             try (LayeredState state = state()) {
                 Changes changes = new Changes(state);
@@ -194,8 +194,8 @@ final class Replica implements AutoCloseable {
     }
 
     /**
-     * Brings what is applied so far to stable storage, in one disk transaction with how far that is. After a failure
-     * nothing is lost: it may be called again. Not under the write lock.
+     * Writes the applied changes and their log position to disk in one transaction. A failure loses nothing, so the call may be retried.
+     * Must not be called with the write lock held.
      */
     void flush() {
         disk.lock();
@@ -232,11 +232,10 @@ final class Replica implements AutoCloseable {
     }
 
     /**
-     * Takes a compact copy of the file in the file's place. Writes go on while it is copied; what was written meanwhile
-     * is written again to the copy, the last of it while others wait.
+     * Replaces the file with a compact copy. Writes continue during the copy and are replayed on it; only the last ones block writers.
      *
-     * @param chosen makes the copy's folder the one that counts
-     * @return the old file, which is to be closed
+     * @param chosen makes the copy's directory the current one
+     * @return the old file, which the caller must close
      */
     Backend defragment(Path fresh, Path library, EngineConfig config, Consumer<Path> chosen) {
         MissedWrites writes = new MissedWrites();
@@ -282,22 +281,22 @@ final class Replica implements AutoCloseable {
         return old[0];
     }
 
-    /** For one reader; whatever is up to {@link #newest} as asked before, it sees. */
+    /** A view for one reader. It includes everything up to the revision that {@link #newest} returned before this call. */
     LayeredState state(Duration patience) {
         Layers now = layers;
         return new LayeredState(now, () -> backend.view(patience));
     }
 
-    /** Everything applied so far, as it lies in the file. */
+    /** A view of the file that includes everything applied so far. */
     ReadView fileView(Duration patience) {
         flush();
         return backend.view(patience);
     }
 
     /**
-     * Reads a piece of the file, which finds damage in it.
+     * Reads a chunk of the file to detect corruption.
      *
-     * @return the key to go on from; null at the table's end
+     * @return the key to continue from; null at the end of the table
      */
     @Nullable
     Bytes scrub(Table table, Bytes from, long mostBytes, Duration patience) {
@@ -317,7 +316,7 @@ final class Replica implements AutoCloseable {
         return reader;
     }
 
-    /** The last revision that may be shown. */
+    /** The newest revision that readers may see. */
     Revision newest() {
         return newest;
     }
@@ -339,12 +338,12 @@ final class Replica implements AutoCloseable {
         return mvcc.lease(id);
     }
 
-    /** Up to where readers see. */
+    /** The log position that is visible to readers. */
     LogPosition applied() {
         return applied;
     }
 
-    /** Up to where the state is on stable storage: what a crash leaves of it. */
+    /** The log position that is durable and survives a crash. */
     LogPosition durable() {
         return position(backend);
     }
@@ -357,7 +356,7 @@ final class Replica implements AutoCloseable {
         return folder;
     }
 
-    /** With everything that is applied so far. */
+    /** Includes everything applied so far. */
     void copyTo(Path target) {
         flush();
         backend.copyTo(target);
@@ -367,12 +366,12 @@ final class Replica implements AutoCloseable {
         return backend.sizeBytes();
     }
 
-    /** With what is still to be written. */
+    /** Includes the unflushed changes. */
     long sizeInUseBytes() {
         return backend.sizeInUseBytes() + layers.bytes();
     }
 
-    /** What was not flushed before is given up. */
+    /** Discards the unflushed changes. */
     @Override
     public void close() {
         onDisk(() -> write(holder -> backend.close()));

@@ -44,7 +44,7 @@ public final class RestoredState implements AutoCloseable {
     }
 
     public void put(Table table, Bytes key, Bytes value) {
-        // Copies: what a reader of a file gives out may keep far more in memory than itself.
+        // Copies the bytes, because a slice from a file reader may retain a much larger buffer.
         batch.put(table.text(), Bytes.wrap(key.toByteArray()), Bytes.wrap(value.toByteArray()));
         batchBytes += key.length() + value.length();
         if (batchBytes >= BYTES_A_BATCH) {

@@ -50,7 +50,7 @@ final class Scrubber implements AutoCloseable {
         } catch (BackendException.Corrupt e) {
             log.atDebug()
                     .setCause(e)
-                    .log("the database scrub found corruption; the datastore is stopping"); // nothing more to look for
+                    .log("the database scrub found corruption; the datastore is stopping"); // no need to continue
         }
     }
 
@@ -72,7 +72,7 @@ final class Scrubber implements AutoCloseable {
         try {
             return currentReplica.get().scrub(table, from, BYTES_A_PIECE, PATIENCE);
         } catch (BackendException.Closed | BackendException.TooManyViews e) {
-            return from; // replaced meanwhile, or busy: again
+            return from; // the replica was replaced or is busy: retry
         }
     }
 

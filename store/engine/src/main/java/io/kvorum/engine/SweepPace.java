@@ -10,12 +10,12 @@ final class SweepPace {
     static final int FEWEST_RECORDS = 10;
     static final int MOST_RECORDS = 1000;
 
-    /** A disk that hung during a step, or a process that was stopped, says nothing of the next one. */
+    /** A step that was slow because the disk hung or the process was stopped does not predict the next one. */
     static final Duration LONGEST_REST = Duration.ofSeconds(1);
 
     private static final Duration SHORT_STEP = Duration.ofNanos(500_000);
 
-    /** Leaves processor and disk to the writers for so many times as long as a step took. */
+    /** The pause is this many times as long as a step, to leave CPU and disk to writers. */
     private static final int REST_FACTOR = 4;
 
     private int records = FEWEST_RECORDS;
@@ -30,8 +30,8 @@ final class SweepPace {
     }
 
     /**
-     * @param step how long the last step took, without its wait for the write lock: many writes would else stop the removal
-     * @param isAwaited whether somebody waits for the end of the removal, such as {@code etcdctl compact --physical}
+     * @param step the duration of the last step, excluding the wait for the write lock, or heavy writing would stall the sweep
+     * @param isAwaited whether a caller, such as {@code etcdctl compact --physical}, waits for the sweep
      */
     void adapt(Duration step, boolean isAwaited) {
         boolean isShort = step.compareTo(SHORT_STEP) < 0;

@@ -45,7 +45,7 @@ final class Sweeper implements AutoCloseable {
         }
     }
 
-    /** A failed step is tried again at the next wake; the writer meets the same trouble and reports it. */
+    /** A failed step is retried at the next wake-up. The committer gets the same error and reports it. */
     private void sweepAll() throws InterruptedException {
         try {
             boolean[] goesOn = {true};

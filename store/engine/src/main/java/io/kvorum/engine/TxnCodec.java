@@ -20,7 +20,7 @@ final class TxnCodec {
     private static final int COMPARE_NUMBER = 1;
     private static final int COMPARE_VALUE = 2;
 
-    /** The place in these lists is the number on disk: only ever append. */
+    /** The index in these lists is the stored number, so only append to them. */
     private static final List<Compare.Target> COMPARE_TARGETS =
             List.of(Compare.Target.VERSION, Compare.Target.CREATED, Compare.Target.MODIFIED, Compare.Target.LEASE);
 
@@ -37,7 +37,7 @@ final class TxnCodec {
 
     private TxnCodec() {}
 
-    /** Enough for most: what is put is nearly all of an entry. */
+    /** An estimate from the puts, which make up nearly all of an entry. */
     static int expectedBytes(Operation.Txn txn) {
         int bytes = 64 + 64 * txn.compares().size();
         for (Operation operation : txn.success()) {

@@ -19,7 +19,7 @@ import java.util.zip.CRC32C;
 
 /** Maintenance operations on a member: hash, defragment, alarms and leadership transfer. Thread-safe; calls block. */
 public final class Upkeep {
-    /** For a snapshot that is being saved. */
+    /** The time to wait for a snapshot that is being saved. */
     private static final Duration DEFRAGMENT_PATIENCE = Duration.ofSeconds(30);
 
     private final CurrentReplica currentReplica;
@@ -34,7 +34,7 @@ public final class Upkeep {
         this.config = config;
     }
 
-    /** @param revision up to where; {@link Revision#ZERO} means the newest */
+    /** @param revision the last revision to hash; {@link Revision#ZERO} means the newest */
     public HistoryHash hashHistory(Revision revision) {
         Replica replica = currentReplica.get();
         while (true) {
@@ -82,9 +82,9 @@ public final class Upkeep {
     }
 
     /**
-     * Gives the disk back what compaction freed. Reads and writes go on.
+     * Releases the disk space that compaction freed. Reads and writes continue.
      *
-     * @throws StoreException.Occupied when a snapshot that is being saved takes too long
+     * @throws StoreException.Occupied if a snapshot that is being saved takes too long
      */
     public void defragment() {
         defragment(DEFRAGMENT_PATIENCE);
@@ -126,7 +126,7 @@ public final class Upkeep {
         return config.quotaBytes();
     }
 
-    /** Hands the lead to another voter; for the leader only. */
+    /** Transfers leadership to another voter. Works only on the leader. */
     public void moveLeader(MemberId to) {
         if (!log.leadership().isSelf()) {
             throw new StoreException.MembersRefused(

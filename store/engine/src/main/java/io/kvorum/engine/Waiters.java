@@ -30,7 +30,7 @@ final class Waiters {
     private final long mostBytes;
     private final Duration patience;
 
-    /** @param patience how long each waits at most */
+    /** @param patience the timeout of each waiter */
     Waiters(int mostWaiting, long mostBytes, Duration patience) {
         this.patience = patience;
         this.mostWaiting = mostWaiting;
@@ -41,7 +41,7 @@ final class Waiters {
         return new Entry.Id(run, lastNumber.incrementAndGet());
     }
 
-    /** @throws StoreException.Busy when too much is under way */
+    /** @throws StoreException.Busy if too many requests are in flight */
     Waiter enter(Entry.Id id, Bytes entry) {
         Waiter waiter = new Waiter(id.number(), entry);
         int countNow = count.incrementAndGet();
@@ -76,7 +76,7 @@ final class Waiters {
         waiting.values().forEach(waiter -> waiter.result.complete(new ProposalResult.Lost(reason)));
     }
 
-    /** One look at all of them now and then: a timer for each would wake a thread twice for every write. */
+    /** Checks all waiters periodically, because a timer for each would wake a thread twice per write. */
     private void expireSoon() {
         if (expiring.compareAndSet(false, true)) {
             CompletableFuture.delayedExecutor(patience.toNanos() / 10, TimeUnit.NANOSECONDS)
@@ -101,7 +101,7 @@ final class Waiters {
         private final Bytes entry;
         private final CompletableFuture<ProposalResult> result = new CompletableFuture<>();
         private final long begunNanos = System.nanoTime();
-        /** One that waits, and looks at the time itself. */
+        /** True if a thread blocks on this waiter and enforces the timeout itself. */
         private volatile boolean hasThread = true;
 
         private Waiter(long number, Bytes entry) {
@@ -130,7 +130,7 @@ final class Waiters {
             }
         }
 
-        /** Ends with a {@link TimeoutException} when there was no result in time, or up to a tenth of that later. */
+        /** Completes with a {@link TimeoutException} at the timeout, or up to 10% later. */
         CompletableFuture<ProposalResult> result() {
             hasThread = false;
             expireSoon();

@@ -18,7 +18,7 @@ import java.util.function.Consumer;
  * @param <T> the owner of a watch
  */
 public final class WatchGroup<T> implements Watches<T> {
-    /** Of the watches that have something, so many are emptied at a time: publishing waits for that. */
+    /** The number of ready watches that are drained at a time, because draining blocks publishing. */
     private static final int TAKEN_AT_ONCE = 64;
 
     /** References to events, not their bytes; beyond this, watches read the history again instead. */
@@ -27,16 +27,16 @@ public final class WatchGroup<T> implements Watches<T> {
     private final WatchHub hub;
     private final Consumer<WatchRequest> check;
     private final Condition signal;
-    /** Guarded by the hub's lock, as all that follows but what the reader has taken. */
+    /** Guarded by the hub's lock, like all following fields except the updates that the reader has taken. */
     private final ArrayDeque<Place> ready = new ArrayDeque<>();
 
     private final Set<Place> places = new LinkedHashSet<>();
     private int waitingEvents;
     private boolean isClosed;
-    /** The reader's own. */
+    /** Used only by the reader. */
     private final ArrayDeque<Taken<T>> taken = new ArrayDeque<>();
 
-    /** @param check refuses what cannot be watched */
+    /** @param check rejects invalid watch requests */
     WatchGroup(WatchHub hub, Consumer<WatchRequest> check) {
         this.hub = hub;
         this.check = check;
@@ -76,7 +76,7 @@ public final class WatchGroup<T> implements Watches<T> {
             waitingEvents += events;
         }
 
-        /** With the hub's lock held. */
+        /** Requires the hub's lock. */
         private void takeTurn() {
             isReady = false;
             if (watcher.isClosed()) {
@@ -176,7 +176,7 @@ public final class WatchGroup<T> implements Watches<T> {
         return Optional.empty();
     }
 
-    /** Whether there were any before the time was up. */
+    /** Returns true if a watch was ready before the deadline. */
     private boolean takeTurns(long deadline) throws InterruptedException {
         hub.lock().lock();
         try {

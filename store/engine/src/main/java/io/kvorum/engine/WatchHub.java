@@ -13,7 +13,7 @@ import java.util.function.Supplier;
  * matching events; a lagging one reads the ring or the disk at its own pace. The hub never waits for a watcher.
  */
 final class WatchHub {
-    /** Revisions of the ring a lagging watcher looks through at a time. */
+    /** The number of revisions in the ring that a lagging watcher scans at a time. */
     private static final int PAGES_AT_A_TIME = 512;
 
     private final ReentrantLock lock = new ReentrantLock();
@@ -30,7 +30,7 @@ final class WatchHub {
         this.ring = new EventRing(historyBytes, newest);
     }
 
-    /** @param inbox learns when the watch has something to read */
+    /** @param inbox is notified when the watch has something to read */
     Watcher open(WatchRequest request, Inbox inbox) {
         lock.lock();
         try {
@@ -52,7 +52,7 @@ final class WatchHub {
                 ring.add(page);
                 newest = page.revision();
                 for (Event event : page.events()) {
-                    // one for all watchers: whoever carries it to many may do so with one copy
+                    // shared by all watchers, so that a sender can encode it once
                     Event bare = event.withoutPrevious();
                     watchers.forEachWatching(event.now().key(), watcher -> watcher.hand(page.revision(), event, bare));
                 }
@@ -62,7 +62,7 @@ final class WatchHub {
         }
     }
 
-    /** The state was replaced as a whole: everyone goes on from the new history, or learns that it is gone. */
+    /** Handles a replaced state: each watcher continues from the new history or fails as compacted. */
     void restart() {
         lock.lock();
         try {
@@ -75,7 +75,7 @@ final class WatchHub {
         }
     }
 
-    /** The health says stopped: whoever waits shall see it. */
+    /** Wakes all waiting readers after the store has stopped. */
     void stop() {
         lock.lock();
         try {
@@ -109,7 +109,7 @@ final class WatchHub {
         return lock;
     }
 
-    /** With the lock held. */
+    /** Requires the lock. */
     Revision newest() {
         return newest;
     }

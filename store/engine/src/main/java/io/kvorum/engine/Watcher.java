@@ -40,16 +40,16 @@ final class Watcher {
     private boolean isClosed;
     private boolean wantsProgress;
 
-    /** The history this watch follows was replaced by one that does not go so far. */
+    /** True if the history was replaced by one that ends before this watch's position. */
     private boolean isCutOff;
 
-    /** Events before this revision are handed over, wait, or were never asked for. */
+    /** Events before this revision are delivered, queued or not requested. */
     private long next;
 
-    /** How far the reader has been told it has come. */
+    /** The last revision reported to the reader. */
     private Revision reported;
 
-    /** With the hub's lock held. */
+    /** Requires the hub's lock. */
     Watcher(WatchHub hub, WatchRequest request, long start, Inbox inbox) {
         this.hub = hub;
         this.request = request;
@@ -66,9 +66,9 @@ final class Watcher {
     }
 
     /**
-     * By the hub, with its lock held.
+     * Called by the hub with its lock held.
      *
-     * @param bare the event without what the key was before
+     * @param bare the event without the previous key-value
      */
     void hand(Revision revision, Event event, Event bare) {
         if (isLagging || revision.value() < next) {
@@ -95,7 +95,7 @@ final class Watcher {
         waitingBytes = 0;
     }
 
-    /** By the hub, with its lock held: a new history has taken the place of the old one. */
+    /** Called by the hub with its lock held, after the history was replaced. */
     void fallBehind(Revision oldNewest, Revision newNewest) {
         if (!isLagging) {
             lagFrom(
@@ -107,33 +107,33 @@ final class Watcher {
         inbox.ring();
     }
 
-    /** By the hub, with its lock held. */
+    /** Called by the hub with its lock held. */
     void wake() {
         inbox.ring();
     }
 
-    // With the lock held
+    // Methods that require the lock
 
     boolean isClosed() {
         return isClosed;
     }
 
-    /** Whether this watch's reader has to fetch events itself: {@link #readOn}. */
+    /** Returns true if the reader must fetch events itself with {@link #readOn}. */
     boolean isLagging() {
         return isLagging;
     }
 
-    /** Whether its reader has nothing to do. */
+    /** Returns true if the reader has nothing to do. */
     boolean isIdle() {
         return !isLagging && !isCutOff && waiting.isEmpty() && !owesProgress(hub.newest());
     }
 
-    /** What is compacted, when this watch cannot go on because of it. */
+    /** The compaction revision, if it prevents this watch from continuing. */
     Optional<Revision> overtakenBy() {
         return isCutOff ? Optional.of(hub.newest()) : Optional.empty();
     }
 
-    /** What was handed over; empty when that is nothing new, and while it lags. */
+    /** The delivered events; empty if there are none or the watch is lagging. */
     Optional<WatchBatch> take() {
         return isLagging ? Optional.empty() : drain();
     }
@@ -158,14 +158,14 @@ final class Watcher {
     }
 
     /**
-     * A watch that begins behind what this replica has must wait for it: progress below its start would send its reader
-     * back to where it has been. etcd reports none either.
+     * A watch that starts at a future revision reports no progress until the replica reaches it, as in etcd. Progress below its start
+     * would move the client backwards.
      */
     private boolean owesProgress(Revision upTo) {
         return wantsProgress && !upTo.isBefore(reported);
     }
 
-    /** Empty when that would be no news. */
+    /** Returns empty if there is nothing new to report. */
     private Optional<WatchBatch> report(Revision upTo, List<Event> events) {
         boolean isNews = !events.isEmpty() || owesProgress(upTo) || reported.isBefore(upTo);
         if (!isNews) {
@@ -176,9 +176,9 @@ final class Watcher {
         return Optional.of(new WatchBatch(upTo, events));
     }
 
-    // Without the lock
+    // Methods that run without the lock
 
-    /** While it lags, reads one stretch of history: from memory if it is there, else from disk. */
+    /** Reads one chunk of history for a lagging watch, from memory or else from disk. */
     Optional<WatchBatch> readOn() {
         Replica replica = hub.replica();
         long from;
@@ -231,7 +231,7 @@ final class Watcher {
         try (LayeredState state = replica.state(VIEW_PATIENCE)) {
             return Optional.of(replica.reader().events(range(), new Revision(from), newest, MOST_BYTES_A_BATCH, state));
         } catch (BackendException.Closed | BackendException.TooManyViews e) {
-            // The state was just replaced, or too many read: look again.
+            // The state was just replaced, or there are too many readers: retry.
             return Optional.empty();
         }
     }
@@ -251,7 +251,7 @@ final class Watcher {
         }
     }
 
-    /** Adds what the keys were before, or takes it away: as the watch was asked for. */
+    /** Adds or removes the previous key-values, as the watch requested. */
     WatchBatch completed(WatchBatch batch) {
         if (batch.events().stream().allMatch(this::isComplete)) {
             return batch;

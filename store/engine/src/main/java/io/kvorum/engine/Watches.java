@@ -14,10 +14,10 @@ public interface Watches<T> extends AutoCloseable {
     OpenWatch open(WatchRequest request, T reader);
 
     /**
-     * Waits for the next news of any of the watches. One that is closed meanwhile may still be named.
+     * Waits for the next update from any of the watches, which may include one that was just closed.
      *
-     * @return empty when nothing happened in time
-     * @throws io.kvorum.store.StoreException.Stopped when the store stops, or the watches are closed
+     * @return empty on timeout
+     * @throws io.kvorum.store.StoreException.Stopped if the store stops or the group is closed
      */
     Optional<WatchNews<T>> next(Duration patience) throws InterruptedException;
 

@@ -8,7 +8,7 @@ import java.util.List;
 final class Writes {
     private Writes() {}
 
-    /** Whether it only reads, whichever branch it takes, and the newest revision only. */
+    /** Returns true if both branches only read, and only at the newest revision. */
     static boolean areNone(Operation.Txn txn) {
         return areNone(txn.success()) && areNone(txn.failure());
     }

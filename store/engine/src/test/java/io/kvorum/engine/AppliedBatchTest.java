@@ -44,7 +44,7 @@ class AppliedBatchTest {
         replica.close();
     }
 
-    /** Applies a put that a caller waits for; the machine fails after the write if the predicate accepts {@code isAwaited}. */
+    /** Applies a put that a caller waits for. The state machine fails after the write if the predicate accepts {@code isAwaited}. */
     private void applyFailing(Predicate<Boolean> fails) {
         Entry.Id id = waiters.nextId();
         Bytes entry = EntryCodec.encode(new Entry(id, Instant.EPOCH, 0, new Command.Transact(PUT)), true);

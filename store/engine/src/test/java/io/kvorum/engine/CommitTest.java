@@ -68,7 +68,7 @@ class CommitTest {
             assertRefusal(script, new Proposal.Refusal.Busy(), StoreException.Busy.class);
             assertRefusal(script, new Proposal.Refusal.NoLeader(), StoreException.NoQuorum.class);
             assertRefusal(script, new Proposal.Refusal.Unknown("moved"), StoreException.OutcomeUnknown.class);
-            assertRefusal(script, new Proposal.Refusal.DiskFull("no room"), StoreException.DiskFull.class);
+            assertRefusal(script, new Proposal.Refusal.DiskFull("no space"), StoreException.DiskFull.class);
             assertRefusal(script, new Proposal.Refusal.Stopped("broken"), StoreException.Stopped.class);
         }
     }

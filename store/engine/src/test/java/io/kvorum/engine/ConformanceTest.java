@@ -33,7 +33,7 @@ class ConformanceTest {
             return ConformanceTest.open(EngineConfig.in(folder));
         }
 
-        /** As in etcd; other stores may give each write its own. */
+        /** As in etcd. Other stores may create a revision for each write. */
         @Test
         void transactionCreatesOneRevision() {
             Operation.Txn txn = StoreCalls.txn(

@@ -29,7 +29,7 @@ class DamagedStoreTest {
         try (StoreScript script = StoreScript.in(folder)) {
             script.put("damaged", VALUE);
             script.put("whole", "another");
-            script.store().upkeep().hashEverything(); // brings all of it to the file
+            script.store().upkeep().hashEverything(); // flushes everything
             flip(VALUE);
 
             assertThatThrownBy(() -> script.get("damaged")).isInstanceOf(StoreException.Stopped.class);
@@ -99,7 +99,7 @@ class DamagedStoreTest {
         }
     }
 
-    /** In all pages, whether they count or not. */
+    /** Flips the text in all pages, used or free. */
     private void flip(String text) throws IOException {
         try (var files = Files.walk(folder)) {
             Path file = files.filter(found -> found.endsWith("data.mdb"))

@@ -31,7 +31,7 @@ class DiskFullTest {
         return Files.readString(folder.resolve("said"));
     }
 
-    /** Runs a program to its end; any failure is an exit code and a stack trace. */
+    /** Runs a main class until it exits. It reports a failure by its exit code and a stack trace. */
     private int run(Class<?> program) throws IOException, InterruptedException {
         Assumptions.assumeTrue(run("true") == 0, "needs the right to mount a file system in a name space of its own");
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();

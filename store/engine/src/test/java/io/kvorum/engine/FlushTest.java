@@ -74,7 +74,7 @@ class FlushTest {
 
         @Override
         public void swept(Runnable flush) {
-            // The next flush takes it along.
+            // The next flush includes it.
         }
 
         @Override
@@ -169,7 +169,7 @@ class FlushTest {
         }
     }
 
-    /** What a power cut leaves at this moment: the files as they are. */
+    /** Copies the files as a power failure would leave them. */
     private Path copy(String name) throws IOException {
         Path source = folder.resolve("a");
         Path target = folder.resolve(name);

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests committed entries that the state machine cannot apply: every member encounters them, also after each restart. */
 class InapplicableEntryTest {
-    /** The file has no room for its key, which is empty. */
+    /** The file cannot store its key, which is empty. */
     private static final Alarm IMPOSSIBLE = new Alarm(0, Alarm.Kind.NONE);
 
     @TempDir
@@ -36,7 +36,7 @@ class InapplicableEntryTest {
                     .hasMessageContaining("made no change");
 
             assertThat(script.put("a", "2")).isEqualTo(new Revision(3));
-            script.store().upkeep().hashEverything(); // brings all of it to the file
+            script.store().upkeep().hashEverything(); // flushes everything
             assertThat(script.store().stopReason()).isEmpty();
             assertThat(script.store().upkeep().alarms()).isEmpty();
         }

@@ -73,7 +73,7 @@ class LeaseClockTest {
         LeaseId first = ended.poll(20, TimeUnit.SECONDS);
         assertThat(first).as("ended in time").isNotNull();
         clock.revoked(first);
-        ended.removeIf(first::equals); // it may have been asked for twice
+        ended.removeIf(first::equals); // it may have been requested twice
         return first;
     }
 

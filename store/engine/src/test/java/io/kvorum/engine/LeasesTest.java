@@ -45,7 +45,7 @@ class LeasesTest {
         awaitLead();
     }
 
-    /** A lease that is granted before its clock knows that this member leads has a moment more. */
+    /** A lease that is granted before the lease clock sees the election gets a grace period. */
     private void awaitLead() {
         CompletableFuture<Fence> lead = new CompletableFuture<>();
         store.onLeadership(fence -> {
@@ -67,7 +67,7 @@ class LeasesTest {
         put("a");
         assertThat(store.leases().state(LEASE).keys()).containsExactly(Key.of("a"));
 
-        // A lease that was there when this member began to lead has a moment more.
+        // A lease that existed when this member became the leader gets a grace period.
         pass(Duration.ofSeconds(40));
 
         await(() -> store.leases().all().isEmpty());
@@ -82,7 +82,7 @@ class LeasesTest {
         assertThat(store.leases().state(LEASE).remainingSeconds()).isEqualTo(30);
     }
 
-    /** As in etcd, which K3s's heartbeats and elections make eight seconds. */
+    /** As in etcd, where K3s's timing settings result in eight seconds. */
     @Test
     void aLeaseLivesAtLeastOneAndAHalfElections() {
         store.close();
@@ -143,7 +143,7 @@ class LeasesTest {
         assertThat(store.leasesNow().getFirst().renewals()).isEqualTo(1);
     }
 
-    /** The read barrier is when the log learns that another leads; it tells nobody yet. */
+    /** The log detects the new leader at the read barrier, and does not notify the store yet. */
     private static ReplicatedLog losingItsLead() {
         ReplicatedLog log = new SingleMemberLog();
         var leads = new AtomicBoolean(true);

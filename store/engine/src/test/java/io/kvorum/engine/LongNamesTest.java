@@ -34,7 +34,7 @@ class LongNamesTest {
                     script,
                     new AuthChange.GrantPermission(LONGER, new Permission(Permission.Kind.READ, key, Bytes.EMPTY)));
             change(script, new AuthChange.DeleteRole(LONGEST));
-            script.store().upkeep().hashEverything(); // brings all of it to the file
+            script.store().upkeep().hashEverything(); // flushes everything
             script.put("a", "1");
         }
         try (StoreScript script = open()) {

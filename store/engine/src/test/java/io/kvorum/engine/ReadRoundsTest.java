@@ -23,7 +23,7 @@ class ReadRoundsTest {
     private final ReadRounds rounds =
             new ReadRounds(slowLog(), new AppliedIndex(7), new Quorum(InstantSource.system()), DEADLINE);
 
-    /** Its leader answers late. */
+    /** A log whose leader responds late. */
     private ReplicatedLog slowLog() {
         return (ReplicatedLog) Proxy.newProxyInstance(
                 ReadRoundsTest.class.getClassLoader(), new Class<?>[] {ReplicatedLog.class}, (_, method, _) -> {

@@ -65,7 +65,7 @@ final class SimulatedLog implements ReplicatedLog {
         return copy;
     }
 
-    /** Readers are told to wait for so many entries more than there are. */
+    /** Makes read barriers return an index this many entries beyond the end of the log. */
     synchronized void promise(long more) {
         promised = more;
     }
@@ -117,7 +117,7 @@ final class SimulatedLog implements ReplicatedLog {
         return barriers;
     }
 
-    /** Hands the last entries over once more, as a log does that thinks a snapshot older than it is. */
+    /** Delivers the last entries again, like a log whose snapshot is newer than its recorded position. */
     synchronized void repeat(int count) {
         machine.apply(List.copyOf(entries.subList(entries.size() - count, entries.size())));
     }

@@ -26,7 +26,7 @@ class UpkeepTest {
             for (int i = 0; i < 400; i++) {
                 script.put("big", "x".repeat(50_000) + i);
             }
-            script.store().upkeep().defragment(); // which first brings all of it to the file
+            script.store().upkeep().defragment(); // flushes everything first
             script.store().compactPhysically(script.store().status().revision());
             script.put("mark", "1");
             long before = script.store().memberStatus().sizeBytes();
@@ -102,7 +102,9 @@ class UpkeepTest {
         Alarm alarm = new Alarm(new SingleMemberLog().self().value(), Alarm.Kind.NO_SPACE);
         try (StoreScript script = StoreScript.with(config)) {
             script.put("large", "x".repeat(1_000_000));
-            script.put("larger", "x".repeat(1_300_000)); // let in, as what other members let in: there was room
+            script.put(
+                    "larger",
+                    "x".repeat(1_300_000)); // admitted like a write through another member that was below its quota
             CommitTest.await(() -> script.store().upkeep().alarms().contains(alarm));
             script.restart();
             assertThat(script.store().upkeep().alarms()).containsExactly(alarm);

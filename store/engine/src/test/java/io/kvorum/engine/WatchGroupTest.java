@@ -31,7 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that each of a thousand watches with one reader gets the same events as it would alone. */
 class WatchGroupTest {
-    /** So little memory that watches that lag are sent to the disk. */
+    /** Small enough that lagging watches must read from disk. */
     private static final long LITTLE = 20_000;
 
     private static final Duration PATIENCE = Duration.ofSeconds(20);
@@ -56,7 +56,7 @@ class WatchGroupTest {
                     name);
         }
 
-        /** Whether there was anything. */
+        /** Returns true if there was an update. */
         boolean read(Duration patience) throws InterruptedException {
             Optional<WatchNews<String>> news = group.next(patience);
             news.ifPresent(this::note);
@@ -211,7 +211,7 @@ class WatchGroupTest {
         }
     }
 
-    /** Writers, watches of different places, a reader that stops now and then: each watch must see its whole truth. */
+    /** With concurrent writers, watches of different ranges and a reader that pauses, each watch must see all its events. */
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3})
     void everyWatchSeesEveryEventOfItsRangeOnceAndInOrder(long seed) throws Exception {

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the embedded store's watch guarantees beyond {@link ConformanceTest}. */
 class WatchTest {
-    /** So little memory that watchers are often sent to the disk. */
+    /** Small enough that watchers often read from disk. */
     static final long LITTLE = 20_000;
 
     @TempDir

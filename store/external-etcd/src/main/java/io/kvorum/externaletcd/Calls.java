@@ -24,7 +24,7 @@ import java.util.concurrent.TimeUnit;
 /** Sends requests to the first etcd member that responds. A write that may have reached a member is never resent. Thread-safe. */
 final class Calls {
     private static final Duration PATIENCE_FOR_COMPACTED = Duration.ofSeconds(5);
-    /** Asks a member that knows of no leader to say so at once instead of waiting for one. */
+    /** Makes a member without a leader fail immediately instead of waiting for one. */
     private static final Metadata HAS_LEADER = new Metadata();
 
     static {
@@ -84,13 +84,13 @@ final class Calls {
                 members.leave(member);
             }
         }
-        // slow is not away: whoever looks after the connection tells the two apart
+        // a slow cluster is not unreachable: the connection check distinguishes the two
         throw last.isTimeout() && contact.lostAt().isEmpty()
                 ? new StoreException.TimedOut("a read", request.limit())
                 : contact.lost(last.text());
     }
 
-    /** Why the next member is to be asked; throws when that is no use. */
+    /** Returns the reason to retry on the next member, or throws if a retry would not help. */
     private Refusal judge(StatusRuntimeException failure, Request<?, ?> request, boolean hasLeft) {
         contact.refuseIfStopped();
         Refusal refusal = new Refusal(failure.getStatus());
@@ -108,7 +108,7 @@ final class Calls {
         return refusal;
     }
 
-    /** Says one thing on a stream and takes the first answer; for what may be said again. */
+    /** Sends one idempotent request on a stream and returns the first response. */
     <Q, A> A exchange(Request<Q, A> request) {
         Members.Member member = members.current();
         BlockingClientCall<Q, A> call = ClientCalls.blockingBidiStreamingCall(
@@ -134,7 +134,7 @@ final class Calls {
         }
     }
 
-    /** Up to where history is gone. etcd tells that only to watches that begin before it. */
+    /** The compaction revision. etcd reports it only to watches that start before it. */
     private Revision findCompacted() {
         long deadline = System.nanoTime() + PATIENCE_FOR_COMPACTED.toNanos();
         try (WatchCall watch = WatchCall.ofNothing(members.current())) {
@@ -151,7 +151,7 @@ final class Calls {
         return contact.status().compacted();
     }
 
-    /** Reads at a majority, and so learns how far the store is and that it is there. */
+    /** Runs a linearizable read, which confirms that the cluster is available and returns its revision. */
     RangeResponse readAtMajority(RangeRequest range, Revision about, Duration itsLimit) {
         Revision known = contact.newest();
         RangeResponse answer = ask(new Request<>(KVGrpc.getRangeMethod(), range, Request.Kind.READ, about, itsLimit));

@@ -27,7 +27,7 @@ final class ClientTls {
             Path certificate = files.certificate();
             Path key = files.key();
             if (certificate != null && key != null) {
-                // who may read the key is the operator's affair: other programs may use it too
+                // the key's permissions are not checked: other programs may use it too
                 Identity identity =
                         new Identity(Pem.keyPairIn(Files.readString(key)).getPrivate(), Pem.certificates(certificate));
                 built.keyManager(new ReloadableKeyManager(identity));

@@ -20,7 +20,7 @@ final class Contact {
     private volatile StoreStatus status;
     private volatile @Nullable String stopReason;
 
-    /** How often the cluster's history was replaced by an older one; a watch from before has to begin anew. */
+    /** The number of times that the cluster was restored to an older state. A watch from before a rollback must restart. */
     private volatile long rollbacks;
 
     Contact(InstantSource clock, String addresses) {
@@ -29,7 +29,7 @@ final class Contact {
         this.status = new StoreStatus(Revision.ZERO, Revision.ZERO, null, clock.instant());
     }
 
-    /** Learns the newest revision from an answer; whoever reads afterwards sees at least that. */
+    /** Records the revision of a response. Later reads see at least that revision. */
     void heard(ResponseHeader header) {
         Revision told = new Revision(header.getRevision());
         if (status.revision().isBefore(told)) {
@@ -50,8 +50,8 @@ final class Contact {
     }
 
     /**
-     * A majority has answered a read that was sent when {@code known} was the newest revision this server knew. If the answer
-     * is older, somebody has put an older state in the cluster's place.
+     * Records a linearizable read that was sent when {@code known} was this server's newest revision. An older revision in the response
+     * means that the cluster was restored to an older state.
      */
     synchronized void reached(Revision known, ResponseHeader header) {
         Instant lostAt = status.quorumLostAt();
@@ -78,7 +78,7 @@ final class Contact {
                 clock.instant());
     }
 
-    /** @return what to tell the caller */
+    /** @return the exception for the caller */
     synchronized StoreException.NoQuorum lost(String reason) {
         Instant lostAt = status.quorumLostAt();
         if (lostAt == null) {

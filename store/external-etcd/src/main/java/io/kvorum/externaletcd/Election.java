@@ -55,7 +55,7 @@ final class Election implements AutoCloseable {
 
     private boolean isClosed;
 
-    /** The thread's own, as all below. Zero: none. */
+    /** Zero if there is no lease. This and the following fields are used only by the election thread. */
     private long lease;
 
     private long renewedAt;
@@ -124,7 +124,7 @@ final class Election implements AutoCloseable {
         }
     }
 
-    /** Until the next look is due or somebody new listens; whether to go on. */
+    /** Waits until the next check is due or a listener is added. Returns false if the election is closed. */
     private boolean pause() throws InterruptedException {
         long left = EVERY.toNanos();
         lock.lock();
@@ -161,7 +161,7 @@ final class Election implements AutoCloseable {
         }
     }
 
-    /** Creates the key, or finds who was quicker. */
+    /** Creates the key, or returns the one that another server created first. */
     private List<KeyValue> campaign() {
         if (lease == 0 || !renew()) {
             long asked = System.nanoTime();
@@ -202,7 +202,7 @@ final class Election implements AutoCloseable {
         return new Request<>(method, message, Request.Kind.WRITE, Revision.ZERO, STEP_LIMIT);
     }
 
-    /** Whether the lease lives. */
+    /** Returns true if the lease is still valid. */
     private boolean renew() {
         long asked = System.nanoTime();
         long seconds = calls.exchange(new Request<>(
@@ -238,9 +238,9 @@ final class Election implements AutoCloseable {
         all.forEach(each -> each.tell(now));
     }
 
-    /** A leader that cannot renew its lease stops acting before another one can begin. */
+    /** A leader that cannot renew its lease steps down before another can be elected. */
     private void stepDownIfExpired() {
-        // the next look may come so late, and may take so long
+        // allow for the delay and the duration of the next check
         long limit = config.leaderLease()
                 .minus(EVERY)
                 .minus(STEP_LIMIT.multipliedBy(2))
@@ -249,7 +249,7 @@ final class Election implements AutoCloseable {
         lead(isSure ? fence : null);
     }
 
-    /** Before the connections close, so that another server may lead at once. */
+    /** Must be called before the connections close, so that another server can become the leader immediately. */
     @Override
     public void close() {
         lock.lock();
@@ -275,7 +275,7 @@ final class Election implements AutoCloseable {
         }
     }
 
-    /** What guards a write of the leader: its key is still the one that it created. */
+    /** Wraps a leader's write in a check that the election key is still the one that it created. */
     static TxnRequest guarded(TxnRequest txn, Fence fence) {
         return TxnRequest.newBuilder()
                 .addCompare(Compare.newBuilder()
@@ -289,7 +289,7 @@ final class Election implements AutoCloseable {
                 .build();
     }
 
-    /** The guarded transaction's own answer. */
+    /** Unwraps the response of the guarded transaction. */
     static TxnResponse unguarded(TxnResponse answer, Fence fence) {
         if (answer.getSucceeded()) {
             return answer.getResponses(0).getResponseTxn();

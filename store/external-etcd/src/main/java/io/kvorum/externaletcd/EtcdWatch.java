@@ -38,14 +38,14 @@ final class EtcdWatch implements WatchStream {
     private boolean isClosed;
     private @Nullable Revision wantedProgress;
 
-    /** The reader's own: all up to here was seen. */
+    /** The last revision received. Used only by the reader. */
     private Revision upTo;
-    /** The reader's own: events of a revision that may continue in the next fragment. */
+    /** The events of a revision that may continue in the next fragment. Used only by the reader. */
     private final List<Event> incomplete = new ArrayList<>();
 
     /**
-     * @param upTo what happened up to here is not wanted
-     * @param all the store's open watches, which this one leaves when it is closed
+     * @param upTo events up to this revision are skipped
+     * @param all the store's open watches, from which this one removes itself when closed
      */
     EtcdWatch(Members members, Contact contact, WatchRequest request, Revision upTo, Set<EtcdWatch> all) {
         this.members = members;
@@ -108,7 +108,7 @@ final class EtcdWatch implements WatchStream {
         }
     }
 
-    /** How far the watch has come, if somebody wants to know and it has come far enough. */
+    /** A progress notification, if one was requested and the watch has reached the requested revision. */
     private Optional<WatchBatch> progress() {
         lock.lock();
         try {
@@ -142,7 +142,7 @@ final class EtcdWatch implements WatchStream {
         Revision seen = upTo;
         List<Event> events = new ArrayList<>(said.getEventsCount());
         for (Event event : completeRevisions(said)) {
-            // a member that lags behind may tell again what another one has told
+            // a lagging member may repeat events that another one has sent
             if (seen.isBefore(event.now().modified())) {
                 upTo = event.now().modified();
                 if (request.range().contains(event.now().key())) {
@@ -167,7 +167,7 @@ final class EtcdWatch implements WatchStream {
         return complete;
     }
 
-    /** Goes to the next member, after a pause that ends early when the watch is closed. */
+    /** Switches to the next member after a pause, which closing the watch interrupts. */
     private void leave(WatchCall broken, long deadline) throws InterruptedException {
         broken.close();
         incomplete.clear();
@@ -195,7 +195,7 @@ final class EtcdWatch implements WatchStream {
         }
     }
 
-    /** Makes the reader look whether the store still serves. */
+    /** Makes the reader check whether the store is still open. */
     void wake() {
         lock.lock();
         try {

@@ -15,7 +15,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 /** The connections to the etcd members. All requests use the same member until it fails, then the next. Thread-safe. */
 final class Members implements AutoCloseable {
     private static final int CONNECT_LIMIT_MILLIS = 2_000;
-    /** etcd closes connections that ask more often than every five seconds. */
+    /** etcd closes connections that ping more often than every five seconds. */
     private static final int SIGN_OF_LIFE_SECONDS = 10;
 
     private static final int SIGN_OF_LIFE_LIMIT_SECONDS = 5;
@@ -50,13 +50,13 @@ final class Members implements AutoCloseable {
         int number = current.get();
         ManagedChannel channel = channels.get(number);
         if (channel.getState(false) == ConnectivityState.TRANSIENT_FAILURE) {
-            // The library would wait up to two minutes before it looks again.
+            // gRPC would wait up to two minutes before it reconnects.
             channel.resetConnectBackoff();
         }
         return new Member(number, channel);
     }
 
-    /** From now on the next one is asked, unless somebody else has seen to that. */
+    /** Switches to the next member, unless another thread already has. */
     void leave(Member failed) {
         current.compareAndSet(failed.number(), (failed.number() + 1) % channels.size());
     }

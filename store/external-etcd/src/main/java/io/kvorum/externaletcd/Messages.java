@@ -16,12 +16,12 @@ import io.kvorum.mvcc.Operation;
 
 /** Converts the store's operations to etcd's requests. Stateless. */
 final class Messages {
-    /** As a range's end: everything from the key on. As its begin: the first key there can be. */
+    /** As a range end, it means no upper bound. As a range start, it is the smallest possible key. */
     private static final ByteString ZERO = ByteString.copyFrom(new byte[] {0});
 
     private Messages() {}
 
-    /** Without a copy: the store's bytes never change. */
+    /** Does not copy, because the store's bytes are immutable. */
     static ByteString text(Bytes bytes) {
         return UnsafeByteOperations.unsafeWrap(bytes.asReadOnlyBuffer());
     }

@@ -36,10 +36,10 @@ import org.jspecify.annotations.Nullable;
  * with {@link StoreException.NoQuorum} and watches deliver nothing. Everything resumes automatically when it recovers.
  */
 public final class OutsideEtcd implements Store {
-    /** For answers as large as a whole kind's objects. */
+    /** The timeout for responses as large as all objects of a kind. */
     private static final Duration LIST_LIMIT = Duration.ofMinutes(1);
 
-    /** Costs etcd nothing to look up. */
+    /** A request that is cheap for etcd. */
     private static final RangeRequest NOTHING = RangeRequest.newBuilder()
             .setKey(Messages.text(Bytes.wrap(new byte[] {0})))
             .build();
@@ -59,8 +59,8 @@ public final class OutsideEtcd implements Store {
     }
 
     /**
-     * @throws io.kvorum.model.OperatorError when the files for TLS cannot be used
-     * @throws StoreException when the cluster does not answer, or not to this server; it may be tried again
+     * @throws io.kvorum.model.OperatorError if the TLS files cannot be used
+     * @throws StoreException if the cluster does not respond or rejects this server; the call may be retried
      */
     public static OutsideEtcd open(OutsideEtcdConfig config, InstantSource clock) {
         OutsideEtcd store = new OutsideEtcd(config, clock);
@@ -91,10 +91,7 @@ public final class OutsideEtcd implements Store {
         return range.range().isSingle() ? calls.limit() : LIST_LIMIT;
     }
 
-    /**
-     * What the member has that is asked now. One that lags behind what this server has seen already is only good enough while
-     * there is no majority.
-     */
+    /** Reads from the current member. A result older than what this server has already seen is accepted only while there is no quorum. */
     private RangeResponse serializable(Operation.Range range) {
         Revision known = contact.newest();
         RangeResponse answer = calls.ask(new Request<>(
@@ -148,13 +145,13 @@ public final class OutsideEtcd implements Store {
         return watch;
     }
 
-    /** Looks whether history is still there from the revision on. While nobody can tell, the watch will. */
+    /** Checks that the history from the revision is not compacted. If the cluster is unreachable, the watch detects that later. */
     private Revision before(Revision start) {
         try {
             KeyRange none = KeyRange.single(new Key(Bytes.wrap(new byte[] {0})));
             range(new Operation.Range(none, start, 0), Consistency.SERIALIZABLE);
         } catch (StoreException.FutureRevision | StoreException.NoQuorum e) {
-            // It begins when that revision is there.
+            // The watch starts when that revision exists.
         }
         return new Revision(start.value() - 1);
     }
@@ -171,7 +168,7 @@ public final class OutsideEtcd implements Store {
             try {
                 return barrier(patience);
             } catch (StoreException.TimedOut e) {
-                // The cluster is known to be there, or this would be another exception.
+                // The cluster is reachable, or this would be another exception.
                 if (System.nanoTime() > deadline) {
                     throw e;
                 }

@@ -23,7 +23,7 @@ public record OutsideEtcdConfig(
     /** etcd's own limit: five seconds for the disk and two elections. */
     private static final Duration REQUEST_LIMIT = Duration.ofSeconds(7);
 
-    /** As long as Kubernetes lets the leases of its own leaders last. */
+    /** The duration of Kubernetes's leader election leases. */
     private static final Duration LEADER_LEASE = Duration.ofSeconds(15);
 
     public OutsideEtcdConfig {
@@ -54,10 +54,10 @@ public record OutsideEtcdConfig(
     }
 
     /**
-     * Reads the addresses as K3s takes them.
+     * Parses the endpoints as K3s does.
      *
      * @param endpoint {@code https://a:2379,https://b:2379}
-     * @throws OperatorError when that is no list of addresses
+     * @throws OperatorError if it is not a list of endpoints
      */
     public static OutsideEtcdConfig of(String endpoint, TlsFiles tls, String serverName) {
         List<URI> endpoints = new ArrayList<>();
@@ -82,9 +82,9 @@ public record OutsideEtcdConfig(
                 return new URI(address.getScheme(), null, address.getHost(), port, null, null, null);
             }
         } catch (URISyntaxException e) {
-            // Said below, as for all else that is no address.
+            // Reported below, like any other invalid endpoint.
         }
-        // without the text: somebody may have put a password into it
+        // omits the text, which may contain a password
         throw new OperatorError(
                 "--datastore-endpoint: an etcd endpoint must have the form https://host:2379; to authenticate, "
                         + "use --datastore-certfile and --datastore-keyfile");
@@ -92,9 +92,5 @@ public record OutsideEtcdConfig(
 
     public OutsideEtcdConfig withLeaderLease(Duration newLease) {
         return new OutsideEtcdConfig(endpoints, tls, serverName, requestLimit, newLease);
-    }
-
-    public OutsideEtcdConfig withRequestLimit(Duration newLimit) {
-        return new OutsideEtcdConfig(endpoints, tls, serverName, newLimit, leaderLease);
     }
 }

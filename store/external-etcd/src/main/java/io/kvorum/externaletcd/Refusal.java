@@ -30,7 +30,7 @@ final class Refusal {
         return String.valueOf(status.getDescription()).contains(what);
     }
 
-    /** The member knows of no leader; nothing was done. */
+    /** Returns true if the member has no leader, so the request had no effect. */
     boolean isLeaderless() {
         return says("etcdserver: no leader");
     }
@@ -40,10 +40,10 @@ final class Refusal {
     }
 
     /**
-     * What the cluster has decided; empty when it was not reached or could not decide.
+     * The cluster's definite error; empty if it was unreachable or could not process the request.
      *
-     * @param about the revision asked for
-     * @param compacted finds out up to where history is gone
+     * @param about the requested revision
+     * @param compacted looks up the compaction revision
      */
     Optional<StoreException> decision(Revision about, Revision newest, Supplier<Revision> compacted) {
         return switch (status.getCode()) {

@@ -13,11 +13,11 @@ import java.time.Duration;
 record Request<Q, A>(MethodDescriptor<Q, A> method, Q message, Kind kind, Revision about, Duration limit) {
     /** The retry policy for a member that fails during the request. */
     enum Kind {
-        /** Answered by one member alone; any other may be asked again. */
+        /** Served by one member; may be retried on any other. */
         LOCAL_READ,
-        /** Answered by a majority; any member may be asked again. */
+        /** Served by a quorum; may be retried on any member. */
         READ,
-        /** Asked again only if it never left. */
+        /** Retried only if it was never sent. */
         WRITE
     }
 

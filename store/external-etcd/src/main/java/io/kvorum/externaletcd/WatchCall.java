@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class WatchCall extends ClientCall.Listener<WatchResponse> implements AutoCloseable {
     private static final int MOST_WAITING = 4;
-    /** The first key there can be; as an end it means the last one. */
+    /** The smallest possible key. As a range end, it means no upper bound. */
     private static final ByteString ZERO = ByteString.copyFrom(new byte[] {0});
 
     private final Members.Member member;
@@ -41,8 +41,8 @@ final class WatchCall extends ClientCall.Listener<WatchResponse> implements Auto
     }
 
     /**
-     * Watches every key, so that each revision is seen and the reader knows how far it is: what etcd says of its progress is
-     * not to be relied on before 3.4.25 and 3.5.8, where it overtakes events.
+     * Watches every key, so that the reader sees each revision and can track its own progress. Before etcd 3.4.25 and 3.5.8, progress
+     * notifications can overtake events.
      */
     static WatchCall ofEverything(Members.Member member, long firstRevision, boolean wantsPrevious) {
         return new WatchCall(
@@ -56,7 +56,7 @@ final class WatchCall extends ClientCall.Listener<WatchResponse> implements Auto
                         .build());
     }
 
-    /** Watches a key that nobody writes, from the beginning of history. */
+    /** Watches an unused key from the start of history. */
     static WatchCall ofNothing(Members.Member member) {
         return new WatchCall(
                 member,

@@ -52,7 +52,7 @@ class ConformanceTest {
             try {
                 return OutsideEtcd.open(config, InstantSource.system());
             } catch (StoreException.NoQuorum e) {
-                // It listens before it has elected itself; the test's own limit ends this.
+                // It listens before it has elected itself; the test's timeout limits this loop.
             }
         }
     }

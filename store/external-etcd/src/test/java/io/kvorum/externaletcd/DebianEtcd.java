@@ -128,7 +128,7 @@ final class DebianEtcd implements AutoCloseable {
         }
     }
 
-    /** Takes all it has from it, as a restore to an older state does. */
+    /** Deletes all its data, like a restore to an older state. */
     void forget() {
         try (Stream<Path> files = Files.walk(folder.resolve(name))) {
             for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
@@ -139,7 +139,7 @@ final class DebianEtcd implements AutoCloseable {
         }
     }
 
-    /** As {@code kill -9} does it. */
+    /** Sends SIGKILL. */
     void kill() {
         Process running = process;
         if (running != null) {

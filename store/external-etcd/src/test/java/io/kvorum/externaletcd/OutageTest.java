@@ -181,7 +181,7 @@ class OutageTest {
         assertThat(calls.get("a")).isEmpty();
     }
 
-    /** What a server hears of its leadership. */
+    /** Collects a server's leadership notifications. */
     private static BlockingQueue<String> listen(Store store) {
         BlockingQueue<String> heard = new LinkedBlockingQueue<>();
         store.onLeadership((Fence fence) -> heard.add(fence == null ? "follows" : "leads"));

@@ -43,7 +43,7 @@ final class Applier extends StateMachineAdapter {
     interface Listener {
         void leadershipChanged(Leadership leadership);
 
-        /** The library's name for the leader; null while there is none. */
+        /** JRaft's name for the leader; null while there is none. */
         void leaderIs(com.alipay.sofa.jraft.entity.@Nullable PeerId leader);
 
         void appliedUpTo(long index);
@@ -58,7 +58,7 @@ final class Applier extends StateMachineAdapter {
     private final JRaftLogConfig.Limits limits;
     private final MembershipHistory memberships;
     private final Listener listener;
-    /** Held while the machine is called, by contract for as long as it takes. */
+    /** Held during each call to the state machine, however long it takes. */
     private final ReentrantLock calls = new ReentrantLock();
 
     private final AtomicBoolean failed = new AtomicBoolean();
@@ -192,7 +192,7 @@ final class Applier extends StateMachineAdapter {
         }
     }
 
-    /** Tells the machine the members at the index if they are others than before; does nothing while it is busy. */
+    /** Reports the members at the index to the state machine if they changed. Does nothing while it is busy. */
     List<Member> showMembers(long appliedIndex) {
         if (calls.tryLock()) {
             try {
@@ -210,8 +210,8 @@ final class Applier extends StateMachineAdapter {
     }
 
     /**
-     * A mark only: see {@link SnapshotFolder}. The library cuts off what is before a mark, so there is none until the
-     * machine has all of that on stable storage. Applying goes on meanwhile.
+     * Saves only a mark; see {@link SnapshotFolder}. JRaft truncates the log before a mark, so the mark is written only after the state
+     * machine has persisted those entries. Applying continues in the meantime.
      */
     @Override
     public void onSnapshotSave(SnapshotWriter writer, Closure done) {
@@ -227,7 +227,7 @@ final class Applier extends StateMachineAdapter {
             writer.addFile(StateFiles.MARK);
             return Status.OK();
         } catch (IOException | RuntimeException e) {
-            // Not EIO, which is the end of this member: the log only stays longer.
+            // Not EIO, which would stop this member. The log only stays longer.
             return new Status(RaftError.EBUSY, "could not write the snapshot marker file: %s", e);
         }
     }

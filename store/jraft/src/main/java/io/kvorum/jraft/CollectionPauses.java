@@ -42,7 +42,7 @@ final class CollectionPauses {
         return new Totals(0, 0);
     }
 
-    /** The longest pause of the last minute, or else the last one: the next takes about as long, however late it comes. */
+    /** The longest pause of the last minute, or else the last one, which predicts the duration of the next. */
     synchronized Duration expected() {
         Totals now = totals.get();
         long nowNanos = nanoTime.getAsLong();

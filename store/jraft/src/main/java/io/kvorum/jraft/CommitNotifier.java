@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class CommitNotifier {
     private static final Duration NO_ANSWER_NEEDED = Duration.ofMillis(500);
-    /** Who has refused lately still has to catch up. */
+    /** A follower that rejected a notification within this time is still catching up. */
     private static final Duration LATELY = Duration.ofSeconds(1);
 
     private final Node node;
@@ -43,11 +43,11 @@ final class CommitNotifier {
     private final ScheduledExecutorService timers;
     private final AtomicBoolean telling = new AtomicBoolean();
     private final AtomicBoolean resting = new AtomicBoolean();
-    /** Few, and each takes a while to spell. */
+    /** Cached, because formatting a name is slow. */
     private final Map<Member, PeerId> names = new ConcurrentHashMap<>();
 
     private final Map<PeerId, Long> told = new ConcurrentHashMap<>();
-    /** Who refused lately, since it has not got the entry yet, and when. */
+    /** The followers that recently rejected a notification because they lack the entry, with the time. */
     private final Map<PeerId, Long> behind = new ConcurrentHashMap<>();
 
     private final CommitPace pace = new CommitPace(System::nanoTime);
@@ -104,11 +104,11 @@ final class CommitNotifier {
         try {
             executor.execute(() -> tellAll(via));
         } catch (RejectedExecutionException _) {
-            telling.set(false); // busy: the next heartbeat will do
+            telling.set(false); // busy: the next heartbeat carries the commit index
         }
     }
 
-    /** A follower handed in an entry or asked how far to read. */
+    /** Records that a follower forwarded an entry or requested a read index. */
     void asked() {
         pace.asked();
     }
@@ -143,7 +143,7 @@ final class CommitNotifier {
         return refused != null && System.nanoTime() - refused < LATELY.toNanos();
     }
 
-    /** 0 once the log has stopped, of which there is no term. */
+    /** Returns 0, which has no term, once the log has stopped. */
     private long committed() {
         try {
             return node.getLastCommittedIndex();

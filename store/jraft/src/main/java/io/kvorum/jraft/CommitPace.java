@@ -11,9 +11,9 @@ import java.util.function.LongSupplier;
  * only while a request waits there. Thread-safe.
  */
 final class CommitPace {
-    /** Who has asked lately may well ask again. */
+    /** A follower that sent a request within this time is likely to send another. */
     private static final Duration LATELY = Duration.ofSeconds(1);
-    /** What watchers at a follower do not notice, and several entries of a single writer. */
+    /** Too short for watchers on a follower to notice, but long enough for several entries of a single writer. */
     static final Duration LITTLE_WHILE = Duration.ofMillis(10);
 
     private final LongSupplier clock;
@@ -26,17 +26,17 @@ final class CommitPace {
         this.lastAsked = clock.getAsLong() - LATELY.toNanos();
     }
 
-    /** A follower handed in an entry or asked how far to read. */
+    /** Records that a follower forwarded an entry or requested a read index. */
     void asked() {
         lastAsked = clock.getAsLong();
     }
 
-    /** Whether somebody may be waiting at a follower. */
+    /** Returns true if a request may be waiting at a follower. */
     boolean isAwaited() {
         return clock.getAsLong() - lastAsked < LATELY.toNanos();
     }
 
-    /** Entries on their way to a follower, which tell it how far the log is committed, or claim to know nothing of it. */
+    /** Returns the request for a follower, either with the commit index or with that index withheld. */
     AppendEntriesRequest paced(AppendEntriesRequest entries) {
         long now = clock.getAsLong();
         Long before = told.get(entries.getPeerId());

@@ -15,7 +15,7 @@ record Deadline(long nanos) {
         return Duration.ofNanos(Math.max(0, nanos - System.nanoTime()));
     }
 
-    /** The same, but no later than so much from now. */
+    /** This deadline, limited to the given time from now. */
     Deadline atMost(Duration time) {
         return remaining().compareTo(time) > 0 ? in(time) : this;
     }
@@ -24,7 +24,7 @@ record Deadline(long nanos) {
         return nanos - System.nanoTime() <= 0;
     }
 
-    /** Waits a moment; throws when the time is over. */
+    /** Waits briefly; throws if the deadline has passed. */
     void pause(String what) {
         if (isOver()) {
             throw new LogUnavailable(TIME_IS_OVER + what);

@@ -59,17 +59,17 @@ final class DiskRoom implements RoomWatch {
         }
     }
 
-    /** Why no proposals are taken; empty while they are. */
+    /** The reason why proposals are rejected; empty while they are accepted. */
     Optional<String> shortage() {
         return Optional.ofNullable(shortage);
     }
 
-    /** What an operator has to know of the disk; empty while all is well. */
+    /** A disk problem that an operator must fix; empty if there is none. */
     Optional<String> trouble() {
         return shortage().or(() -> Optional.ofNullable(voteTrouble)).or(() -> Optional.ofNullable(stateTrouble));
     }
 
-    /** Calls back, now and then, while term and vote could not be written. */
+    /** Calls back periodically while the term and vote cannot be written. */
     void whenVoteIsRetried(Runnable callback) {
         retry = callback;
     }
@@ -114,7 +114,7 @@ final class DiskRoom implements RoomWatch {
                 if (closed.await(PAUSE.toMillis(), TimeUnit.MILLISECONDS)) {
                     return false;
                 }
-            } while (usable() < ENOUGH_BYTES); // entries must not take what the reserve gave to votes
+            } while (usable() < ENOUGH_BYTES); // entries must not use the space that is reserved for votes
             return true;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -144,7 +144,7 @@ final class DiskRoom implements RoomWatch {
         return shortage == null && usable() > SNAPSHOT_BYTES;
     }
 
-    /** Before the leader's state is received: waits until it fits beside this member's own; whether it did in time. */
+    /** Waits until the leader's snapshot fits on the disk alongside this member's state. Returns false on timeout. */
     boolean awaitRoomForState(long bytes) throws InterruptedException {
         try {
             return awaitFreeSpace(bytes, Deadline.in(STATE_WAIT));
@@ -193,7 +193,7 @@ final class DiskRoom implements RoomWatch {
             }
             return known.getUsableSpace();
         } catch (IOException e) {
-            return Long.MAX_VALUE; // whoever writes will see
+            return Long.MAX_VALUE; // the write will report the problem
         }
     }
 

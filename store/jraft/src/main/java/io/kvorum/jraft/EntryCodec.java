@@ -119,7 +119,7 @@ final class EntryCodec {
         return peer;
     }
 
-    /** The members a configuration entry leaves; empty while a change is half done. */
+    /** The configuration of an entry; empty for a joint configuration. */
     static Optional<Configuration> settled(LogEntry entry) {
         boolean isHalfDone = entry.getOldPeers() != null && !entry.getOldPeers().isEmpty();
         return isHalfDone

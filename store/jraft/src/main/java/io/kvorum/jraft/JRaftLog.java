@@ -48,9 +48,9 @@ public final class JRaftLog implements ReplicatedLog {
     }
 
     /**
-     * @throws io.kvorum.raft.MemberRemoved when this member learnt earlier that it was removed from its cluster
-     * @throws LogUnusable when the log's folder cannot be used or the address not be listened on
-     * @throws io.kvorum.jraft.log.LogCorrupt when the log's files are damaged in a way no crash explains
+     * @throws io.kvorum.raft.MemberRemoved if this member has recorded that it was removed from its cluster
+     * @throws LogUnusable if the log's directory cannot be used or the address cannot be bound
+     * @throws io.kvorum.jraft.log.LogCorrupt if the log files have damage that a crash cannot explain
      */
     @Override
     public synchronized void start(StateMachine machine) {
@@ -132,7 +132,7 @@ public final class JRaftLog implements ReplicatedLog {
         RunningMember member = running();
         var end = Deadline.in(deadline);
         member.changes().remove(removed, end);
-        if (!removed.equals(config.self())) { // nobody tells a removed member of later entries
+        if (!removed.equals(config.self())) { // a removed member receives no later entries
             member.awaitMembers(
                     end, now -> now.stream().noneMatch(other -> other.id().equals(removed)));
         }
@@ -148,8 +148,8 @@ public final class JRaftLog implements ReplicatedLog {
     }
 
     /**
-     * Notes where a member is reached, learnt otherwise than from the members: after a whole site was renumbered while it
-     * was off, it is enough that one member learns of the others. Before the start too; a wrong address does no harm.
+     * Records a member's address from an external source. If all addresses changed while the cluster was down, it is enough for one
+     * member to get the new ones. May be called before the start; a wrong address is harmless.
      */
     public void learnAddress(MemberId member, InetSocketAddress address) {
         RunningMember now;
@@ -164,7 +164,7 @@ public final class JRaftLog implements ReplicatedLog {
         }
     }
 
-    /** Which cluster this member belongs to; 0 for a joining member that no other has spoken to yet. */
+    /** The cluster ID; 0 for a joining member that no other member has contacted yet. */
     public long clusterId() {
         return running().clusterId();
     }
@@ -207,7 +207,7 @@ public final class JRaftLog implements ReplicatedLog {
         var again = Deadline.in(Duration.ZERO);
         String outcome = "the transfer was not requested yet";
         for (Leadership now = member.leadership(); !to.equals(now.leader()); now = member.leadership()) {
-            if (now.isSelf() && again.isOver()) { // at first, and whenever nobody took the lead
+            if (now.isSelf() && again.isOver()) { // initially, and after each failed transfer
                 outcome = member.membership().transfer(to);
                 again = Deadline.in(TRANSFER_AGAIN);
             } else if (!now.isSelf() && now.leader() != null) {

@@ -14,7 +14,8 @@ import java.util.List;
  * @param folder the log's directory; created if missing
  * @param bind the address of the peer listener; never a wildcard
  * @param advertised the address that other members connect to
- * @param initialMembers the members of a new cluster; empty for a member that joins a running one. Ignored once a log exists
+ * @param initialMembers the members of a new cluster; empty for a member that joins a running one, which never elects
+ *     itself and waits until it is added as a learner. Ignored once a log exists
  * @param clusterId the cluster ID, until one is stored; 0 derives it from the initial members or, for a joining member, takes it from
  *     the first member that connects. Members of different clusters reject each other
  * @param snapshotEntries the number of entries between snapshots; each snapshot truncates the log up to the previous one
@@ -30,7 +31,7 @@ public record JRaftLogConfig(
         PeerSecurity security,
         Limits limits,
         long clusterId) {
-    /** As etcd's. */
+    /** The same as etcd's. */
     public static final int SNAPSHOT_ENTRIES = 10_000;
 
     public JRaftLogConfig(
@@ -46,11 +47,6 @@ public record JRaftLogConfig(
         this(folder, self, bind, advertised, initialMembers, timings, snapshotEntries, security, limits, 0);
     }
 
-    public JRaftLogConfig withClusterId(long id) {
-        return new JRaftLogConfig(
-                folder, self, bind, advertised, initialMembers, timings, snapshotEntries, security, limits, id);
-    }
-
     public JRaftLogConfig {
         initialMembers = List.copyOf(initialMembers);
         if (snapshotEntries < 1) {
@@ -63,23 +59,6 @@ public record JRaftLogConfig(
     }
 
     /**
-     * For a member that joins a running cluster. Its log waits until the leader comes to it, which any member's
-     * {@link io.kvorum.raft.ReplicatedLog#addLearner} with this id and the advertised address brings about; it then gets
-     * the state or the entries, and may be promoted as soon as {@code awaitCaughtUp} returns. It never elects itself, so
-     * starting it makes no second cluster. Started again it is the member its log says it is.
-     */
-    public static JRaftLogConfig joiner(
-            Path folder,
-            MemberId self,
-            InetSocketAddress bind,
-            InetSocketAddress advertised,
-            Timings timings,
-            PeerSecurity security) {
-        return new JRaftLogConfig(
-                folder, self, bind, advertised, List.of(), timings, SNAPSHOT_ENTRIES, security, Limits.DEFAULT);
-    }
-
-    /**
      * The Raft timing parameters.
      *
      * @param heartbeat the leader's heartbeat interval
@@ -87,8 +66,8 @@ public record JRaftLogConfig(
      */
     public record Timings(Duration heartbeat, Duration election) {
         /**
-         * etcd's heartbeat, and an election time-out of half of etcd's: measured, a killed leader is replaced in 0.6 to
-         * 0.8 s instead of 1.7 to 2.0 s. Pre-votes keep a late heartbeat from costing more than a question.
+         * etcd's heartbeat interval, and half of its election timeout: a killed leader is replaced in a measured 0.6 to 0.8 s instead of
+         * 1.7 to 2.0 s. With pre-vote, a late heartbeat costs only one round of requests.
          */
         public static final Timings DEFAULT = new Timings(Duration.ofMillis(100), Duration.ofMillis(500));
 
@@ -112,7 +91,7 @@ public record JRaftLogConfig(
      * @param batchBytes their total size; a batch always has at least one entry
      */
     public record Limits(int proposals, long proposalBytes, int entryBytes, int batchEntries, long batchBytes) {
-        /** etcd refuses when 5000 entries are committed and not applied; the bytes are what a small heap can hold. */
+        /** etcd rejects proposals at 5000 committed but unapplied entries. The byte limits suit a small heap. */
         public static final Limits DEFAULT = new Limits(5000, 32L << 20, 16 << 20, 512, 8L << 20);
     }
 }

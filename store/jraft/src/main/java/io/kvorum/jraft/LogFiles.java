@@ -31,10 +31,10 @@ import org.slf4j.LoggerFactory;
  */
 final class LogFiles implements LogStorage {
     private static final Logger LOG = LoggerFactory.getLogger(LogFiles.class);
-    /** As etcd has it; elections begin after less. */
+    /** The same threshold as etcd's. A shorter stall can already cause an election. */
     private static final Duration SLOW = Duration.ofSeconds(1);
 
-    /** The library reads an entry after releasing the lock under which it checked the index, and stops if the entry is gone. */
+    /** JRaft reads an entry after releasing the lock under which it checked the index, and stops if the entry is missing. */
     private static final Duration TRUNCATION_DELAY = Duration.ofSeconds(5);
 
     private final Path folder;
@@ -65,7 +65,7 @@ final class LogFiles implements LogStorage {
         this.failed = failed;
     }
 
-    /** Reads the files; before the library starts, since who this member is may stand in them. */
+    /** Reads the files. Runs before JRaft starts, because they may contain this member's name. */
     void open() {
         log = SegmentedLog.open(
                 folder,

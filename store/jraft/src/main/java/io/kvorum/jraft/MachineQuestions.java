@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
 /** Sends queries from one member's state machine to another's, outside the Raft log. Thread-safe. */
 final class MachineQuestions {
     private static final Logger LOG = LoggerFactory.getLogger(MachineQuestions.class);
-    /** Answered at once; more go unanswered, and whoever asks comes again. */
+    /** The limit on concurrent queries. Further ones are not served, and the sender retries. */
     private static final int MOST_AT_ONCE = 8;
 
     private final UnaryOperator<Bytes> answering;

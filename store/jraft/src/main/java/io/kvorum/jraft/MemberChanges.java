@@ -31,13 +31,13 @@ import org.jspecify.annotations.Nullable;
  * idempotent. Thread-safe; calls block.
  */
 final class MemberChanges {
-    /** Changes handed on to this member and not done yet; more are told to come again. */
+    /** The limit on pending changes that were forwarded to this member. Further senders must retry. */
     private static final int MOST_HANDED_ON = 64;
 
-    /** Beyond the asker's patience, so that the leader's own words arrive. */
+    /** Added to the sender's timeout, so that the leader's own error arrives. */
     private static final Duration GRACE = Duration.ofMillis(200);
 
-    /** A leader that fell silent is asked again, or its successor. */
+    /** After this time without a response, the request is resent to the leader or its successor. */
     private static final Duration ONE_ASK = Duration.ofSeconds(5);
 
     private final Node node;
@@ -137,7 +137,7 @@ final class MemberChanges {
                 var id = new MemberId(act.getRemove());
                 Optional<PeerId> peer = membership.nameOf(id);
                 membership.inTurn("remove member " + id, deadline, () -> membership.remove(id, deadline));
-                peer.ifPresent(farewell); // else it would learn only when it asks
+                peer.ifPresent(farewell); // otherwise it would find out only at its next request
             }
             case PROGRESS -> {
                 Progress progress = membership.progress(new MemberId(act.getProgress()), deadline);
@@ -176,7 +176,7 @@ final class MemberChanges {
         }
     }
 
-    /** What the leader could not do in the part of the time it was given it may be able to do in the rest. */
+    /** A leader's timeout is retryable while the overall deadline has not passed. */
     private static MembersResponse answer(Message message, Deadline deadline) {
         return switch (message) {
             case MembersResponse answer
@@ -196,7 +196,7 @@ final class MemberChanges {
                 .build();
     }
 
-    /** A question another member handed on to this one as the leader; answered from a thread of its own. */
+    /** Handles a request that another member forwarded to this leader, on a separate thread. */
     void takeHandedOn(MembersRequest request, Consumer<Message> reply) {
         if (!node.isLeader(false)) {
             reply.accept(answer(Outcome.NOT_LEADER, "the member is no longer the leader"));

@@ -19,12 +19,12 @@ final class MemberNode extends NodeImpl {
         super(group, name);
     }
 
-    /** Made while the node starts. */
+    /** Created while the node starts. */
     PeerClient client() {
         return (PeerClient) ((AbstractClientService) getRpcService()).getRpcClient();
     }
 
-    /** The library would forward a peer's request in that peer's name, which the leader rejects by closing the connection. */
+    /** JRaft would forward a peer's request in that peer's name, which the leader rejects by closing the connection. */
     @Override
     public void handleReadIndexRequest(ReadIndexRequest request, RpcResponseClosure<ReadIndexResponse> done) {
         readLock.lock();
@@ -40,9 +40,9 @@ final class MemberNode extends NodeImpl {
     }
 
     /**
-     * Begins to replicate to the members that this leader does not replicate to. The library notes those it could not reach
-     * when it was elected, but forgets them when it hands on its lead; if nobody takes that, it leads on, and they would hear
-     * nothing from it until another is elected. Those that cannot be reached now either are noted again.
+     * Starts replication to the members that lack it. JRaft records the members that were unreachable at its election, but forgets them
+     * during a leadership transfer. If the transfer fails, they would receive nothing until the next election. Members that are still
+     * unreachable are recorded again.
      */
     void replicateToAll() {
         writeLock.lock();

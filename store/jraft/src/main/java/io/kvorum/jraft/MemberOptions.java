@@ -37,10 +37,10 @@ final class MemberOptions extends NodeOptions {
         setSharedVoteTimer(true);
         setSharedStepDownTimer(true);
         setSharedSnapshotTimer(true);
-        // Pings are answered under the library's lock: a peer that leads nowhere must not delay an election.
+        // JRaft holds its lock while it pings, so an unreachable peer must not delay an election.
         setRpcConnectTimeoutMs(150);
         setRpcDefaultTimeout((int) Math.max(1000, 4 * election));
-        // Covers the whole transfer. Each of its requests has a short timeout, and a broken connection ends it.
+        // Covers the whole transfer. Each of its requests has a short timeout, and a broken connection aborts it.
         setRpcInstallSnapshotTimeout((int) Duration.ofHours(24).toMillis());
         setRpcProcessorThreadPoolSize(6);
         setRaftOptions(raftOptions(config));
@@ -67,7 +67,7 @@ final class MemberOptions extends NodeOptions {
         options.setApplyBatch(256);
         options.setDisruptorBufferSize(4096);
         options.setMaxReplicatorInflightMsgs(64);
-        options.setReplicatorPipeline(false); // the order of what arrives is kept by the stream it arrives on
+        options.setReplicatorPipeline(false); // the stream preserves the order of requests
         options.setMaxByteCountPerRpc(512 << 10);
         options.setEnableLogEntryChecksum(true);
         options.setSync(true);
@@ -91,8 +91,8 @@ final class MemberOptions extends NodeOptions {
     }
 
     /**
-     * How long a leader that hears of no majority goes on leading. Committing needs a majority anyway, so to give up sooner
-     * than another could be elected makes a slow moment an election. Reads do not rely on it: each asks the others.
+     * How long a leader keeps its role without hearing from a quorum. Commits need a quorum anyway, so stepping down before another
+     * could be elected would only turn a brief stall into an election. Reads do not rely on this lease: each one contacts a quorum.
      */
     @Override
     public int getLeaderLeaseTimeoutMs() {

@@ -26,7 +26,7 @@ record MemberServices(LogFiles log, SnapshotFolder.Transfers transfers, DiskRoom
         return new VoteFile(uri, room);
     }
 
-    /** Asked for by the library, though only its own log storages use it. */
+    /** Required by JRaft, although only its own log storages use it. */
     @Override
     public LogEntryCodecFactory createLogEntryCodecFactory() {
         return LogEntryV2CodecFactory.getInstance();

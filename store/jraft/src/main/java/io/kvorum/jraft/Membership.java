@@ -29,11 +29,11 @@ import java.util.function.Supplier;
 
 /** Runs membership changes on the leader, one at a time. Each may be retried after any failure. Thread-safe; calls block. */
 final class Membership {
-    /** How long a member is given for saying how far it is. */
+    /** The timeout of a progress request. */
     private static final Duration ANSWER = Duration.ofSeconds(2);
 
     private static final Duration NUDGE = Duration.ofMillis(150);
-    /** Of a member's time to be added; it need not run yet. */
+    /** The time spent on connecting to a new member, which may not be running yet. */
     private static final Duration GREETING = Duration.ofSeconds(2);
 
     private final Node node;
@@ -63,7 +63,7 @@ final class Membership {
         change("add member %s".formatted(learner.id()), deadline, done -> node.addLearners(List.of(peer), done));
     }
 
-    /** The library takes a peer that it cannot talk to at once for a broken one, while a first handshake takes its time. */
+    /** Connects in advance, because JRaft treats a peer as failed if its first handshake is slow. */
     private void greet(PeerId peer, Deadline deadline) {
         try {
             client.awaitFirstConnection(peer, deadline.atMost(GREETING).remaining());
@@ -85,10 +85,7 @@ final class Membership {
                 new IllegalArgumentException("there is no member %s; add it as a learner first".formatted(id)));
     }
 
-    /**
-     * The library does not turn a learner into a voter in one step. A crash between the two leaves a plain non-member,
-     * which is added again as a learner.
-     */
+    /** JRaft promotes a learner in two steps. A crash between them leaves a non-member, which is added again as a learner. */
     void promote(MemberId id, Deadline deadline) {
         Member member = known(id);
         if (!member.isLearner()) {
@@ -151,7 +148,7 @@ final class Membership {
         }
     }
 
-    /** Asks again and again; ends early when this member leads no more. */
+    /** Polls the member's progress. Fails early if this member loses leadership. */
     void awaitCaughtUp(MemberId id, Deadline deadline) {
         String last = "it has not responded yet";
         while (node.isLeader(false)) {
@@ -191,18 +188,18 @@ final class Membership {
             change(what, deadline, done -> node.removePeer(peer, done));
             return;
         }
-        // asked again, and the library is ahead of what this member has heard
+        // a repeated request, and JRaft is ahead of this member's view
         while (find(id).isPresent()) {
             deadline.pause(what);
         }
     }
 
-    /** Spares the others the election that a leader's own removal costs. */
+    /** Transfers leadership, to avoid the election that a leader's own removal would cause. */
     private boolean handOver() {
         return node.transferLeadershipTo(PeerId.ANY_PEER).isOk();
     }
 
-    /** A member that was elected just now is still busy with the first entry of its term: it is asked again. */
+    /** Retries, because a newly elected member is still busy with the first entry of its term. */
     void resetToSelf(PeerId self, Deadline deadline) {
         while (true) {
             Status status = node.resetPeers(new Configuration(List.of(self)));
@@ -216,7 +213,7 @@ final class Membership {
         }
     }
 
-    /** Offers the lead to a voter, which has an election time-out for taking it; what became of that so far. */
+    /** Starts a leadership transfer to a voter, which has one election timeout to take over. Returns the outcome so far. */
     String transfer(MemberId to) {
         Member target = known(to);
         if (target.isLearner()) {
@@ -226,7 +223,7 @@ final class Membership {
         return status.isOk() ? "it did not become the leader" : String.valueOf(status.getErrorMsg());
     }
 
-    /** Lets one change at a time through, in the order they came. */
+    /** Runs changes one at a time, in order of arrival. */
     void inTurn(String what, Deadline deadline, Runnable change) {
         try {
             if (!turn.tryAcquire(deadline.remaining().toNanos(), TimeUnit.NANOSECONDS)) {
@@ -258,8 +255,8 @@ final class Membership {
     }
 
     /**
-     * The library looks whether a new voter has caught up only when entries are answered, and misses an answer that came
-     * before it began to look: without further entries it would then wait for good.
+     * JRaft checks whether a new voter has caught up only when entries are acknowledged, and misses an acknowledgement from before the
+     * check started. Without further entries it would wait forever.
      */
     private Status await(CompletableFuture<Status> ended, Deadline deadline)
             throws InterruptedException, ExecutionException, TimeoutException {
@@ -276,12 +273,12 @@ final class Membership {
         }
     }
 
-    /** An entry without content, which state machines pass over. */
+    /** Proposes an empty entry, which state machines skip. */
     private void nudge() {
         try {
             node.apply(new Task(ByteBuffer.allocate(0), _ -> {}));
         } catch (IllegalStateException _) {
-            // Stopping, or too much is under way, which nudges as well.
+            // Stopping, or so many entries are in flight that no extra one is needed.
         }
     }
 

@@ -16,7 +16,7 @@ import java.util.TreeMap;
 final class MembershipHistory {
     private final TreeMap<Long, List<Member>> byIndex = new TreeMap<>();
 
-    /** Notes a configuration that is not in the middle of a change. */
+    /** Records a configuration, unless it is a joint one. */
     synchronized void note(long index, Configuration configuration) {
         List<Member> members = new ArrayList<>();
         configuration.listPeers().forEach(peer -> members.add(PeerName.member(peer, false)));
@@ -42,15 +42,15 @@ final class MembershipHistory {
         return Optional.ofNullable(byIndex.floorEntry(index)).map(Map.Entry::getValue);
     }
 
-    /** The entry that named the members at the index; 0 when none is known. */
+    /** The index of the configuration entry that applies at the index; 0 if it is unknown. */
     synchronized long indexAt(long index) {
         Long named = byIndex.floorKey(index);
         return named == null ? 0 : named;
     }
 
     /**
-     * What a member was in the newest configuration at or before the index that names it; empty when none does. Later ones
-     * may still be undone, and may arrive between two looks.
+     * The member as listed in the newest configuration at or before the index that contains it; empty if none does. Later configurations
+     * may still be reverted, and may arrive between two calls.
      */
     synchronized Optional<Member> lastSeen(MemberId id, long index) {
         for (List<Member> members : byIndex.headMap(index, true).descendingMap().values()) {

@@ -40,8 +40,8 @@ final class PeerDiscovery {
     private static final Duration ANSWER = Duration.ofSeconds(2);
 
     /**
-     * A learner is no member for a moment when it gets its vote, and longer when the leader dies just then; a voter is
-     * none only when it was removed.
+     * A learner is briefly not a member during its promotion, and for longer if the leader fails then. A voter is absent only if it was
+     * removed.
      */
     private static final Duration LEARNER_PATIENCE = Duration.ofSeconds(15);
 
@@ -54,7 +54,7 @@ final class PeerDiscovery {
     private final Executor executor;
     private final ScheduledExecutorService timers;
     private final Runnable removed;
-    /** Since when this member, a learner, seems to be none; 0 while it does not. */
+    /** The time since which this learner appears not to be a member; otherwise 0. */
     private final AtomicLong strangerSince = new AtomicLong();
 
     private volatile @Nullable PeerClient client;
@@ -102,7 +102,7 @@ final class PeerDiscovery {
             timers.schedule(this::look, (isSettled ? ROUTINE : SEARCH).toMillis(), TimeUnit.MILLISECONDS);
             executor.execute(() -> lookNow(via, follows));
         } catch (RejectedExecutionException _) {
-            // Stopping, or busy: the next look will do.
+            // Stopping or busy: the next check retries.
         }
     }
 
@@ -120,7 +120,7 @@ final class PeerDiscovery {
         }
     }
 
-    /** Tells a member what this one knows; the answer comes later and may be that this member is none. */
+    /** Sends the known addresses to a member. The asynchronous response may report that this member was removed. */
     void greet(PeerId peer) {
         PeerClient via = client;
         if (via != null && !stopped) {
@@ -157,7 +157,7 @@ final class PeerDiscovery {
         return greeting;
     }
 
-    /** What another member said when it met this one. */
+    /** Handles the greeting of another member. */
     Message answer(Greeting asked) {
         learn(asked);
         MemberId asker = PeerName.id(asked.getServerId());
@@ -194,7 +194,7 @@ final class PeerDiscovery {
         spread(addresses.merge(heard));
     }
 
-    /** An address that was learnt otherwise. */
+    /** Records an address from an external source. */
     void learn(MemberId member, InetSocketAddress address) {
         if (addresses.learn(member, address)) {
             spread(List.of(member));
@@ -218,7 +218,7 @@ final class PeerDiscovery {
         });
     }
 
-    /** Looks whether the entries applied here say that this member is none any more. */
+    /** Checks whether the applied entries show that this member was removed. */
     void checkStanding() {
         long applied = appliedIndex.getAsLong();
         List<Member> now = memberships.at(applied).orElse(List.of());
@@ -228,11 +228,11 @@ final class PeerDiscovery {
         }
     }
 
-    /** @param applied what it was is told by what is applied: entries that give it a vote may be arriving just now */
+    /** @param applied the index that determines the member's former role; entries that promote it may just be arriving */
     private void isStranger(long applied) {
         Optional<Member> before = memberships.lastSeen(self.id(), applied);
         if (before.isEmpty() || stopped) {
-            return; // it is still being taken in
+            return; // it is still being added
         }
         boolean hasVoted = !before.get().isLearner();
         long now = System.nanoTime();

@@ -17,12 +17,12 @@ import org.jspecify.annotations.Nullable;
 /** Creates a separate RPC client for each member in the process. JRaft creates the only instance. Thread-safe. */
 @SPI(name = "kvorum", priority = 10)
 public final class PeerRpcFactory implements RaftRpcFactory {
-    /** The name the library knows this product's replicated log by. */
+    /** The name of the Raft group in JRaft. */
     static final String GROUP = "kvorum";
 
     public PeerRpcFactory() {
-        // The library's own pool has no queue and throws under a burst, which would lose wake-ups of its replicators.
-        // Full, which 100,000 waiting callbacks would take, it throws as well.
+        // JRaft's own pool has no queue and throws under a burst, which would lose wake-ups of its replicators. This
+        // one throws only when 100,000 callbacks are queued.
         var callbacks = new ThreadPoolExecutor(
                 8,
                 8,
@@ -38,7 +38,7 @@ public final class PeerRpcFactory implements RaftRpcFactory {
     private record OfMember(MemberOptions options) implements ConfigHelper<RpcClient> {
         @Override
         public void config(RpcClient client) {
-            // Made complete.
+            // Fully initialized when it is created.
         }
     }
 
@@ -62,6 +62,6 @@ public final class PeerRpcFactory implements RaftRpcFactory {
 
     @Override
     public void registerProtobufSerializer(String className, Object... args) {
-        // The streams know all messages they carry.
+        // The streams already support all message types.
     }
 }

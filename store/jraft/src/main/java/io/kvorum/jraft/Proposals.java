@@ -38,17 +38,17 @@ import org.jspecify.annotations.Nullable;
  * rejected. Thread-safe.
  */
 final class Proposals {
-    /** A leader that took an entry and does not say what became of it for this long: the caller may as well give up. */
+    /** The time to wait for the leader's result of a forwarded entry. */
     private static final Duration FORWARD_TIMEOUT = Duration.ofSeconds(15);
 
     private static final Duration AWAIT_LEADER = Duration.ofSeconds(1);
-    /** What is handed in here is bounded already, so this only holds a burst back until the leader has room for it. */
+    /** Proposals are already bounded here, so this only delays a burst until the leader has capacity. */
     private static final Duration AWAIT_ROOM = Duration.ofSeconds(5);
 
     private static final long AGAIN_AFTER_MILLIS = 20;
 
     private static final int ALL = 1;
-    /** What others hand on can wait with them; the leader's own clients are never without room because of it. */
+    /** Forwarded entries may use only half of the limit, because they can wait at their sender. The rest is for the leader's clients. */
     private static final int HALF = 2;
 
     private final JRaftLogConfig.Limits limits;
@@ -144,7 +144,7 @@ final class Proposals {
     }
 
     private void offer(ByteBuffer entry, End end) {
-        // The library wants an array behind the buffer.
+        // JRaft needs an array-backed buffer.
         ByteBuffer copy = ByteBuffer.allocate(entry.remaining()).put(entry).flip();
         Closure done = status -> end.ended(refusal(status));
         try {
@@ -163,7 +163,7 @@ final class Proposals {
                 switch (status.getRaftError()) {
                     case EBUSY -> new Refusal.Busy();
                     case ENODESHUTDOWN -> new Refusal.Stopped(text);
-                    // The same code also ends entries that are in the log when leadership is lost: those may still be
+                    // The same code also fails entries that are in the log when leadership is lost. Those may still be
                     // committed.
                     case EPERM -> text.startsWith("Is not leader") ? new Refusal.NoLeader() : new Refusal.Unknown(text);
                     default -> new Refusal.Unknown(text);
@@ -183,8 +183,8 @@ final class Proposals {
     }
 
     /**
-     * A leader that is not reached yet, leads no more, hands its lead over or has no room at once for a burst did not take
-     * the entry: it is handed in again for a moment. One that the next leader may have is waited for.
+     * Retries briefly if the leader did not accept the entry: it was unreachable, no longer the leader, transferring leadership or busy.
+     * Waits for an entry that the next leader may have.
      */
     private void handed(Ticket ticket, Optional<Refusal> refusal) {
         Duration patience = refusal.map(Proposals::patience).orElse(Duration.ZERO);
@@ -232,7 +232,7 @@ final class Proposals {
                 : new Refusal.Unknown("the entry was forwarded to the leader, then: " + cause.getMessage());
     }
 
-    /** An entry another member handed on to this one as the leader. */
+    /** Handles an entry that another member forwarded to this leader. */
     void takeForwarded(ForwardRequest request, Consumer<ForwardResponse> reply) {
         if (!node.isLeader(false) || room.shortage().isPresent()) {
             reply.accept(response(Optional.of(new Refusal.NoLeader())));
@@ -277,12 +277,12 @@ final class Proposals {
         };
     }
 
-    /** From now on everything is refused. */
+    /** Rejects all further proposals. */
     void stop(String reason) {
         stopped = reason;
     }
 
-    /** Ends what is still under way; called when nothing can come of it any more. */
+    /** Fails the remaining proposals. Called when they can no longer complete. */
     void abandon() {
         open.forEach(
                 ticket -> ticket.ended(Optional.of(new Refusal.Unknown("this member stopped during the request"))));

@@ -21,7 +21,7 @@ final class ReadBarriers {
     private final BooleanSupplier isRemoved;
     private final Function<String, LogUnavailable> noQuorum;
 
-    /** @param noQuorum the refusal, told what the library said last */
+    /** @param noQuorum creates the exception from JRaft's last error */
     ReadBarriers(
             Node node, LongSupplier applied, BooleanSupplier isRemoved, Function<String, LogUnavailable> noQuorum) {
         this.node = node;
@@ -41,7 +41,7 @@ final class ReadBarriers {
             try {
                 Barrier barrier = timer.await(closure.ended, deadline.remaining());
                 if (barrier.status().isOk()) {
-                    // the library has applied up to there; behind the machine's last entry only its own ones can stand
+                    // JRaft has applied up to the barrier; any entries after the state machine's last one are internal
                     return Math.min(barrier.index(), applied.getAsLong());
                 }
                 if (deadline.isOver()) {
@@ -73,7 +73,7 @@ final class ReadBarriers {
         private final CompletableFuture<Barrier> ended = new CompletableFuture<>();
 
         BarrierClosure() {
-            super(-1); // no timer of the library's: the caller has a deadline
+            super(-1); // no timer of JRaft's: the caller has a deadline
         }
 
         @Override

@@ -22,11 +22,11 @@ public final class RestoredLog {
     private RestoredLog() {}
 
     /**
-     * Lays the files out and waits until the disk has them.
+     * Creates and syncs the files.
      *
-     * @param folder as in {@link JRaftLogConfig#folder}; empty or missing
-     * @param only the one member of the new cluster
-     * @throws LogUnusable when the disk refuses
+     * @param folder as in {@link JRaftLogConfig#folder}; must be empty or missing
+     * @param only the only member of the new cluster
+     * @throws LogUnusable on an I/O error
      */
     public static void create(Path folder, Member only, LogPosition position) {
         Path snapshots = folder.resolve("snapshot");

@@ -53,7 +53,7 @@ import org.slf4j.LoggerFactory;
 /** A started member: JRaft's node and the components around it. Thread-safe. */
 final class RunningMember implements Applier.Listener {
     private static final Logger LOG = LoggerFactory.getLogger(RunningMember.class);
-    /** A file that says that this member was removed. */
+    /** A marker file that records that this member was removed. */
     private static final String REMOVED = "removed";
 
     private static final Duration STOP_DEADLINE = Duration.ofSeconds(5);
@@ -86,7 +86,7 @@ final class RunningMember implements Applier.Listener {
     private volatile @Nullable String broken;
     private volatile boolean closing;
     private volatile @Nullable PeerClient client;
-    /** Set once the node runs, since its client is made while it starts. */
+    /** Set once the node runs, because its client is created during startup. */
     private volatile @Nullable Proposals proposals;
 
     private volatile @Nullable Membership membership;
@@ -145,8 +145,8 @@ final class RunningMember implements Applier.Listener {
     }
 
     /**
-     * The name the log's members know this one by. It holds an address; a lone member whose address changed must still
-     * find itself among the members.
+     * This member's name in the Raft configuration. The name contains an address, and a single member whose address changed must still
+     * find itself there.
      */
     private PeerId ownName() throws IOException {
         var options = new com.alipay.sofa.jraft.option.RaftOptions();
@@ -202,7 +202,7 @@ final class RunningMember implements Applier.Listener {
         server.whenAsked(commits::asked);
         server.limitBacklog(() -> applier.applied().index());
         NodeManager.getInstance().addAddress(name.getEndpoint());
-        // Beside each other, since both mostly load classes; until the node runs, peers are answered that it does not.
+        // In parallel, because both mostly load classes. Until the node runs, peers get an error response.
         var listening = new FutureTask<Void>(this::listen, null);
         Thread.ofPlatform().daemon().name("peer-listen").start(listening);
         try {
@@ -300,7 +300,7 @@ final class RunningMember implements Applier.Listener {
         return made;
     }
 
-    /** What the machine was told, unless the lead is lost and it will hear so in its turn. */
+    /** The leadership last reported to the state machine, unless it was lost since and that report is pending. */
     Leadership leadership() {
         Leadership told = leadership;
         return told.isSelf() && !node.isLeader(false) ? new Leadership(told.term(), null, false) : told;
@@ -324,7 +324,7 @@ final class RunningMember implements Applier.Listener {
                 .toList();
     }
 
-    /** The library does not say it any more once it stopped or failed. */
+    /** JRaft no longer reports it after it has stopped or failed. */
     private long appliedIndex() {
         try {
             return node.getLastAppliedLogIndex();
@@ -365,7 +365,7 @@ final class RunningMember implements Applier.Listener {
         return room.trouble();
     }
 
-    /** Others said so, or the log's own entries did: from now on this member only says why it does not serve. */
+    /** Handles this member's removal, reported by a peer or by the log. All further calls fail with that reason. */
     private void removed() {
         if (closing || !isRemoved.compareAndSet(false, true)) {
             return;
@@ -394,7 +394,7 @@ final class RunningMember implements Applier.Listener {
         showMembers();
     }
 
-    /** Shows the machine who the members are; looks again soon while an entry that changes them is not applied yet. */
+    /** Reports the members to the state machine. Checks again soon if a membership change is not applied yet. */
     void showMembers() {
         if (closing) {
             return;
@@ -432,7 +432,7 @@ final class RunningMember implements Applier.Listener {
         return MachineQuestions.ask(via, name.toString(), peer, question, deadline);
     }
 
-    /** The name comes first: nobody of the old cluster may speak with what this member becomes. */
+    /** Changes the cluster ID first, so that no member of the old cluster can connect to the new one. */
     void resetToSelf(long newClusterId, Deadline deadline) {
         cluster.replace(newClusterId);
         server.dropAll("this member was reset to a single-member cluster");
@@ -456,7 +456,7 @@ final class RunningMember implements Applier.Listener {
         showMembers();
     }
 
-    /** A member that cannot write leads nobody, if there is somebody else. */
+    /** A member that cannot write transfers leadership, if there is another member. */
     private void noRoom() {
         if (node.isLeader(false) && handingOn.compareAndSet(false, true)) {
             Thread.ofVirtual().name("lead-hand-over").start(() -> {
@@ -468,15 +468,15 @@ final class RunningMember implements Applier.Listener {
 
     void requestSnapshot() {
         if (!room.isRoomForSnapshot()) {
-            return; // the library takes a failed snapshot for the end
+            return; // JRaft treats a failed snapshot as fatal
         }
         if (!takingSnapshot.compareAndSet(false, true)) {
             return;
         }
         long upTo = applier.applied().index();
         long bytes = applier.passedBytes();
-        // Not on this thread: the library's queue for it may be full, and its reader may be who asks. Nor on those of
-        // the network, which refuse when they have too much to do: that would end the applying of entries for good.
+        // Not on this thread: JRaft's queue may be full, and the caller may be its consumer. Not on the network's
+        // threads either: they reject tasks when busy, which would stop the applying of entries permanently.
         Thread.ofVirtual()
                 .name("snapshot-request")
                 .start(() -> node.snapshot(status -> {
@@ -497,7 +497,7 @@ final class RunningMember implements Applier.Listener {
         LOG.atError().setCause(cause).log("the Raft log storage failed");
     }
 
-    // What the applier tells
+    // Callbacks from the applier
 
     @Override
     public void leadershipChanged(Leadership now) {
@@ -518,7 +518,7 @@ final class RunningMember implements Applier.Listener {
         leader = now;
         PeerClient via = client;
         if (now != null && via != null) {
-            via.checkConnection(now.getEndpoint(), true); // entries handed in here will go there
+            via.checkConnection(now.getEndpoint(), true); // proposals will be forwarded there
         }
     }
 
@@ -546,7 +546,7 @@ final class RunningMember implements Applier.Listener {
         proposals().abandon();
     }
 
-    /** Spares the others an election: when it returns, another one leads, or it is theirs to elect one. */
+    /** Transfers leadership to avoid an election timeout. If that fails, the other members elect a leader. */
     void handOver() {
         boolean isAlone =
                 newestMembers().stream().filter(member -> !member.isLearner()).count() < 2;

@@ -68,7 +68,7 @@ final class SnapshotFolder extends LocalSnapshotStorage {
         return opened == null ? null : new SentSnapshot(opened, transfers.outgoing(), transfers.self());
     }
 
-    /** The newest snapshot's description, read without opening it; empty when there is none. */
+    /** The metadata of the newest snapshot, read without opening it; empty if there is none. */
     static Optional<SnapshotMeta> newest(Path folder, RaftOptions options) throws IOException {
         if (!Files.isDirectory(folder)) {
             return Optional.empty();

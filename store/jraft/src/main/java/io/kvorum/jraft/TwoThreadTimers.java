@@ -72,7 +72,7 @@ public final class TwoThreadTimers implements RaftTimerFactory, Timer, Scheduler
         return timeout;
     }
 
-    /** The timers are everybody's: who stops theirs has cancelled its own tasks. */
+    /** The timers are shared, and the caller has already cancelled its own tasks. */
     @Override
     public Set<Timeout> stop() {
         return Set.of();
@@ -95,7 +95,7 @@ public final class TwoThreadTimers implements RaftTimerFactory, Timer, Scheduler
 
     @Override
     public void shutdown() {
-        // Everybody's, see stop.
+        // The timers are shared; see stop.
     }
 
     private final class Once implements Timeout, Runnable {

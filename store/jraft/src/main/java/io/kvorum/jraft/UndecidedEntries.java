@@ -12,19 +12,19 @@ import java.util.function.Consumer;
  * Thread-safe.
  */
 final class UndecidedEntries {
-    /** Some elections: as long as a caller is left without an answer should there be no leader again. */
+    /** Several election timeouts: the longest that a caller waits if no new leader is elected. */
     static final Duration PATIENCE = Duration.ofSeconds(3);
 
     private final Consumer<Deadline> barrier;
     private final List<Runnable> refusals = new ArrayList<>();
     private boolean isWaiting;
 
-    /** @param barrier returns when all is applied here that the leader knows to be committed, or throws LogUnavailable */
+    /** @param barrier returns when this member has applied everything that the leader has committed, or throws LogUnavailable */
     UndecidedEntries(Consumer<Deadline> barrier) {
         this.barrier = barrier;
     }
 
-    /** Runs the refusal when the entry's fate is known, or nobody can tell it in time. */
+    /** Runs the rejection once the entry's outcome is known, or after the timeout. */
     synchronized void add(Runnable refusal) {
         refusals.add(refusal);
         if (!isWaiting) {
@@ -38,7 +38,7 @@ final class UndecidedEntries {
             try {
                 barrier.accept(Deadline.in(PATIENCE));
             } catch (LogUnavailable _) {
-                // there is no leader, or this member stops: then nobody knows
+                // there is no leader, or this member is stopping: the outcome stays unknown
             }
             some.forEach(Runnable::run);
         }

@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
 final class VoteFile implements RaftMetaStorage {
     private static final Logger LOG = LoggerFactory.getLogger(VoteFile.class);
     private static final String NAME = "raft_meta";
-    /** A field the library's own reader passes over. */
+    /** A field that JRaft's own reader ignores. */
     private static final int CHECKSUM_FIELD = 15;
 
     private final Path file;
@@ -51,7 +51,7 @@ final class VoteFile implements RaftMetaStorage {
             }
         } catch (FileNotFoundException _) {
             return true; // never voted
-        } catch (IOException | RuntimeException e) { // the library's reader throws what it likes at a damaged file
+        } catch (IOException | RuntimeException e) { // JRaft's reader throws arbitrary exceptions for a damaged file
             throw new LogUnusable(
                     ("%s, which contains this member's Raft term and vote, cannot be read: %s. A member that lost its "
                                     + "vote must not vote again: remove it from the cluster and rejoin it with an empty data directory.")
@@ -85,7 +85,7 @@ final class VoteFile implements RaftMetaStorage {
         return setTermAndVotedFor(term, now);
     }
 
-    /** What could not be written stays what is to be written: to remember a vote that was not given harms nobody. */
+    /** A value that could not be written stays pending: storing a vote that was never sent is harmless. */
     @Override
     public synchronized boolean setTermAndVotedFor(long nowTerm, PeerId nowVotedFor) {
         term = nowTerm;

@@ -59,7 +59,7 @@ final class Child implements AutoCloseable {
     private void listen() {
         try (var out = new BufferedReader(new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8))) {
             for (String line = out.readLine(); line != null; line = out.readLine()) {
-                // the virtual machine says a word on this stream too, now and then
+                // the JVM sometimes writes to this stream too
                 if (line.startsWith(ChildMember.ANSWER)) {
                     said.add(line.substring(ChildMember.ANSWER.length()));
                 }
@@ -110,7 +110,7 @@ final class Child implements AutoCloseable {
         return ask("lead?").equals("yes");
     }
 
-    /** As if the machine hung: the process lives, its connections stay, nothing answers. */
+    /** Simulates a hung host: the process and its connections stay, but nothing responds. */
     void freeze() {
         signal("STOP");
     }

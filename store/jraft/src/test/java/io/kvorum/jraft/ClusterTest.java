@@ -53,7 +53,7 @@ class ClusterTest {
     }
 
     private TestMember leader() {
-        Eventually.until("somebody leads", () -> started.stream().anyMatch(TestMember::leads));
+        Eventually.until("a leader is elected", () -> started.stream().anyMatch(TestMember::leads));
         return started.stream().filter(TestMember::leads).findFirst().orElseGet(this::leader);
     }
 
@@ -144,7 +144,7 @@ class ClusterTest {
         }
     }
 
-    /** Whoever is refused, because the lead changed hands on a busy machine, asks again. */
+    /** Retries a proposal that was rejected because the leader changed on a busy host. */
     private static void propose(TestMember member, String entry) {
         var proposal = new TestProposal(entry);
         proposal.refusal().thenAccept(_ -> {
@@ -165,12 +165,12 @@ class ClusterTest {
         assertThat(refused).isEmpty();
     }
 
-    /** Which is another reason to refuse than that there were too many. */
+    /** Returns true if a proposal was rejected because the leader changed, and not because of overload. */
     private static boolean hasLeadMoved(List<Proposal.Refusal> refused) {
         return !refused.isEmpty() && refused.stream().noneMatch(Proposal.Refusal.Busy.class::isInstance);
     }
 
-    /** @return what was refused of 7500 proposals at once */
+    /** @return the rejections among 7500 concurrent proposals */
     private List<Proposal.Refusal> burst() {
         Eventually.until(
                 "all know the leader",
@@ -221,8 +221,8 @@ class ClusterTest {
         startThree();
         leader().write("before");
         TestMember last = follower();
-        last.awaitEntry("before"); // of which nobody could tell it later
-        // the leader at the end: it hands the lead to who is left, who then finds himself alone
+        last.awaitEntry("before"); // no quorum will be left to commit it later
+        // the leader stops last and transfers leadership to the only remaining member
         TestMember leader = leader();
         for (TestMember other : List.copyOf(started)) {
             if (other != last && other != leader) {
@@ -312,7 +312,7 @@ class ClusterTest {
         assertThat(leader().log.members()).hasSize(7).noneMatch(Member::isLearner);
     }
 
-    /** What took too long is asked for again, as anybody may. */
+    /** Retries a change that timed out, as any client may. */
     private static void untilDone(Runnable change) {
         Eventually.until("the members change", LONG, () -> {
             try {
@@ -360,7 +360,7 @@ class ClusterTest {
         stop(away);
         var offered = CompletableFuture.runAsync(() -> leader.log.transferLeadership(away.id, SOON));
         Eventually.until("it is offered", () -> !leader.leads());
-        Eventually.until("nobody took it", leader::leads);
+        Eventually.until("the transfer failed", leader::leads);
         start(config(new Member(away.id, away.address, false), three));
 
         assertThat(offered).succeedsWithin(SOON);
@@ -380,7 +380,7 @@ class ClusterTest {
         stop(unwilling);
         assertThatThrownBy(() -> leader.log.transferLeadership(unwilling.id, Duration.ofMillis(100)))
                 .isInstanceOf(LogUnavailable.class);
-        Eventually.until("nobody took the lead", () -> started.stream().anyMatch(TestMember::leads));
+        Eventually.until("the transfer failed", () -> started.stream().anyMatch(TestMember::leads));
         TestMember absent = start(config(five.getLast(), five));
         leader.write("after");
 
@@ -414,7 +414,7 @@ class ClusterTest {
         }
     }
 
-    /** False when it was lost instead, as it may be on a busy machine, and with it what no other member had. */
+    /** Returns false if leadership was lost instead, with the unreplicated entries, which can happen on a busy host. */
     private boolean isHandedOverWithEntries(String name) {
         TestMember leader = leader();
         TestMember next = follower();

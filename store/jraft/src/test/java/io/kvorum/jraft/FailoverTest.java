@@ -84,11 +84,11 @@ class FailoverTest {
 
     private Child leader() {
         Eventually.until(
-                "somebody leads", LONG, () -> children.values().stream().anyMatch(Child::leads));
+                "a leader is elected", LONG, () -> children.values().stream().anyMatch(Child::leads));
         return children.values().stream().filter(Child::leads).findFirst().orElseGet(this::leader);
     }
 
-    /** Writes through the child until told to stop or the child is gone. */
+    /** Writes through the child until it is stopped or the child exits. */
     private Thread writeThrough(Child child, AtomicBoolean stop) {
         return Thread.ofPlatform().start(() -> {
             while (!stop.get()) {
@@ -98,7 +98,7 @@ class FailoverTest {
                 } else if (said.equals("gone") || said.equals("silent")) {
                     return;
                 } else {
-                    // nobody leads just now
+                    // there is no leader
                     LockSupport.parkNanos(RETRY_NANOS);
                 }
             }

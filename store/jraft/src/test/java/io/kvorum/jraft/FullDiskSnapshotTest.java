@@ -91,7 +91,8 @@ class FullDiskSnapshotTest {
                 Path ballast = disk.resolve("ballast");
                 fill(ballast);
                 Thread resetting = Thread.ofVirtual().start(() -> log.reset(100));
-                Eventually.until("it waits for room", () -> room.shortage().isPresent());
+                Eventually.until(
+                        "it waits for disk space", () -> room.shortage().isPresent());
                 Files.delete(ballast);
 
                 resetting.join();

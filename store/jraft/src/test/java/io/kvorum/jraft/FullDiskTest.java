@@ -46,7 +46,7 @@ class FullDiskTest {
 
             String large = "x".repeat(50_000);
             int[] written = {0};
-            Eventually.until("the disk is full and somebody else leads", Duration.ofSeconds(60), () -> {
+            Eventually.until("the disk is full and another member leads", Duration.ofSeconds(60), () -> {
                 for (TestMember member : members) {
                     member.log.propose(new TestProposal("fill-" + written[0]++ + large));
                 }

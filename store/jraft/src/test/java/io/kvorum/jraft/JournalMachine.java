@@ -51,7 +51,7 @@ final class JournalMachine implements StateMachine {
         }
     }
 
-    /** Makes a state of one entry before any machine is there. */
+    /** Creates a state with one entry before the state machine exists. */
     static void seed(Path folder, LogPosition position, String entry) throws IOException {
         Files.createDirectories(folder);
         try (var out = new DataOutputStream(Files.newOutputStream(folder.resolve("journal")))) {
@@ -75,14 +75,14 @@ final class JournalMachine implements StateMachine {
                     applied = position;
                 }
             } catch (EOFException _) {
-                // the end, or an entry that kill -9 cut: it will be handed over again
+                // the end of the file, or an entry torn by SIGKILL, which will be applied again
             }
         }
         rewrite();
         persisted = applied;
     }
 
-    /** Without the half entry a kill may have left. */
+    /** Drops the partial entry that a kill may have left. */
     private void rewrite() throws IOException {
         Path whole = file.resolveSibling("journal.new");
         int at = 0;
@@ -141,7 +141,7 @@ final class JournalMachine implements StateMachine {
                 String text = committed.entry().utf8();
                 if (text.isEmpty()) {
                     applied = committed.position();
-                    continue; // a nudge, which every machine passes over
+                    continue; // an empty entry, which every state machine skips
                 }
                 out.writeLong(committed.position().term());
                 out.writeLong(committed.position().index());

@@ -20,7 +20,7 @@ final class MembershipHistoryTest {
         return PeerName.of(new Member(new MemberId(id), new InetSocketAddress("192.0.2.1", 2380), false));
     }
 
-    /** A learner that gets its vote is no member for one entry; whoever looks just then must not take it for removed. */
+    /** A learner is not a member for one entry during its promotion, which must not be mistaken for a removal. */
     private void aLearnerIsGivenItsVote() {
         history.note(10, new Configuration(List.of(peer(1)), List.of(peer(7))));
         history.note(11, new Configuration(List.of(peer(1))));

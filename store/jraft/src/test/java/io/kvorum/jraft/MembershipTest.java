@@ -20,7 +20,7 @@ class MembershipTest {
 
     private static final List<Member> LEFT = THREE.subList(1, 3);
 
-    /** The library's node, whose members are {@link #LEFT} already. */
+    /** JRaft's node, whose members are {@link #LEFT} already. */
     private static Node leader() {
         return (Node) Proxy.newProxyInstance(
                 Node.class.getClassLoader(), new Class<?>[] {Node.class}, (_, method, _) -> switch (method.getName()) {
@@ -38,7 +38,7 @@ class MembershipTest {
                 () -> known.size() > 1 ? known.remove() : known.element());
     }
 
-    /** Whoever got no answer asks again, and the leader hears a moment later than the library that it is done. */
+    /** A client without a response retries, and the leader sees the completed change slightly later than JRaft. */
     @Test
     void removalThatIsRequestedTwiceSucceeds() {
         Queue<List<Member>> known = new ArrayDeque<>(List.of(THREE, THREE, THREE, THREE, LEFT));

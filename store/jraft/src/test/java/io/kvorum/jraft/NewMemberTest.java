@@ -103,7 +103,7 @@ class NewMemberTest {
                 pass(client, server);
                 back.join();
             } catch (IOException e) {
-                // one of them has gone
+                // one side has closed
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
             }
@@ -114,7 +114,7 @@ class NewMemberTest {
                 from.getInputStream().transferTo(to.getOutputStream());
                 to.shutdownOutput();
             } catch (IOException e) {
-                // one of them has gone
+                // one side has closed
             }
         }
 

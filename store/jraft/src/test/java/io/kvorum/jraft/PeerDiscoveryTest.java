@@ -49,11 +49,11 @@ class PeerDiscoveryTest {
     }
 
     private TestMember leader() {
-        Eventually.until("somebody leads", () -> started.stream().anyMatch(TestMember::leads));
+        Eventually.until("a leader is elected", () -> started.stream().anyMatch(TestMember::leads));
         return started.stream().filter(TestMember::leads).findFirst().orElseGet(this::leader);
     }
 
-    /** On a busy machine the lead may change while somebody comes back. */
+    /** On a busy host, the leader may change while a member rejoins. */
     private void writeByWhoeverLeads(String entry) {
         Eventually.until(
                 "'" + entry + "' is written",
@@ -97,7 +97,7 @@ class PeerDiscoveryTest {
                                         .equals(moved.get(
                                                 three.get((int) known.id().value() - 1))))));
 
-        // What they learnt they still know after another night.
+        // The discovered addresses survive another restart.
         List.copyOf(started).forEach(this::stop);
         three.forEach(member -> startElsewhere(member, moved.get(member)));
         leader().write("next day");
@@ -200,7 +200,7 @@ class PeerDiscoveryTest {
         assertThat(stranger.log.clusterId()).isNotEqualTo(lone.log.clusterId());
 
         lone.log.addLearner(stranger.asLearner(), SOON);
-        // Before it was reached for the first time nobody knows more than that.
+        // Before the first connection, no more is known.
         Eventually.until(
                 "its vote is refused for its cluster",
                 () -> refusalOf(() -> lone.log.promote(stranger.id, SOON)).contains("belongs to cluster"));

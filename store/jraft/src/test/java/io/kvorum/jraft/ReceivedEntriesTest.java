@@ -38,7 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests how JRaft receives entries over real connections at a slow follower. */
 class ReceivedEntriesTest {
     private static final Duration SOON = Duration.ofSeconds(10);
-    /** As many as a leader has on their way. */
+    /** The number of batches that a leader has in flight. */
     private static final int BATCHES = 64;
 
     @TempDir
@@ -137,7 +137,7 @@ class ReceivedEntriesTest {
         return server;
     }
 
-    /** Those that come too early would be refused, and the leader would begin anew behind the last one that was not. */
+    /** A batch that arrives early would be rejected, and the leader would resend from the last accepted one. */
     @Test
     void entriesAreProcessedInTheOrderThatTheLeaderSentThem() throws Exception {
         try (PeerNetwork here = network(self);

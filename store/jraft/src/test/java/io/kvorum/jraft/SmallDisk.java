@@ -15,8 +15,8 @@ final class SmallDisk {
     private final int mebibytes;
 
     /**
-     * @param folder given to the child; what it says is kept there too
-     * @param mount the folder that lies on the small disk
+     * @param folder passed to the child, and also stores its output
+     * @param mount the mount point of the small disk
      */
     SmallDisk(Path folder, Path mount, int mebibytes) throws IOException, InterruptedException {
         this.folder = folder;
@@ -25,7 +25,7 @@ final class SmallDisk {
         Assumptions.assumeTrue(run("true") == 0, "needs the right to mount a file system in a name space of its own");
     }
 
-    /** Runs a program to its end; any failure is an exit code and a stack trace. */
+    /** Runs a main class until it exits. It reports a failure by its exit code and a stack trace. */
     int run(Class<?> program) throws IOException, InterruptedException {
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
         return run("%s -Xmx256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -cp '%s' '%s' %s"

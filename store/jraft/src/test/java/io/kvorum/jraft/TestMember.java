@@ -61,7 +61,7 @@ final class TestMember implements AutoCloseable {
                 c.limits());
     }
 
-    /** Followers that wait so long before they ask for votes that even on a busy machine only a hand-over moves the lead. */
+    /** Sets an election timeout so long that only a transfer changes the leader, even on a busy host. */
     static JRaftLogConfig patient(JRaftLogConfig c) {
         return new JRaftLogConfig(
                 c.folder(),
@@ -118,7 +118,7 @@ final class TestMember implements AutoCloseable {
         Eventually.until("'" + entry + "' is written by " + id, () -> isWritten(entry));
     }
 
-    /** Proposes it once; false when that was refused, such as by one who leads no more. */
+    /** Proposes the entry once. Returns false if it was rejected, for example by a former leader. */
     boolean isWritten(String entry) {
         var proposal = new TestProposal(entry);
         log.propose(proposal);
@@ -128,7 +128,7 @@ final class TestMember implements AutoCloseable {
         return machine.contains(entry);
     }
 
-    /** All that is written, each once: who does not learn what became of an entry writes it again. */
+    /** All written entries without duplicates, which arise when a write with an unknown outcome is retried. */
     List<String> written() {
         return machine.entries().stream().distinct().toList();
     }

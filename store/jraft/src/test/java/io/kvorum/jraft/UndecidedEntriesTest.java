@@ -53,7 +53,7 @@ class UndecidedEntriesTest {
     void withoutALeaderAnEntryIsStillRejected() throws InterruptedException {
         var refused = new CountDownLatch(2);
         var entries = new UndecidedEntries(deadline -> {
-            throw new LogUnavailable("nobody leads");
+            throw new LogUnavailable("no leader");
         });
 
         entries.add(refused::countDown);

@@ -41,7 +41,7 @@ final class AlarmTable {
         return new Outcome.Changed();
     }
 
-    /** As in etcd: without room whatever grows is refused; when members differ, whatever touches keys. */
+    /** As in etcd, NOSPACE rejects commands that add data, and CORRUPT rejects commands that access keys. */
     Outcome.@Nullable Refused refusal(Command command) {
         if (alarms.isEmpty()) {
             return null;

@@ -18,8 +18,8 @@ public enum AuthProblem {
     PERMISSION_NOT_GRANTED,
     NOT_ENABLED,
     INVALID_TOKEN,
-    /** Taking from root what makes it root, while authentication is on. */
+    /** The change would remove root's privileges while authentication is enabled. */
     INVALID_MANAGEMENT,
-    /** The rules have changed since the caller was looked at: look again. */
+    /** The auth revision changed after the caller was authorized; authorize it again. */
     OLD_REVISION
 }

@@ -25,13 +25,13 @@ public record AuthState(
         roles = Collections.unmodifiableSortedMap(new TreeMap<>(roles));
     }
 
-    /** Whether the user may change users, roles and the cluster. */
+    /** Returns true if the user may change users, roles and the cluster. */
     public boolean isRoot(String user) {
         AuthUser found = users.get(user);
         return found != null && found.roles().contains(ROOT);
     }
 
-    /** Whether the user may read, or write, the whole range: its roles' ranges must cover it without a gap. */
+    /** Returns true if the user's roles cover the whole range, for reading or for writing. */
     public boolean permits(String user, KeyRange range, boolean writes) {
         AuthUser found = users.get(user);
         if (found == null) {

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 final class AuthTable {
     private static final Bytes ENABLED = Bytes.utf8("authEnabled");
     private static final Bytes REVISION = Bytes.utf8("authRevision");
-    /** A new store of users is at revision 1, as etcd's. */
+    /** The initial auth revision, as in etcd. */
     private static final long FIRST_REVISION = 1;
 
     private volatile AuthState state;

@@ -54,7 +54,7 @@ public final class Changes {
         return before;
     }
 
-    /** In the order they were made; records always in ascending order. */
+    /** The changes in the order of writing; records are always in ascending order. */
     public List<Change> list() {
         return Collections.unmodifiableList(list);
     }

@@ -34,7 +34,7 @@ public sealed interface Compare {
         LESS
     }
 
-    /** @param item a key of the range as it stands; null when the range has none */
+    /** @param item a key-value in the range; null if the range is empty */
     default boolean holdsFor(@Nullable KeyValue item) {
         return switch (this) {
             case OfNumber number -> relates(Long.compare(number(number.target(), item), number.expected()));

@@ -19,7 +19,7 @@ public record Event(Type type, KeyValue now, @Nullable KeyValue previous) {
         return type == Type.PUT && now.version() == 1;
     }
 
-    /** For whoever did not ask what the key was before. */
+    /** This event without the previous key-value. */
     public Event withoutPrevious() {
         return previous == null ? this : new Event(type, now, null);
     }

@@ -19,12 +19,12 @@ public final class HistoryReader {
         this.index = index;
     }
 
-    /** @param revision where to read; {@link Operation.Range#at()} is not looked at */
+    /** @param revision the revision to read; {@link Operation.Range#at()} is ignored */
     public Answer.OfRange range(Operation.Range range, Revision revision, StoredState state) {
         return new RangeReader(index, Records.of(state)).read(range, revision.value(), new ReadBudget());
     }
 
-    /** Whether the key exists at a revision, with the value that it got at another. Reads only the index. */
+    /** Returns true if, at a revision, the key exists with the given modified revision. Reads only the index. */
     public boolean isModifiedAt(Key key, Revision modified, Revision revision) {
         KeyHistory history = index.history(key);
         int place = history.aliveAt(revision.value());
@@ -35,7 +35,7 @@ public final class HistoryReader {
         return new RangeReader(index, Records.of(state)).page(range, revision.value(), limit);
     }
 
-    /** Runs a transaction that writes nothing whichever branch it takes, and reads nothing but the given revision. */
+    /** Runs a transaction whose branches only read, and only at the given revision. */
     public Answer.OfTxn txn(Operation.Txn txn, Revision revision, StoredState state) {
         return new TxnReader(index, Records.of(state), revision.value()).run(txn);
     }
@@ -63,7 +63,7 @@ public final class HistoryReader {
     /**
      * The events of whole revisions from {@code from} up to at most {@code upTo}, read from disk.
      *
-     * @param mostBytes after so many bytes of records the revision under way is the last one
+     * @param mostBytes after this many bytes of records, reading stops at the end of the current revision
      */
     public Chapter events(KeyRange range, Revision from, Revision upTo, long mostBytes, StoredState state) {
         List<Event> events = new ArrayList<>();

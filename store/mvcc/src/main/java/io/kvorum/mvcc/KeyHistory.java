@@ -12,7 +12,7 @@ import java.util.Arrays;
  */
 final class KeyHistory {
     private static final long[] NOTHING = {};
-    /** Of a key that nobody knows; never written to. */
+    /** The history of an unknown key. Never modified. */
     static final KeyHistory EMPTY = new KeyHistory();
 
     private volatile long[] cells;
@@ -33,7 +33,7 @@ final class KeyHistory {
         this.version = version;
     }
 
-    /** A put with the creation and version that the history itself tells. */
+    /** Records a put, deriving the create revision and version from the history. */
     void put(long main, long sub) {
         if (isAlive()) {
             put(main, sub, created, version + 1);
@@ -67,7 +67,7 @@ final class KeyHistory {
         return length == 0;
     }
 
-    /** As of the newest change; the writing thread alone knows which that is. */
+    /** As of the newest change. Only for the writing thread. */
     boolean isAlive() {
         int changes = length;
         return changes > 0 && !isDeletion(changes - 1);
@@ -87,7 +87,7 @@ final class KeyHistory {
         return isAlive() ? main(length - 1) : 0;
     }
 
-    /** Place of the last change at or before the revision; -1 when there is none or it is a deletion. */
+    /** The index of the last change at or before the revision; -1 if there is none or it is a deletion. */
     int aliveAt(long revision) {
         int place = lastAt(revision);
         return place < 0 || isDeletion(place) ? -1 : place;
@@ -103,8 +103,8 @@ final class KeyHistory {
     }
 
     /**
-     * What stays after compaction: the last change at or before the revision and all behind it. A deletion before the
-     * revision goes; one exactly at it stays, since a watch may still begin there (as in etcd).
+     * The history after compaction: the last change at or before the revision, and all later ones. As in etcd, a deletion before the
+     * revision is dropped, and one exactly at it is kept, because a watch may start there.
      */
     KeyHistory compactedAt(long revision) {
         int keepFrom = Math.max(lastAt(revision), 0);

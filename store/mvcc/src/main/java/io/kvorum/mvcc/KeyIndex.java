@@ -30,8 +30,8 @@ final class KeyIndex {
     }
 
     /**
-     * Takes over what a scan of the disk has gathered. In ascending order each key lands beside the last one, whose
-     * neighbourhood is still in the processor's cache: several times faster than in the order of revisions.
+     * Loads the histories from a disk scan. Inserting in key order benefits from the CPU cache, and is several times faster than
+     * inserting in revision order.
      */
     static KeyIndex of(ConcurrentMap<Key, KeyHistory> gathered) {
         KeyIndex index = new KeyIndex(gathered);
@@ -69,7 +69,7 @@ final class KeyIndex {
         known.delete(at.main(), at.sub());
     }
 
-    /** Puts a history in the place of the one that the key has; an empty one removes the key. */
+    /** Replaces the key's history. An empty history removes the key. */
     void write(Key key, KeyHistory history) {
         if (history.isEmpty()) {
             inOrder.remove(key);

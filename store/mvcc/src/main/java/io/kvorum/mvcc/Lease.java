@@ -13,7 +13,7 @@ public record Lease(LeaseId id, long ttlSeconds, long remainingSeconds, long ren
     private static final int ID = 1;
     private static final int TTL = 2;
     private static final int REMAINING = 3;
-    /** Not one of etcd's, which skips it. */
+    /** A Kvorum extension, which etcd skips. */
     private static final int RENEWALS = 15;
 
     public Lease(LeaseId id, long ttlSeconds, long remainingSeconds) {
@@ -24,7 +24,7 @@ public record Lease(LeaseId id, long ttlSeconds, long remainingSeconds, long ren
         return new Lease(id, ttlSeconds, nowRemainingSeconds, nowRemainingSeconds == 0 ? renewals + 1 : renewals);
     }
 
-    /** Where it lies in {@link Table#LEASES}. */
+    /** The lease's key in {@link Table#LEASES}. */
     public static Bytes keyOf(LeaseId id) {
         return Bytes.wrap(ByteBuffer.allocate(Long.BYTES).putLong(id.value()).array());
     }

@@ -53,7 +53,7 @@ final class LeaseTable {
         changes.delete(Table.LEASES, key);
     }
 
-    /** Hangs the key on this lease and on no other; {@link LeaseId#NONE} takes it off. */
+    /** Attaches the key to only this lease. {@link LeaseId#NONE} detaches it. */
     void attach(Key key, LeaseId lease) {
         LeaseId before = lease.equals(LeaseId.NONE) ? leaseOf.remove(key) : leaseOf.put(key, lease);
         if (before != null && !before.equals(lease)) {

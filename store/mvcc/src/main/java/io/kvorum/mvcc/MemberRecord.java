@@ -27,7 +27,7 @@ public record MemberRecord(long id, String name, List<String> peerUrls, List<Str
         this(id, name, peerUrls, clientUrls, false);
     }
 
-    /** This description, with what it does not say taken from an earlier one. */
+    /** This record, with unset fields taken from an earlier one. */
     MemberRecord over(MemberRecord before) {
         boolean isNamed = !name.isEmpty();
         return new MemberRecord(

@@ -22,8 +22,8 @@ final class MemberTable {
     }
 
     /**
-     * Who adds a member and the member itself describe it, in either order: what only one of them knows (the name; that
-     * a vote is due) stays until the member is forgotten.
+     * The member that adds a member and the new member itself each describe it, in either order. Fields that only one of them sets (the
+     * name, the pending promotion) are kept until the record is deleted.
      */
     Outcome describe(MemberRecord described, Changes changes) {
         MemberRecord before = members.get(described.id());

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * any thread use {@link #reader()}.
  */
 public final class Mvcc {
-    /** A new store is at revision 1, as etcd's. */
+    /** A new store is at revision 1, as in etcd. */
     private static final long FIRST_REVISION = 1;
 
     static final Bytes COMPACTED = Bytes.utf8("compacted");
@@ -43,7 +43,7 @@ public final class Mvcc {
         this.clusterVersion = number(disk.read(Table.META, CLUSTER_VERSION));
     }
 
-    /** Rebuilds the machine from what lies on disk, by one scan. */
+    /** Rebuilds the state machine from one scan of the disk. */
     public static Mvcc restore(StoredState disk) {
         Mvcc mvcc = new Mvcc(new Restoration(disk), disk, number(disk.read(Table.META, COMPACTED)));
         if (number(disk.read(Table.META, SWEPT)) < mvcc.compacted) {
@@ -52,7 +52,7 @@ public final class Mvcc {
         return mvcc;
     }
 
-    /** The entries of {@link Table#META} that say up to where history is compacted, and up to where it is gone too. */
+    /** The entries of {@link Table#META} that store the scheduled and the finished compaction revision. */
     public static Map<Bytes, Bytes> compactionFacts(Revision compacted, Revision swept) {
         Map<Bytes, Bytes> facts = new TreeMap<>();
         facts.put(COMPACTED, number(compacted.value()));
@@ -60,26 +60,26 @@ public final class Mvcc {
         return facts;
     }
 
-    /** Up to where the state was asked to be compacted; {@link Revision#ZERO} for never. */
+    /** The revision of the last requested compaction; {@link Revision#ZERO} if there was none. */
     public static Revision compactedIn(StoredState disk) {
         return new Revision(number(disk.read(Table.META, COMPACTED)));
     }
 
-    /** Up to where compacted history is gone from the disk too; {@link Revision#ZERO} for never. */
+    /** The revision up to which compacted history is deleted from disk; {@link Revision#ZERO} if there is none. */
     public static Revision sweptIn(StoredState disk) {
         return new Revision(number(disk.read(Table.META, SWEPT)));
     }
 
-    /** Carries a command out; what must reach the disk is added to the changes. */
+    /** Applies a command, and adds its disk writes to the changes. */
     public Applied apply(Command command, Changes changes) {
         return apply(command, changes, true);
     }
 
     /**
-     * As {@link #apply(Command, Changes)}.
+     * Like {@link #apply(Command, Changes)}.
      *
-     * @param isAwaited false when nobody will look at the answer: what was only read for it is then missing, since it may
-     *     be more than fits in memory
+     * @param isAwaited false if no caller needs the response; reads for the response are then skipped, because they may not fit in
+     *     memory
      */
     public Applied apply(Command command, Changes changes, boolean isAwaited) {
         Outcome.Refused refused = alarms.refusal(command);
@@ -104,7 +104,7 @@ public final class Mvcc {
         };
     }
 
-    /** As in etcd: who was allowed something under rules that have changed meanwhile must be looked at again. */
+    /** As in etcd, a caller that was authorized at an older auth revision must be authorized again. */
     private Applied authorized(Command.Authorized authorized, Changes changes, boolean isAwaited) {
         AuthState now = auth.state();
         return now.isEnabled() && now.revision() != authorized.authRevision()
@@ -132,7 +132,7 @@ public final class Mvcc {
                 writer, writer.isResponseTooLarge() ? new Outcome.ResponseTooLarge() : new Outcome.Transacted(answer));
     }
 
-    /** Looks through the whole path before anything is written: a transaction happens entirely or not at all. */
+    /** Validates the whole path before any write, so that the transaction is atomic. */
     private Outcome.@Nullable Refused refusal(TxnPath path) {
         int nested = 0;
         for (Operation operation : path.branch()) {
@@ -230,12 +230,12 @@ public final class Mvcc {
         return new Applied(new Revision(revision), outcome, writer.events());
     }
 
-    /** Whether compacted history still waits for {@link #sweep}. */
+    /** Returns true if compacted history is waiting for {@link #sweep}. */
     public boolean hasToSweep() {
         return sweep.hasWork();
     }
 
-    /** Takes one bounded step in removing compacted history from the index and the disk. */
+    /** Deletes a bounded amount of compacted history from the index and the disk. */
     public void sweep(Changes changes, int mostEntries) {
         sweep.step(changes, mostEntries);
     }
@@ -244,47 +244,47 @@ public final class Mvcc {
         return new Revision(revision);
     }
 
-    /** Any thread may ask. */
+    /** Thread-safe. */
     public Revision compacted() {
         return new Revision(compacted);
     }
 
-    /** 0 until one was recorded. Any thread may ask. */
+    /** 0 until a version is recorded. Thread-safe. */
     public long clusterVersion() {
         return clusterVersion;
     }
 
-    /** Any thread may ask. */
+    /** Thread-safe. */
     public List<Lease> leases() {
         return leases.all();
     }
 
-    /** Any thread may ask. */
+    /** Thread-safe. */
     public List<Key> keysOf(LeaseId lease) {
         return leases.keys(lease);
     }
 
-    /** Any thread may ask. */
+    /** Thread-safe. */
     public @Nullable Lease lease(LeaseId id) {
         return leases.lease(id);
     }
 
-    /** Any thread may ask. */
+    /** Thread-safe. */
     public List<Alarm> alarms() {
         return alarms.all();
     }
 
-    /** Any thread may ask. */
+    /** Thread-safe. */
     public List<MemberRecord> members() {
         return members.all();
     }
 
-    /** Any thread may ask. */
+    /** Thread-safe. */
     public AuthState auth() {
         return auth.state();
     }
 
-    /** Any thread may use it, beside the writing one. */
+    /** Any thread may use the reader, concurrently with the writing thread. */
     public HistoryReader reader() {
         return new HistoryReader(index);
     }

@@ -11,13 +11,13 @@ public final class NameKey {
     /** The longest key of etcd's file, in which a snapshot keeps the names. */
     static final int MOST_NAME_BYTES = 32_768;
 
-    /** The longest key that LMDB takes. */
+    /** The longest key that LMDB accepts. */
     static final int MOST_KEY_BYTES = 511;
 
-    /** No text begins with this byte, so a digest is never taken for a name. */
+    /** No UTF-8 text starts with this byte, so a digest cannot be mistaken for a name. */
     private static final Bytes DIGEST_MARK = Bytes.wrap(new byte[] {(byte) 0xff});
 
-    /** Of {@code authpb.User} and {@code authpb.Role} alike. */
+    /** The field number in both {@code authpb.User} and {@code authpb.Role}. */
     private static final int NAME = 1;
 
     private NameKey() {}
@@ -30,7 +30,7 @@ public final class NameKey {
         return name.length() <= MOST_KEY_BYTES ? name : DIGEST_MARK.concat(Bytes.wrap(Sha256.of(name.toByteArray())));
     }
 
-    /** The name of the user or role whose record lies under the key. */
+    /** The name of the user or role whose record is stored under the key. */
     public static Bytes nameOf(Bytes key, Bytes record) {
         if (!key.startsWith(DIGEST_MARK)) {
             return key;

@@ -52,7 +52,7 @@ public sealed interface Operation {
             failure = List.copyOf(failure);
         }
 
-        /** Whether it could write a key, whichever branch it takes. */
+        /** Returns true if either branch could put a key. */
         public boolean puts() {
             return puts(success) || puts(failure);
         }

@@ -19,7 +19,7 @@ public record Permission(Kind kind, Bytes key, Bytes rangeEnd) {
         READ_WRITE
     }
 
-    /** Whether it is about any key at all; etcd grants no other. */
+    /** Returns true if the range is not empty. etcd grants no other permissions. */
     public boolean hasKeys() {
         return !key.isEmpty() && (rangeEnd.isEmpty() || isOpen() || key.compareTo(rangeEnd) < 0);
     }

@@ -2,7 +2,7 @@ package io.kvorum.mvcc;
 
 /** Limits the keys and values that one request reads into the heap. Not thread-safe. */
 public final class ReadBudget {
-    /** Leaves room in the JVM's 64 MiB of direct memory, where a gRPC response is buffered whole. */
+    /** Fits in the JVM's 64 MiB of direct memory, where a gRPC response is buffered whole. */
     public static final long MAX_BYTES = 48 << 20;
 
     /** The start of the error message, by which clients recognise it. */

@@ -54,7 +54,7 @@ public final class RecordCodec {
                 new Key(key), value, new Revision(created), new Revision(modified), version, new LeaseId(lease));
     }
 
-    /** Only the key, without looking at the rest: it comes first in every record. */
+    /** Decodes only the key, which is the first field of every record. */
     static Key keyOf(Bytes record) {
         WireReader in = new WireReader(record);
         while (in.next()) {

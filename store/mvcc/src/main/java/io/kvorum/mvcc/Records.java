@@ -11,7 +11,7 @@ interface Records {
         return revision -> mustRead(state, revision.ofValue());
     }
 
-    /** @throws RecordMissing when the index promises a record that the disk does not have */
+    /** @throws RecordMissing if the index references a record that is not on disk */
     static Bytes mustRead(StoredState state, Bytes key) {
         Bytes record = state.read(Table.RECORDS, key);
         if (record == null) {

@@ -8,7 +8,7 @@ import java.util.List;
 public final class Selection {
     private Selection() {}
 
-    /** How many keys, in ascending order, {@link #of} has to be given. */
+    /** The number of keys, in ascending order, that {@link #of} needs. */
     public static long mostNeeded(Operation.Range range) {
         if (range.countOnly()) {
             return 0;
@@ -26,8 +26,8 @@ public final class Selection {
     }
 
     /**
-     * @param items the range's first keys in ascending order, {@link #mostNeeded} of them
-     * @param count of all keys in the range
+     * @param items the first {@link #mostNeeded} keys of the range, in ascending order
+     * @param count the number of all keys in the range
      */
     public static Answer.OfRange of(Operation.Range range, List<KeyValue> items, long count) {
         if (range.countOnly()) {

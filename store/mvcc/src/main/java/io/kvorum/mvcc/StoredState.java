@@ -8,13 +8,13 @@ public interface StoredState {
     @Nullable
     Bytes read(Table table, Bytes key);
 
-    /** Shows the entries from the key (inclusive) on, in order, until the visitor has had enough. */
+    /** Visits the entries in order, starting at the key (inclusive), until the visitor returns false. */
     void scan(Table table, Bytes from, Visitor visitor);
 
     /** Visits entries. */
     @FunctionalInterface
     interface Visitor {
-        /** @return whether to go on */
+        /** @return false to stop the scan */
         boolean visit(Bytes key, Bytes value);
     }
 }

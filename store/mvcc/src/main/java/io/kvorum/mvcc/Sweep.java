@@ -20,7 +20,7 @@ final class Sweep {
         RECORDS
     }
 
-    /** A key costs far less than a record: a step may look at so many more of them. */
+    /** A key costs far less than a record, so a step may process this many times more of them. */
     private static final int KEYS_A_RECORD = 16;
 
     private final KeyIndex index;

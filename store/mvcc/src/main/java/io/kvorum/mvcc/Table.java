@@ -6,13 +6,13 @@ public enum Table {
     RECORDS("key"),
     /** One record per lease, by its id. */
     LEASES("lease"),
-    /** Single facts such as the compacted revision. */
+    /** Metadata, such as the compacted revision. */
     META("meta"),
-    /** The alarms that are on, by their bytes. */
+    /** The active alarms, keyed by their encoding. */
     ALARMS("alarm"),
-    /** What the members are called, by their id. */
+    /** The member records, by ID. */
     MEMBERS("members"),
-    /** Whether authentication is on, and how often it was changed. */
+    /** The flag that enables authentication, and the auth revision. */
     AUTH("auth"),
     USERS("authUsers"),
     ROLES("authRoles");

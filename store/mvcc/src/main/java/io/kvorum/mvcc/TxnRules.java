@@ -14,9 +14,9 @@ import org.jspecify.annotations.Nullable;
  * members validate it alike. Thread-safe.
  */
 public enum TxnRules {
-    /** Those of the first release, and of all entries that name none. */
+    /** The rules of the first release, and of all entries that name no rules. */
     FIRST,
-    /** As in etcd, to which a deletion without an end never meets a put. */
+    /** etcd's rules, under which a delete without an upper bound never conflicts with a put. */
     ETCD;
 
     private static final String DUPLICATE = "duplicate key given in txn request";
@@ -26,7 +26,7 @@ public enum TxnRules {
         return mayWriteTwice(txn.success()) || mayWriteTwice(txn.failure()) ? Optional.of(DUPLICATE) : Optional.empty();
     }
 
-    /** Most branches are a single operation or none, of which there is nothing to gather. */
+    /** A fast path: most branches have at most one operation and need no check. */
     private boolean mayWriteTwice(List<Operation> branch) {
         boolean isPlain = branch.isEmpty() || (branch.size() == 1 && !(branch.getFirst() instanceof Operation.Txn));
         return !isPlain && writesOf(branch) == null;

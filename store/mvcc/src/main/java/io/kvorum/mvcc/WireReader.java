@@ -2,7 +2,12 @@ package io.kvorum.mvcc;
 
 import io.kvorum.model.Bytes;
 
-/** Reads protobuf fields sequentially. Throws {@link IllegalArgumentException} on malformed input. Not thread-safe. */
+/**
+ * Reads protobuf fields sequentially. Throws {@link IllegalArgumentException} on malformed input. Not thread-safe.
+ *
+ * <p>Returns slices of the source. protobuf-java's {@code CodedInputStream} would copy every record, because {@link Bytes} exposes
+ * only a read-only buffer.
+ */
 final class WireReader {
     private static final int VARINT = 0;
     private static final int FIXED64 = 1;
@@ -56,7 +61,7 @@ final class WireReader {
         long size = varint();
         if (size < 0 || size > source.length() - position) {
             throw new IllegalArgumentException(
-                    "a stored record promises %d bytes and has %d left".formatted(size, source.length() - position));
+                    "a stored record declares %d bytes but has %d left".formatted(size, source.length() - position));
         }
         int start = position;
         position += (int) size;
@@ -72,6 +77,6 @@ final class WireReader {
                 return value;
             }
         }
-        throw new IllegalArgumentException("a number in a stored record has no end");
+        throw new IllegalArgumentException("a stored record contains an unterminated varint");
     }
 }

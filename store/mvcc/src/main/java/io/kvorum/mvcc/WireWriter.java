@@ -3,7 +3,11 @@ package io.kvorum.mvcc;
 import io.kvorum.model.Bytes;
 import java.util.Arrays;
 
-/** Writes protobuf fields in the given order, and omits zero values as proto3 does. Not thread-safe. */
+/**
+ * Writes protobuf fields in the given order, and omits zero values as proto3 does. Not thread-safe.
+ *
+ * <p>protobuf-java's {@code CodedOutputStream} would copy every value twice, because {@link Bytes} exposes only a read-only buffer.
+ */
 final class WireWriter {
     private static final int VARINT = 0;
     private static final int LENGTH_DELIMITED = 2;

@@ -21,7 +21,7 @@ final class Writer {
     private final ReadBudget budget = new ReadBudget();
     private final List<Event> events = new ArrayList<>();
 
-    /** @param isAwaited whether somebody will look at what the operations answer */
+    /** @param isAwaited whether a caller needs the results of the operations */
     Writer(KeyIndex index, LeaseTable leases, Changes changes, long before, boolean isAwaited) {
         this.index = index;
         this.leases = leases;
@@ -47,7 +47,7 @@ final class Writer {
         return new Answer.OfTxn(path.succeeds(), answers);
     }
 
-    /** Without a revision of its own, a range sees what the transaction has written so far. */
+    /** A range without an explicit revision sees the transaction's earlier writes. */
     private Answer.OfRange read(Operation.Range range) {
         long at = range.at().equals(Revision.ZERO) ? Long.MAX_VALUE : range.at().value();
         Answer.OfRange answer = forResponse(() -> reader.read(range, at, budget));
@@ -55,8 +55,8 @@ final class Writer {
     }
 
     /**
-     * Reads what only the response needs. Null when nobody waits for it or it has grown too large. The writes never depend on that,
-     * since only one member builds the response.
+     * Reads data that only the response needs. Returns null if no caller waits for it or it is too large. Writes never depend on this,
+     * because only one member builds the response.
      */
     private <T> @Nullable T forResponse(Supplier<@Nullable T> read) {
         try {
@@ -73,7 +73,7 @@ final class Writer {
         });
     }
 
-    /** True if parts of the response were left out. */
+    /** Returns true if parts of the response were omitted. */
     boolean isResponseTooLarge() {
         return budget.isExceeded();
     }
@@ -118,7 +118,7 @@ final class Writer {
         return alive;
     }
 
-    /** Deletes the keys of an ended lease, in order. */
+    /** Deletes the keys of a revoked lease, in order. */
     void deleteAll(List<Key> keys) {
         for (Key key : keys) {
             if (index.history(key).isAlive()) {
@@ -159,7 +159,7 @@ final class Writer {
         return events;
     }
 
-    /** A key that stays in memory must not keep the request alive that it was cut out of. */
+    /** Copies the key, so that it does not retain the request from which it was sliced. */
     static Key ownCopy(Key key) {
         return new Key(Bytes.wrap(key.bytes().toByteArray()));
     }

@@ -48,7 +48,7 @@ class MvccPropertyTest {
         disk.commit(changes);
     }
 
-    /** Whether an event already carries what was before is up to the machine. */
+    /** The state machine may or may not include the previous key-value in an event. */
     private static Applied withoutPrevious(Applied applied) {
         return new Applied(applied.revision(), applied.outcome(), withoutPrevious(applied.events()));
     }

@@ -52,7 +52,7 @@ class MvccTest {
         assertThat(disk.count(Table.RECORDS)).isZero();
     }
 
-    /** Else one entry that reads more than fits in memory ends every member, and again at each start. */
+    /** Otherwise one entry that reads more than fits in memory would crash every member, also at each restart. */
     @Test
     void responseOnlyReadsAreSkippedWhenNoCallerWaits() {
         apply(transact(new Operation.Put(Key.of("a"), Bytes.utf8("1"))));

@@ -105,7 +105,7 @@ final class NaiveStore {
         return draft.finish(new Outcome.Transacted(answer));
     }
 
-    /** Expands every way through the transaction and looks whether one of them writes a key twice. */
+    /** Expands every path through the transaction and checks whether one writes a key twice. */
     private static boolean writesTwice(Operation.Txn txn, TxnRules rules) {
         return paths(txn, List.of()).stream().anyMatch(path -> isClash(path, rules));
     }
@@ -375,7 +375,7 @@ final class NaiveStore {
         }
     }
 
-    /** What a watch of the range must see from a revision on. */
+    /** The events that a watch of the range must receive, starting at a revision. */
     List<Event> events(KeyRange range, long from) {
         List<Event> seen = new ArrayList<>();
         for (int at = (int) from; at < eventsAt.size(); at++) {

@@ -22,12 +22,12 @@ public final class Durations {
         counts[buckets] = new LongAdder();
     }
 
-    /** With etcd's buckets for what waits for a disk: 1 ms to 8 s. */
+    /** Uses etcd's buckets for disk latency: 1 ms to 8 s. */
     public static Durations ofDisk() {
         return new Durations(Duration.ofMillis(1), 14);
     }
 
-    /** With etcd's buckets for what goes to another member and back: 0.1 ms to 3 s. */
+    /** Uses etcd's buckets for peer round trips: 0.1 ms to 3 s. */
     public static Durations ofRoundTrip() {
         return new Durations(Duration.ofNanos(100_000), 16);
     }

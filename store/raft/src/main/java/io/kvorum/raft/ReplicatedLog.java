@@ -12,117 +12,113 @@ import java.util.function.UnaryOperator;
  * An ordered log of entries that all members agree on. Results are delivered to the {@link StateMachine} passed at startup. Thread-safe.
  */
 public interface ReplicatedLog extends AutoCloseable {
-    /** Starts and returns; entries behind {@link StateMachine#applied()} are handed over again. */
+    /** Starts the log without blocking. Entries after {@link StateMachine#applied()} are applied again. */
     void start(StateMachine machine);
 
     MemberId self();
 
     Leadership leadership();
 
-    /** Hands in an entry at any member (a follower passes it on). Returns at once. */
+    /** Proposes an entry without blocking. A follower forwards it to the leader. */
     void propose(Proposal proposal);
 
     /**
-     * Blocks until it is known which index every earlier acknowledged entry is at or below.
+     * Blocks until it has a read index: an index that covers all previously acknowledged entries.
      *
-     * @return the index that must be applied before a linearizable read may be answered
-     * @throws LogUnavailable when there is no leader with a quorum before the deadline
+     * @return the index that must be applied before a linearizable read is served
+     * @throws LogUnavailable if there is no leader with a quorum before the deadline
      */
     long readBarrier(Duration deadline);
 
     List<Member> members();
 
     /*
-     * Changes of the members may be asked of any member, which hands them on to the leader. They wait for each other,
-     * and each may be repeated after any failure: what is so already is no error. They throw IllegalArgumentException
-     * for what can never be, and LogUnavailable for what could not be in time.
+     * Any member accepts membership changes and forwards them to the leader. They run one at a time and are idempotent, so each may be
+     * retried after any failure. They throw IllegalArgumentException for an invalid change, and LogUnavailable on timeout.
      */
 
     /** Adds a member without a vote; blocks until the change is committed. */
     void addLearner(Member learner, Duration deadline);
 
-    /** Gives a learner its vote; refuses one that has not caught up. */
+    /** Promotes a learner to a voter. Rejects one that has not caught up. */
     void promote(MemberId learner, Duration deadline);
 
-    /** Removes a member; one that is not there is no error. */
+    /** Removes a member. Removing an unknown member is not an error. */
     void remove(MemberId member, Duration deadline);
 
-    /** Notes where a member is reached from now on; who it is stays. */
+    /** Changes a member's address; its ID stays the same. */
     default void update(MemberId member, InetSocketAddress peerAddress, Duration deadline) {
         throw new LogUnavailable("this log does not support changing a member's address");
     }
 
     /**
-     * How far a member is, as the leader sees it.
+     * The replication progress of a member, as seen by the leader.
      *
-     * @throws LogUnavailable when there is no leader, or the member does not answer
+     * @throws LogUnavailable if there is no leader or the member does not respond
      */
     default Progress progress(MemberId member, Duration deadline) {
         throw new LogUnavailable("this log does not report replication progress");
     }
 
-    /** Blocks until a member may be promoted; meanwhile it need not even run. */
+    /** Blocks until a member may be promoted. The member need not be running yet. */
     default void awaitCaughtUp(MemberId member, Duration deadline) {
         throw new LogUnavailable("this log does not report replication progress");
     }
 
-    /** Hands leadership to another voter and waits until it has it. Leader only. */
+    /** Transfers leadership to another voter and waits for the transfer. Leader only. */
     void transferLeadership(MemberId to, Duration deadline);
 
     /**
-     * Hands leadership to whichever voter is ready for it, if this member has it and there is one. Before a planned stop it
-     * spares the others an election. Returns within a second or so.
+     * Transfers leadership to any ready voter, if this member is the leader. Avoids an election timeout before a planned stop. Returns
+     * within about a second.
      */
     default void handOverLeadership() {
         // A log that cannot do that leaves it to an election.
     }
 
-    /** The log's disaster recovery: makes this member the only voter, whatever the others say. */
+    /** Disaster recovery: makes this member the only voter, without a quorum. */
     void resetToSelf(Duration deadline);
 
-    /**
-     * As {@link #resetToSelf(Duration)}, and what this member leads from then on is another cluster: the others, should
-     * they come back, are refused and must join anew.
-     */
+    /** Like {@link #resetToSelf(Duration)}, and also changes the cluster ID, so the other members are rejected and must rejoin. */
     default void resetToSelf(long newClusterId, Duration deadline) {
         resetToSelf(deadline);
     }
 
     /**
-     * Asks another member's {@link #answerWith}.
+     * Sends a query to another member's {@link #answerWith} handler.
      *
-     * @throws LogUnavailable when it does not answer
+     * @throws LogUnavailable if the member does not respond
      */
     default Bytes ask(MemberId member, Bytes question, Duration deadline) {
         throw new LogUnavailable("this log does not support queries to members");
     }
 
-    /** How this member answers what others {@link #ask}; set before the start. It may block for a while. */
+    /** Sets the handler for queries sent with {@link #ask}. Call it before the start. The handler may block. */
     default void answerWith(UnaryOperator<Bytes> answering) {
-        // Nobody asks.
+        // No queries arrive.
     }
 
-    /** What hampers this member and an operator has to mend, such as a full disk; empty while all is well. */
+    /** A problem that an operator must fix, such as a full disk; empty if there is none. */
     default Optional<String> trouble() {
         return Optional.empty();
     }
 
-    /** How long members wait in silence before they elect another leader; nobody can renew anything meanwhile. */
+    /** The time without a heartbeat after which members elect a new leader. Leases cannot be renewed during that time. */
     default Duration electionTimeout() {
         return Duration.ofSeconds(1);
     }
 
-    /** How long this member's log waited for its disk. */
+    /** The durations of the log's disk syncs. */
     default Durations syncs() {
         return Durations.ofDisk();
     }
 
-    /** What this member and each other one sent each other. */
+    /** The traffic between this member and each peer. */
     default Map<MemberId, PeerTraffic> traffic() {
         return Map.of();
     }
 
-    /** Asks for a snapshot of the state machine, so that the log before it can be cut off. */
+    /** Requests a snapshot of the state machine, so that the log before it can be truncated. */
     void requestSnapshot();
 
     @Override

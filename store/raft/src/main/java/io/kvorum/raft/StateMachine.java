@@ -6,18 +6,18 @@ import java.util.List;
 
 /** The state machine that the log drives. Unless documented otherwise, all calls are sequential and come from one thread of the log. */
 public interface StateMachine {
-    /** The last position whose effect is on stable storage; asked once, at the start. */
+    /** The last position whose effect is durable. Called once, at startup. */
     LogPosition applied();
 
     /**
-     * Applies committed entries; returns when readers see their effect. That may be in memory only: after a crash the log
-     * hands over again what is behind {@link #applied}.
+     * Applies committed entries, and returns when readers see their effect. The effect may be only in memory: after a crash, the log
+     * delivers the entries after {@link #applied} again.
      */
     void apply(List<Committed> batch);
 
     /**
-     * Brings what is applied so far to stable storage and says how far that is: what is behind that position must not be
-     * cut off the log. Called on any thread, beside apply. A machine that applies on stable storage need not have its own.
+     * Makes the applied entries durable and returns their position; later entries must stay in the log. May be called on any thread,
+     * concurrently with apply. A state machine that applies durably need not override it.
      */
     default LogPosition persist() {
         return applied();
@@ -34,16 +34,16 @@ public interface StateMachine {
         return 0;
     }
 
-    /** Writes a copy of the state into the (existing, empty) folder; runs beside apply, on a thread of its own. */
+    /** Writes a copy of the state into an existing, empty directory. Runs on a separate thread, concurrently with apply. */
     LogPosition saveSnapshot(Path folder);
 
     /**
-     * Replaces the whole state by the copy in the folder, which another member's {@link #saveSnapshot} made. The machine
-     * may keep the files as its own: nobody else writes to them or loads them again.
+     * Replaces the whole state with the copy that another member's {@link #saveSnapshot} wrote into the directory. The state machine may
+     * take ownership of the files: they are not modified or loaded again.
      */
     void loadSnapshot(Path folder);
 
-    /** The log cannot go on (disk broken, log corrupt); the member must stop serving and say why. */
+    /** The log has failed, for example because of a disk error or corruption. The member must stop serving and report why. */
     void failed(String reason, Throwable cause);
 
     /** A committed entry. An empty entry is internal to the log and only advances the position. */

@@ -39,11 +39,11 @@ public final class DatabaseContent implements FrozenContent {
     private record Place(Revision modified, Key key) {}
 
     /**
-     * Freezes what is there now.
+     * Captures the current content.
      *
-     * @param sizeBytes what it takes on disk, more or less
-     * @param scratch a folder for files in the making
-     * @throws io.kvorum.store.StoreException when the store cannot be read; so do the others
+     * @param sizeBytes the approximate size on disk
+     * @param scratch a directory for temporary files
+     * @throws io.kvorum.store.StoreException if the store cannot be read; the other methods throw it too
      */
     public DatabaseContent(Store store, long sizeBytes, Path scratch) {
         this.store = store;
@@ -60,7 +60,7 @@ public final class DatabaseContent implements FrozenContent {
         places.sort(Comparator.comparing(Place::modified));
     }
 
-    /** The lease that a key of such a store hangs on, as etcd has leases. */
+    /** The etcd lease that represents a key's TTL in a SQL store. */
     public static Lease ofSeconds(LeaseId seconds) {
         return new Lease(seconds, seconds.value(), 0);
     }

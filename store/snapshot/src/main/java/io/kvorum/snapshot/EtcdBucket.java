@@ -4,7 +4,7 @@ import io.kvorum.model.Bytes;
 
 /** The buckets of etcd's file, in file order, which is by name. Every snapshot that Kvorum writes has all of them. */
 public enum EtcdBucket {
-    /** The alarms that are on. */
+    /** The active alarms. */
     ALARM("alarm"),
     /** {@code authEnabled} and {@code authRevision}. */
     AUTH("auth"),
@@ -19,7 +19,7 @@ public enum EtcdBucket {
     /** The members, by their id in hexadecimal; a restore replaces them. */
     MEMBERS("members"),
     MEMBERS_REMOVED("members_removed"),
-    /** Single facts: {@link SnapshotFacts}. */
+    /** Metadata: {@link SnapshotFacts}. */
     META("meta");
 
     private final String text;

@@ -4,10 +4,10 @@ import java.nio.file.Path;
 
 /** The point-in-time content of a running store, while writes continue. Not thread-safe; close it soon. */
 public interface FrozenContent extends SnapshotContent, AutoCloseable {
-    /** What all of it takes on disk, more or less. */
+    /** The approximate size on disk. */
     long sizeBytes();
 
-    /** A folder for files in the making, on the disk of the store. */
+    /** A directory for temporary files on the store's disk. */
     Path scratch();
 
     @Override

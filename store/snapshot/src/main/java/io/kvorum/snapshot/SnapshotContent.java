@@ -7,7 +7,7 @@ import io.kvorum.model.Bytes;
  * SnapshotFile} for restoring. Not thread-safe.
  */
 public interface SnapshotContent {
-    /** Shows all entries of the bucket in ascending order of their keys; none when there is no such bucket. */
+    /** Visits all entries of the bucket in key order. A missing bucket has no entries. */
     void scan(EtcdBucket bucket, Visitor visitor);
 
     /** Visits entries. */

@@ -19,7 +19,7 @@ import java.util.TreeMap;
  * SnapshotDamaged} instead of returning invalid data. Not thread-safe.
  */
 public final class SnapshotFile implements SnapshotContent, AutoCloseable {
-    /** Facts are few and small; more of them are not facts. */
+    /** Metadata buckets have few entries, so more indicate corruption. */
     private static final int MOST_FACTS = 1024;
 
     private static final int MOST_FACT_BYTES = 64 << 10;
@@ -31,10 +31,10 @@ public final class SnapshotFile implements SnapshotContent, AutoCloseable {
     }
 
     /**
-     * Opens a snapshot after its whole content was proven to be what its trailer promises.
+     * Opens a snapshot after verifying its checksum.
      *
-     * @throws SnapshotDamaged when it is not
-     * @throws SnapshotInaccessible when the disk refuses
+     * @throws SnapshotDamaged if the checksum does not match
+     * @throws SnapshotInaccessible on an I/O error
      */
     public static SnapshotFile open(Path file) {
         Trailer.verify(file);
@@ -61,7 +61,7 @@ public final class SnapshotFile implements SnapshotContent, AutoCloseable {
         });
     }
 
-    /** Shows all changes in their order. */
+    /** Visits all changes in order. */
     public void history(HistoryVisitor visitor) {
         walk(EtcdBucket.KEY, entry -> {
             RevisionKey at = revisionOf(entry);
@@ -110,7 +110,7 @@ public final class SnapshotFile implements SnapshotContent, AutoCloseable {
                 throw entry.damaged("the bucket %s has more than %d entries, or one of more than %d bytes"
                         .formatted(bucket.text(), MOST_FACTS, MOST_FACT_BYTES));
             }
-            // Copies: what the entry gives out keeps its whole page in memory.
+            // Copies the bytes, because a slice would retain its whole page.
             entries.put(
                     Bytes.wrap(entry.key().toByteArray()),
                     Bytes.wrap(entry.value().toByteArray()));
@@ -118,12 +118,12 @@ public final class SnapshotFile implements SnapshotContent, AutoCloseable {
         return entries;
     }
 
-    /** Reads everything through and proves that no page is lost or used twice. */
+    /** Reads the whole file and verifies that no page is lost or used twice. */
     public SnapshotStatus status() {
         return readThrough(entry -> {});
     }
 
-    /** As {@link #status}, and shows all changes in their order on the way. */
+    /** Like {@link #status}, and also visits all changes in order. */
     public SnapshotStatus status(HistoryVisitor visitor) {
         return readThrough(entry -> {
             boolean isDeletion = RevisionKey.isTombstone(entry.key());
@@ -159,7 +159,7 @@ public final class SnapshotFile implements SnapshotContent, AutoCloseable {
     /** Visits changes. */
     @FunctionalInterface
     public interface HistoryVisitor {
-        /** @param record of a deletion, only its key means something */
+        /** @param record for a deletion, only the key is set */
         void visit(RevisionKey at, boolean isDeletion, KeyValue record);
     }
 

@@ -11,7 +11,7 @@ import io.kvorum.model.Revision;
  * @param totalBytes the size of all pages, without the trailer
  */
 public record SnapshotStatus(int hash, Revision revision, long totalKeys, long totalBytes) {
-    /** As etcdctl writes it. */
+    /** The hash in etcdctl's format. */
     public String hashText() {
         return Integer.toHexString(hash);
     }

@@ -14,10 +14,10 @@ public final class SnapshotWriter {
     private SnapshotWriter() {}
 
     /**
-     * Writes the content under a name of its own and renames it once the disk has it, so that under the wished name
-     * there is a whole snapshot or none. A file that has the name already is replaced.
+     * Writes the content to a temporary file, syncs it and renames it, so the target is never a partial snapshot. Replaces an existing
+     * file.
      *
-     * @throws SnapshotInaccessible when the disk refuses; nothing is left behind then
+     * @throws SnapshotInaccessible on an I/O error; the temporary file is then deleted
      */
     public static SnapshotStatus write(Path file, SnapshotContent content) {
         Path part = file.resolveSibling(file.getFileName() + ".part");

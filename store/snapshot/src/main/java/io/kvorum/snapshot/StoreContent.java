@@ -68,7 +68,7 @@ public final class StoreContent implements FrozenContent {
         return records;
     }
 
-    /** Without versions, which a restoring etcd would compare with its own: it settles them anew at its first start. */
+    /** Omits the versions, which a restoring etcd would compare with its own. It sets them at its first start. */
     private SnapshotFacts facts() {
         LogPosition applied = state.applied();
         return new SnapshotFacts(

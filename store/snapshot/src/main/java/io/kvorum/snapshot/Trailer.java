@@ -26,7 +26,7 @@ final class Trailer {
         return fileBytes % LEAST_PAGE == BYTES;
     }
 
-    /** Adds the trailer to a complete file and waits until the disk has it. */
+    /** Appends the trailer to a complete file and syncs it. */
     static void append(Path file) {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
             long length = channel.size();
@@ -40,7 +40,7 @@ final class Trailer {
         }
     }
 
-    /** @throws SnapshotDamaged when the trailer is missing or promises other content */
+    /** @throws SnapshotDamaged if the trailer is missing or does not match the content */
     static void verify(Path file) {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
             long size = channel.size();
@@ -54,7 +54,7 @@ final class Trailer {
             byte[] promised = new byte[BYTES];
             ByteBuffer target = ByteBuffer.wrap(promised);
             while (target.hasRemaining() && channel.read(target, size - target.remaining()) >= 0) {
-                // One read may bring less than asked for.
+                // A read may return fewer bytes than requested.
             }
             byte[] found = digest(channel, size - BYTES);
             if (!MessageDigest.isEqual(promised, found)) {

@@ -48,7 +48,7 @@ final class RealEtcd implements AutoCloseable {
                 "etcd and etcdctl of Debian are not installed (apt-get install etcd-server etcd-client)");
     }
 
-    /** Starts on the folder {@code data} in the given one, which may come from a restore. */
+    /** Starts etcd on the subdirectory {@code data}, which may be the result of a restore. */
     static RealEtcd start(Path folder) throws Exception {
         int client = freePort();
         int peer = freePort();
@@ -82,7 +82,7 @@ final class RealEtcd implements AutoCloseable {
     }
 
     private boolean isServing() throws Exception {
-        // Its health would be asked for as somebody who may read, and without alarms.
+        // A health check would require read permission and no active alarms.
         String endpoints = "--endpoints=http://127.0.0.1:" + clientPort;
         Ran ran = run(Duration.ofSeconds(10), endpoints, "endpoint", "status", "-w", "json");
         return ran.code() == 0
@@ -116,7 +116,7 @@ final class RealEtcd implements AutoCloseable {
         }
     }
 
-    /** What etcdctl tells of a snapshot. */
+    /** The status of a snapshot according to etcdctl. */
     static SnapshotStatus status(Path snapshot) throws Exception {
         Ran ran = etcdctl("snapshot", "status", snapshot.toString(), "-w", "json");
         if (ran.code() != 0) {

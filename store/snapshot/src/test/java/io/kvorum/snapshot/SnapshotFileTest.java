@@ -128,7 +128,7 @@ class SnapshotFileTest {
         return Files.readAllBytes(file);
     }
 
-    /** Cut, or with bytes changed, half of the time where the pages say how they are built. */
+    /** Truncates the file or changes bytes, half of the time in the page headers. */
     private static byte[] mutated(byte[] whole, SplittableRandom random) {
         if (random.nextInt(8) == 0) {
             return Arrays.copyOf(

@@ -21,7 +21,7 @@ final class ChangeTail implements AutoCloseable {
     private final CountDownLatch closed = new CountDownLatch(1);
     private final Thread thread = Thread.ofPlatform().name("sql-changes").unstarted(this::run);
 
-    /** What the table must have, be it that the database was gone; null where nobody doubts it. The thread's own. */
+    /** The change that the table must still contain after an outage; null if no check is pending. Used only by this thread. */
     private @Nullable SeenChange doubted;
 
     ChangeTail(Dialect dialect, Feed feed, Writer writer) {
@@ -64,7 +64,7 @@ final class ChangeTail implements AutoCloseable {
         }
     }
 
-    /** What came back may be an older copy, to which another server has written since. */
+    /** After an outage, the database may be an older copy to which another server has since written. */
     private void doubt() {
         if (doubted == null) {
             doubted = feed.lastSeen().orElse(null);

@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
  */
 final class Commits implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Commits.class);
-    /** With more than this waiting, the disk is what everybody waits for. */
+    /** With more transactions than this waiting, the disk is the bottleneck. */
     private static final int MOST = 2;
 
     private final Database database;
@@ -25,7 +25,7 @@ final class Commits implements AutoCloseable {
     private final Queue<Commit> waiting = new ConcurrentLinkedQueue<>();
     private final AtomicInteger clients = new AtomicInteger();
     private final Semaphore handedOver = new Semaphore(0);
-    /** Held during a sync, so that watchers and clients hear of transactions in their order. */
+    /** Held during a sync, so that watchers and clients are notified in transaction order. */
     private final ReentrantLock syncing = new ReentrantLock();
 
     private final Thread thread = Thread.ofPlatform().name("sql-sync").unstarted(this::run);
@@ -51,7 +51,7 @@ final class Commits implements AutoCloseable {
         thread.start();
     }
 
-    /** How many wait for the disk. */
+    /** The number of clients that wait for the disk. */
     int clients() {
         return clients.get();
     }
@@ -74,7 +74,7 @@ final class Commits implements AutoCloseable {
         }
     }
 
-    /** Syncs what is there and tells everybody who waits for it. */
+    /** Syncs the pending transactions and notifies their clients. */
     private void settle() {
         syncing.lock();
         try {

@@ -14,7 +14,7 @@ import java.util.List;
  * @param left the number of compacted changes after the range
  */
 record CompactedRows(long term, long behind, long upTo, long left, List<Long> ids) {
-    /** The more, the fewer pages of the index are written for each row. */
+    /** A larger batch writes fewer index pages per row. */
     private static final int CHANGES = 20_000;
 
     CompactedRows {
@@ -25,7 +25,7 @@ record CompactedRows(long term, long behind, long upTo, long left, List<Long> id
         Facts facts = new Facts(table);
         long term = facts.read(Fact.TERM); // first, so that the others are never from before it
         long behind = facts.read(Fact.SWEPT);
-        // the row at the compacted revision itself, be it a deletion, can still be asked for
+        // the row at the compacted revision itself can still be requested, even if it is a deletion
         long last = table.compacted() - 1;
         if (behind >= last) {
             return new CompactedRows(term, behind, behind, 0, List.of());
@@ -34,7 +34,7 @@ record CompactedRows(long term, long behind, long upTo, long left, List<Long> id
         return new CompactedRows(term, behind, upTo, last - upTo, table.replaced(behind, upTo));
     }
 
-    /** Whether all that was compacted is gone. */
+    /** Returns true if all compacted rows are deleted. */
     boolean isEnd() {
         return behind == upTo;
     }

@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
 /** Tracks the health of the database and runs reads on it. Thread-safe. */
 final class Database implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Database.class);
-    /** A server that answers nobody for so long counts as away, although no connection to it has broken yet. */
+    /** A server that responds to no request for this long is considered unreachable, even if no connection has failed. */
     private static final Duration SILENCE = Duration.ofSeconds(4);
 
     private final Dialect dialect;
@@ -23,7 +23,7 @@ final class Database implements AutoCloseable {
     private volatile @Nullable String stopReason;
     private volatile @Nullable String syncFailure;
     private volatile @Nullable Instant awaySince;
-    /** When the first question since the last answer was asked. */
+    /** The time of the first request since the last response. */
     private volatile @Nullable Instant askedAt;
 
     Database(Dialect dialect, SqlSettings settings, InstantSource clock) {
@@ -44,7 +44,7 @@ final class Database implements AutoCloseable {
         }
     }
 
-    /** For what was not done. */
+    /** The exception for a request that had no effect. */
     StoreException refusal(SQLException e) {
         askedAt = null;
         String reason = String.valueOf(e.getMessage());
@@ -70,7 +70,7 @@ final class Database implements AutoCloseable {
                 since, "the database has been unreachable since %s: %s".formatted(since, reason));
     }
 
-    /** Before each question. */
+    /** Called before each request. */
     void asks() {
         if (askedAt == null) {
             askedAt = clock.instant();
@@ -96,11 +96,10 @@ final class Database implements AutoCloseable {
     }
 
     /**
-     * Returns once everything that was committed before the call is on stable storage. After a sync that failed the kernel may
-     * have forgotten what it could not write, and later syncs do not tell: nothing is served then until the next start, which
-     * reads what is on the disk.
+     * Returns once everything committed before the call is durable. After a failed sync, the kernel may have dropped the unwritten data,
+     * and later syncs would still succeed. The store then serves nothing until a restart rereads the disk.
      *
-     * @throws StoreException.OutcomeUnknown when nobody can say what is there
+     * @throws StoreException.OutcomeUnknown if the content on disk is unknown
      */
     void sync() {
         try {
@@ -127,7 +126,7 @@ final class Database implements AutoCloseable {
         }
     }
 
-    /** Since when it does not answer. */
+    /** The time since which the database has been unreachable. */
     Optional<Instant> awaySince() {
         Instant since = awaySince;
         return since == null && dialect.isShared() ? silentSince() : Optional.ofNullable(since);
@@ -137,7 +136,7 @@ final class Database implements AutoCloseable {
         return Optional.ofNullable(askedAt).filter(asked -> asked.plus(SILENCE).isBefore(clock.instant()));
     }
 
-    /** From now on everybody is told that the store is closed. */
+    /** Makes all further requests fail, because the store is closed. */
     void stop() {
         if (stopReason == null) {
             stopReason = "it is closed";

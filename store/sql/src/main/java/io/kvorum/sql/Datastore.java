@@ -27,18 +27,18 @@ public sealed interface Datastore {
     /** MySQL and MariaDB. */
     record MySql(Endpoint endpoint, TlsFiles tls) implements Datastore {}
 
-    /** Where K3s keeps a single server's cluster. */
+    /** K3s's default database of a single server. */
     static Sqlite defaultIn(Path serverFolder) {
         return new Sqlite(serverFolder.resolve("db/state.db"), Map.of());
     }
 
     /**
-     * Reads the flags.
+     * Parses the flags.
      *
-     * @param serverFolder the data folder's {@code server}: without an endpoint its {@code db/state.db} is meant, and
-     *     relative paths begin there
-     * @return empty when the endpoint is no database of SQL but the addresses of an etcd
-     * @throws OperatorError when the flags name no datastore that there is
+     * @param serverFolder {@code server} in the data directory, which contains the default {@code db/state.db} and is the base of
+     *     relative paths
+     * @return empty if the endpoint is an etcd cluster
+     * @throws OperatorError if the flags specify an unsupported datastore
      */
     static Optional<Datastore> parse(DatastoreFlags flags, Path serverFolder) {
         String endpoint = flags.endpoint();

@@ -14,105 +14,99 @@ import java.util.List;
  * ordered by their UTF-8 bytes, and values as bytes.
  */
 interface Dialect extends AutoCloseable {
-    /** Before the first connection: makes the database where it is missing, refuses one that cannot be used as it is. */
+    /** Runs before the first connection. Creates a missing database, and rejects one that cannot be used. */
     default void prepare() throws SQLException {}
 
-    /** What went wrong when the database was to be opened, and what the operator can do; without a password. */
+    /** Describes a failure to open the database and its remedy, without the password. */
     String describe(SQLException e);
 
-    /** A new connection that commits each statement by itself, with time-outs: whatever it is asked ends. */
+    /** Opens a connection with auto-commit, and with timeouts for every statement. */
     Connection connect() throws SQLException;
 
-    /** What makes kine's table and indexes where they are missing and changes nothing where they are there. */
+    /** The idempotent statements that create kine's table and indexes. */
     List<String> schema();
 
-    /**
-     * Begins a transaction that is the only one to write until it ends, on whatever server. Rows get their ids in it, one
-     * behind the other, so that none is ever missing.
-     */
+    /** Starts a transaction that holds the write lock across all servers. Rows get consecutive IDs in it, so there are no gaps. */
     void beginWriting(Connection connection) throws SQLException;
 
     /** Before the commit of a transaction that has added rows; {@code newest} is the last one's id. */
     default void added(Connection connection, long newest) throws SQLException {}
 
-    /** Leaves the database in order for other programs. The last transaction of the connection that writes has ended. */
+    /** Leaves the database in a clean state for other programs, after the writing connection's last transaction. */
     default void endWriting(Connection connection, long newest) throws SQLException {}
 
     /**
-     * Returns once everything that was committed before the call is on stable storage; servers have it there when they answer.
+     * Returns once everything committed before the call is durable. Database servers guarantee this when a commit returns.
      *
-     * @throws IOException when nobody can say what is there
+     * @throws IOException if the content on disk is unknown
      */
     default void sync() throws IOException {}
 
     Failure failure(SQLException e);
 
-    /** What the database takes on its disk. */
+    /** The size of the database on disk. */
     long sizeBytes(Connection connection) throws SQLException;
 
-    /** What is in the database, without room that is free in its files. */
+    /** The size of the data, excluding free space in the database files. */
     default long usedBytes(Connection connection) throws SQLException {
         return sizeBytes(connection);
     }
 
-    /** Whether other servers write to the same table. */
+    /** Returns true if other servers write to the same table. */
     boolean isShared();
 
-    /**
-     * Waits until others may have added rows, or for so long. By a connection that is used for nothing else; only where
-     * the database is shared.
-     */
+    /** Waits until other servers may have added rows, or until the timeout. Uses a dedicated connection, and only for a shared database. */
     default void awaitChanges(Connection connection, Duration atMost) throws SQLException, InterruptedException {
         Thread.sleep(atMost);
     }
 
     /**
-     * Whether the column of names keeps this text as it is.
+     * Returns true if the name column stores this text unchanged.
      *
-     * @param name without a zero character
+     * @param name must not contain a NUL character
      */
     default boolean keeps(String name) {
         return true;
     }
 
-    /** Whether a statement takes a way over a network, so that fewer ones are worth more than simple ones. */
+    /** Returns true if each statement needs a network round trip, so that few large statements are better than many simple ones. */
     default boolean isRemote() {
         return true;
     }
 
-    /** A question that ends in a {@code LIMIT}, as one part of a {@code UNION ALL}. */
+    /** Wraps a query that ends in a {@code LIMIT} for use in a {@code UNION ALL}. */
     default String partOfUnion(String question) {
         return "(" + question + ")";
     }
 
     /**
-     * After rows were removed: gives a little room back to the disk.
+     * Releases a small amount of disk space after rows were deleted.
      *
-     * @return whether there is more to give back
+     * @return whether there is more to release
      */
     default boolean shrink(Connection connection) throws SQLException {
         return false;
     }
 
-    /** Once its connections are closed: ends what they had in common, such as threads. */
+    /** Releases shared resources, such as threads, after all connections are closed. */
     @Override
     default void close() {}
 
     /** The classification of a failed statement. */
     enum Failure {
-        /** Somebody else wrote the same row: the unique index says so. */
+        /** A unique index violation: another writer wrote the same row. */
         CONFLICT,
-        /** No room on the disk. */
+        /** The disk is full. */
         FULL,
-        /** The database is damaged; nothing it says can be trusted. */
+        /** The database is corrupt, and its results cannot be trusted. */
         DAMAGED,
-        /** Somebody else holds the database for longer than the time-out. */
+        /** Another process held a lock for longer than the timeout. */
         LOCKED,
-        /** The server does not answer, or ended the connection: a commit may have happened. */
+        /** The server did not respond or closed the connection. A commit may have succeeded. */
         AWAY,
         OTHER;
 
-        /** What it means where a server has the database, and what the operator can do. */
+        /** Describes this failure of a database server and its remedy. */
         String describe(String address, SQLException e) {
             String what = "the database " + address + " ";
             return switch (this) {

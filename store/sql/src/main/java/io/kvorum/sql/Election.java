@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
  */
 final class Election implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Election.class);
-    /** So long without a heartbeat, and the next server takes over; a leader that cannot write steps down before. */
+    /** Another server takes over after this time without a heartbeat. A leader that cannot write steps down earlier. */
     private static final Duration SILENCE = Duration.ofSeconds(5);
 
     private static final Duration PATIENCE = Duration.ofSeconds(4);
@@ -37,7 +37,7 @@ final class Election implements AutoCloseable {
     private final Thread thread = Thread.ofPlatform().name("sql-election").unstarted(this::run);
     private Sign last = new Sign(0, VACANT);
     private long lastAt;
-    /** The last one that this server led in; zero before it did. */
+    /** The last term in which this server was the leader; zero if there was none. */
     private long ownTerm;
 
     private volatile @Nullable Fence fence;
@@ -55,13 +55,13 @@ final class Election implements AutoCloseable {
 
     private record Seen(Sign sign, boolean isOwn) {}
 
-    /** Null while this server does not lead. */
+    /** Null while this server is not the leader. */
     @Nullable
     Fence fence() {
         return fence;
     }
 
-    /** Looks who leads, and goes on doing so. */
+    /** Runs the first election step and starts the thread. */
     void start() {
         step();
         thread.start();
@@ -77,7 +77,7 @@ final class Election implements AutoCloseable {
         }
     }
 
-    /** Gives a sign of life, or looks for the leader's. */
+    /** Writes a heartbeat, or checks the leader's. */
     private void step() {
         if (fence != null && !isShared) {
             return;
@@ -87,7 +87,7 @@ final class Election implements AutoCloseable {
             Seen seen = writer.write(turn -> campaign(turn, began), patience(began));
             if (!seen.sign().equals(last)) {
                 last = seen.sign();
-                // the others may have seen an own sign at once, and another's may have been made just now
+                // others may have seen this server's heartbeat immediately, and another's may have just been written
                 lastAt = seen.isOwn() ? began : nanoTime.getAsLong();
             }
             ownTerm = seen.isOwn() ? seen.sign().term() : ownTerm;
@@ -107,7 +107,7 @@ final class Election implements AutoCloseable {
         }
     }
 
-    /** A leader that has been held up for longer still asks whether it leads. */
+    /** A leader that was stalled for longer still checks whether it is the leader. */
     private Duration patience(long now) {
         Duration left = fence == null ? PATIENCE : PATIENCE.minusNanos(now - lastAt);
         return left.compareTo(EVERY) < 0 ? EVERY : left;
@@ -118,7 +118,7 @@ final class Election implements AutoCloseable {
         Fence mine = fence;
         boolean isOwn = mine != null && mine.term() == found.term();
         boolean isSilent = found.equals(last) && now - lastAt > SILENCE.toNanos();
-        // zero is nobody's, and this server's own is over once it has stepped down
+        // term zero has no leader, and this server's own term is over once it has stepped down
         boolean isVacant = !isShared || found.term() == ownTerm || found.heartbeat() == VACANT || isSilent;
         if (!isOwn && !isVacant) {
             return new Seen(found, false);
@@ -134,7 +134,7 @@ final class Election implements AutoCloseable {
         listeners.changed(next);
     }
 
-    /** Lets another server lead at once. */
+    /** Releases leadership, so that another server can take over immediately. */
     @Override
     public void close() {
         closing.countDown();

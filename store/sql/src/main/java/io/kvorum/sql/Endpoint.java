@@ -4,13 +4,13 @@ package io.kvorum.sql;
 public record Endpoint(String text) {
     private static final String SEPARATOR = "://";
 
-    /** What stands before {@code ://}; empty without one. */
+    /** The text before {@code ://}; empty if there is none. */
     static String schemeOf(String text) {
         int end = text.indexOf(SEPARATOR);
         return end < 0 ? "" : text.substring(0, end);
     }
 
-    /** What stands behind {@code ://}. */
+    /** The text after {@code ://}. */
     String withoutScheme() {
         int end = text.indexOf(SEPARATOR);
         return end < 0 ? text : text.substring(end + SEPARATOR.length());

@@ -27,15 +27,15 @@ final class Facts {
 
     /** The names of the stored numbers. */
     enum Fact {
-        /** The last term that somebody led in. */
+        /** The latest leadership term. */
         TERM,
-        /** Grows while the leader lives. */
+        /** Incremented while the leader is alive. */
         HEARTBEAT,
-        /** Up to where compacted rows are removed. */
+        /** The revision up to which compacted rows are deleted. */
         SWEPT,
-        /** Not zero while the alarm is on that the quota was reached. */
+        /** Not zero while the NOSPACE alarm is active. */
         NO_SPACE,
-        /** Up to where every row that is to end has its deadline; behind it K3s may have written. */
+        /** The ID up to which every expiring row has a deadline. K3s may have written later rows. */
         TIMED
     }
 
@@ -73,12 +73,12 @@ final class Facts {
         return statement.executeUpdate();
     }
 
-    /** The row's key is to end then, unless another row replaces it. */
+    /** Sets the expiry time of the row's key, which applies unless another row replaces it. */
     void endAt(long id, long millis) throws SQLException {
         change("INSERT INTO kvorum_deadlines (id, millis) VALUES (?, ?)", id, millis);
     }
 
-    /** Rows whose time is up, the longest first. */
+    /** The expired rows, oldest deadline first. */
     List<Long> ended(long nowMillis, int most) throws SQLException {
         PreparedStatement question =
                 table.prepared("SELECT id FROM kvorum_deadlines WHERE millis <= ? ORDER BY millis, id LIMIT ?");
@@ -97,7 +97,7 @@ final class Facts {
         change("DELETE FROM kvorum_deadlines WHERE id = ? AND millis <= ?", id, nowMillis);
     }
 
-    /** Rows that K3s has written have their whole time before them, as when K3s itself starts anew. */
+    /** Gives the rows that K3s wrote their full TTL, as a restart of K3s does. */
     void timeForeignRows(long behind, long upTo, long nowMillis) throws SQLException {
         PreparedStatement statement = table.prepared("""
                 INSERT INTO kvorum_deadlines (id, millis)

@@ -24,10 +24,10 @@ final class Feed {
     private final Watches watches;
     private final Duration patience;
     private final ReentrantLock lock = new ReentrantLock();
-    /** Nanoseconds; when the last look began that has seen all there was. Guarded by the lock. */
+    /** The start of the last complete poll, in nanoseconds. Guarded by the lock. */
     private long lookedAt = System.nanoTime();
 
-    /** The last change that watchers were told of; null before there was one. */
+    /** The last change delivered to watchers; null before the first. */
     private volatile @Nullable Row last;
 
     /** The table had less than this server has seen. */
@@ -58,15 +58,12 @@ final class Feed {
         return Optional.ofNullable(last).map(SeenChange::of);
     }
 
-    /** Whether the last look found less than this server has seen before. */
+    /** Returns true if the last poll found an older revision than this server had already seen. */
     boolean sawLess() {
         return sawLess;
     }
 
-    /**
-     * Looks at rows of old revisions. Another server may have removed some of them, so that afterwards {@link #compacted()}
-     * tells whether what was found is whole.
-     */
+    /** Reads rows of old revisions. Another server may have deleted some, so check {@link #compacted()} afterwards. */
     <T> T readHistory(Readers.Look<T> look) {
         record Found<A>(A answer, long compacted) {}
         Found<T> found = database.read(table -> new Found<>(look.at(table), table.compacted()));
@@ -80,7 +77,7 @@ final class Feed {
         return watches;
     }
 
-    /** What this server has written, once it is committed. */
+    /** Publishes this server's committed writes. */
     void committed(Turn turn) {
         lock.lock();
         try {
@@ -88,7 +85,7 @@ final class Feed {
             if (newest < turn.before()) {
                 readOn(turn.before());
             }
-            // others' eyes may have been quicker
+            // a poll may already have published these rows
             if (newest < turn.newest()) {
                 newest = turn.newest();
                 remember(turn.rows());
@@ -104,8 +101,8 @@ final class Feed {
     }
 
     /**
-     * Looks for what other servers have written; afterwards everything committed before the call has been seen. All that wait
-     * for one look share the next one.
+     * Polls for other servers' writes. On return, everything committed before the call has been seen. Concurrent callers share the next
+     * poll.
      */
     void lookForNews() {
         long asked = System.nanoTime();
@@ -135,14 +132,14 @@ final class Feed {
     private void look() {
         record Marks(long newest, long compacted) {}
         Marks marks = database.read(table -> new Marks(table.newest(), table.compacted()));
-        // nobody shall hear of what a power cut could still take back
+        // a write must not be visible before it is durable
         database.sync();
         sawLess = marks.newest() < newest;
         learnCompacted(marks.compacted());
         readOn(marks.newest());
     }
 
-    /** What this server has not seen of the compacted history is left out; watchers that want it hear that it is gone. */
+    /** Skips compacted history that this server has not seen. Watchers that need it fail as compacted. */
     private void learnCompacted(long upTo) {
         boolean isBehind = newest < upTo;
         newest = Math.max(newest, upTo);

@@ -29,18 +29,18 @@ import org.slf4j.LoggerFactory;
 /** Accesses kine's table through one connection. Not thread-safe. */
 final class KineTable {
     private static final Logger LOG = LoggerFactory.getLogger(KineTable.class);
-    /** Of values that are read or inserted at once: there may be megabytes in a row. */
+    /** Limits the values that are read or inserted at once, because a row may have megabytes. */
     private static final long MOST_BYTES_AT_ONCE = 4 << 20;
-    /** So few rows are read without a look at their sizes. */
+    /** Up to this many rows are read without checking their sizes first. */
     private static final int FEW_ROWS = 4;
-    /** Whose last rows one statement reads; a power of two. */
+    /** The number of keys whose last rows one statement reads. Must be a power of two. */
     private static final int MOST_KEYS_AT_ONCE = 64;
-    /** That one statement inserts: databases limit how many parameters it has. */
+    /** The number of rows that one statement inserts, because databases limit the number of parameters. */
     private static final int MOST_ROWS_AT_ONCE = 128;
-    /** By one statement; clients' writes wait for it. */
+    /** The number of rows that one statement deletes, because client writes wait for it. */
     static final int MOST_REMOVED_AT_ONCE = 20;
 
-    /** Sees what was written last, also in the transaction under way. */
+    /** Reads the latest writes, including those of the current transaction. */
     static final long NEWEST = Long.MAX_VALUE;
 
     private static final String COLUMNS =
@@ -49,8 +49,8 @@ final class KineTable {
     /** More rows than a {@link ReadBudget} admits, however small they are. */
     private static final long MAX_SIZED_ROWS = 1_000_000;
     /**
-     * Of keys as they stood at one revision: the rows up to it that are no deletions and were not yet replaced. The row that
-     * replaces another names it in {@code prev_revision}, so that the unique index serves every look at one key.
+     * Selects the keys at one revision: the rows up to it that are not deletions and were not yet replaced. A row names the one that it
+     * replaces in {@code prev_revision}, so the unique index serves every lookup of one key.
      */
     private static final String STANDING = """
              AND kv.id <= ? AND kv.deleted = 0 AND kv.name <> 'compact_rev_key'
@@ -84,7 +84,7 @@ final class KineTable {
         return connection;
     }
 
-    /** The newest row, whatever it says; 0 in an empty table. */
+    /** The ID of the newest row of any type; 0 in an empty table. */
     long newest() throws SQLException {
         return number("SELECT MAX(id) FROM kine");
     }
@@ -126,7 +126,7 @@ final class KineTable {
         return rows;
     }
 
-    /** One look into the unique index for each name, however many rows the name has. */
+    /** Uses one lookup in the unique index per name, regardless of its number of rows. */
     private void readLast(List<String> wanted, List<Row> rows) throws SQLException {
         // by powers of two, so that few statements are prepared; nothing has the name null
         int places = Integer.highestOneBit(2 * wanted.size() - 1);
@@ -143,7 +143,7 @@ final class KineTable {
         }
     }
 
-    /** @param last change of the one key that is asked for; null when there is none */
+    /** @param last the last change of the requested key; null if there is none */
     static Answer.OfRange answer(Operation.Range range, @Nullable Row last) {
         List<KeyValue> items = last == null || last.isDeletion() ? List.of() : List.of(last.toKeyValue());
         return Selection.of(range, items, items.size());
@@ -212,7 +212,7 @@ final class KineTable {
         boolean visit(long keyBytes, long valueBytes);
     }
 
-    /** @return false when the visitor ended the walk */
+    /** @return false if the visitor stopped the scan */
     private boolean sizes(KeyRange range, long at, long most, SizeVisitor visitor) throws SQLException {
         PreparedStatement statement = prepared("SELECT LENGTH(kv.name), COALESCE(LENGTH(kv.value), 0)"
                 + standingIn(range) + " ORDER BY kv.name LIMIT ?");
@@ -258,7 +258,7 @@ final class KineTable {
         return " FROM kine kv WHERE kv.name >= ?" + toEnd + " " + STANDING;
     }
 
-    /** @return the place of the next parameter */
+    /** @return the index of the next parameter */
     private int bind(PreparedStatement statement, KeyRange range, long at) throws SQLException {
         Names.Range wanted = names.range(range);
         int place = 1;
@@ -271,13 +271,13 @@ final class KineTable {
         return place;
     }
 
-    /** The changes behind a revision, in order, without the table's own rows; fewer than asked for where they are large. */
+    /** The changes after a revision, in order, without kine's internal rows. Returns fewer than requested if they are large. */
     Changes changes(long behind, long upTo, int mostRows) throws SQLException {
         boolean areFew = Math.min(mostRows, upTo - behind) <= FEW_ROWS;
         return read(behind, areFew ? upTo : lastOfSize(behind, upTo, mostRows), mostRows);
     }
 
-    /** @return up to where the rows together are no larger than may be read at once, or the first row is alone */
+    /** @return the last ID that keeps the rows within the read limit, but at least that of the first row */
     private long lastOfSize(long behind, long upTo, int mostRows) throws SQLException {
         PreparedStatement statement = prepared(
                 "SELECT kv.id, COALESCE(LENGTH(kv.value), 0),"
@@ -379,7 +379,7 @@ final class KineTable {
         }
     }
 
-    /** One of the table's own. */
+    /** Inserts one of kine's internal rows. */
     private void insert(Row row, String name) throws SQLException {
         PreparedStatement statement = prepared(INSERT);
         bind(statement, row, name);
@@ -403,12 +403,12 @@ final class KineTable {
         return number("SELECT COUNT(*) FROM kine WHERE name = 'compact_rev_key'") > 0;
     }
 
-    /** As K3s does first of all, so that a new store is at revision 1, as etcd's. */
+    /** Inserts K3s's initial row, so that a new store is at revision 1, as in etcd. */
     void beginHistory() throws SQLException {
         insert(Row.creation(newest() + 1, Key.of(Names.COMPACTED), Bytes.EMPTY, 0, null), Names.COMPACTED);
     }
 
-    /** Takes the last one of the ids that are left out, as K3s does. */
+    /** Inserts a gap row with the last of the skipped IDs, as K3s does. */
     void insertGap(long id) throws SQLException {
         String name = Names.GAP + id;
         insert(new Row(id, Key.of(name), false, true, 0, 0, 0, Bytes.EMPTY, null), name);
@@ -432,7 +432,7 @@ final class KineTable {
         }
     }
 
-    /** The id of the last one of so many rows behind an id: a table of K3s has few rows left among many old ids. */
+    /** The ID of the last of the next {@code count} rows after an ID. A K3s table has few rows among many old IDs. */
     long lastOfNext(long count, long behind) throws SQLException {
         PreparedStatement statement =
                 prepared("SELECT MAX(id) FROM (SELECT id FROM kine WHERE id > ? ORDER BY id LIMIT ?) next_rows");
@@ -441,7 +441,7 @@ final class KineTable {
         return number(statement);
     }
 
-    /** Ids of the rows that the changes behind one up to another replaced, and of those that are deletions: key by key, the oldest first. */
+    /** The IDs of the rows that a range of changes replaced, and of its deletions, by key and oldest first. */
     List<Long> replaced(long behind, long upTo) throws SQLException {
         PreparedStatement statement =
                 prepared("SELECT prev_revision, CASE WHEN deleted <> 0 THEN id ELSE 0 END FROM kine"
@@ -482,7 +482,7 @@ final class KineTable {
         }
     }
 
-    /** Whether anything but questions was asked since the last call. */
+    /** Returns true if anything was written since the last call. */
     boolean takeWritten() {
         boolean was = hasWritten;
         hasWritten = false;
@@ -493,7 +493,7 @@ final class KineTable {
         return hasWritten;
     }
 
-    /** @param to what {@link #hasWritten} said before what need not be synced */
+    /** @param to the result of {@link #hasWritten} before the writes that need no sync */
     void resetWritten(boolean to) {
         hasWritten = to;
     }

@@ -85,7 +85,7 @@ record MySqlAddress(
                 return port;
             }
         } catch (NumberFormatException e) {
-            // Said below.
+            // Reported below.
         }
         throw new OperatorError("--datastore-endpoint: the port must be a number up to 65535; use " + FORM);
     }

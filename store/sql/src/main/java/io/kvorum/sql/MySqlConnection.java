@@ -34,9 +34,9 @@ import reactor.core.publisher.Mono;
  * rest of JDBC's 350 or so methods throw an exception. Not thread-safe.
  */
 final class MySqlConnection implements InvocationHandler {
-    /** The state of a connection that is no more. */
+    /** The SQL state of a broken connection. */
     private static final String BROKEN = "08S01";
-    /** The number of errors that the driver found by itself. */
+    /** The error code of errors that originate in the driver. */
     private static final int DRIVERS_OWN = 9000;
 
     static final int DATABASE_MISSING = 1049;
@@ -52,7 +52,7 @@ final class MySqlConnection implements InvocationHandler {
         this.limit = limit;
     }
 
-    /** @param limit how long any call may take afterwards */
+    /** @param limit the timeout of each later call */
     static Connection open(Mono<MariadbConnection> connecting, Duration connectLimit, Duration limit)
             throws SQLException {
         return proxy(Connection.class, new MySqlConnection(awaited(connecting, connectLimit), limit));
@@ -62,7 +62,7 @@ final class MySqlConnection implements InvocationHandler {
         return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
     }
 
-    /** The reactive world ends here. */
+    /** Blocks for the result of a reactive call. */
     private static <T> T awaited(Mono<T> result, Duration limit) throws SQLException {
         try {
             T value = result.block(limit);
@@ -78,7 +78,7 @@ final class MySqlConnection implements InvocationHandler {
         }
     }
 
-    /** The driver wraps what the server said while a connection is made. */
+    /** While connecting, the driver wraps the server's error. */
     private static SQLException translated(R2dbcException failure) {
         R2dbcException first = failure;
         for (Throwable cause = failure.getCause(); cause != null; cause = cause.getCause()) {
@@ -93,7 +93,7 @@ final class MySqlConnection implements InvocationHandler {
                 failure);
     }
 
-    /** Where MySQL has asked for another kind of password, the driver passes on its words without their number. */
+    /** If MySQL requested another authentication method, the driver passes on its error message without the code. */
     private static int number(R2dbcException failure) {
         String said = String.valueOf(failure.getMessage());
         if (failure.getErrorCode() != 0) {
@@ -125,7 +125,7 @@ final class MySqlConnection implements InvocationHandler {
         };
     }
 
-    /** What every object has. */
+    /** Handles the methods of {@code Object}. */
     private static Object inherited(Object self, Method method) throws SQLException {
         return switch (method.getName()) {
             case "toString" -> method.getDeclaringClass().getSimpleName() + " of MySQL";
@@ -173,7 +173,7 @@ final class MySqlConnection implements InvocationHandler {
                 .intValue();
     }
 
-    /** After a call that took too long nobody knows what the connection says next. */
+    /** After a timeout, the state of the connection is unknown. */
     private <T> T answered(Mono<T> result) throws SQLException {
         if (isClosed) {
             throw new SQLException("the connection is closed", "08003");

@@ -25,29 +25,26 @@ import org.mariadb.r2dbc.SslMode;
 
 /** MySQL 8.0, MariaDB 10.6 and later. Writers lock a row, and changes are polled ten times per second. */
 final class MySqlDialect implements Dialect {
-    /** A large table of earlier K3s is written anew. */
+    /** Migrating a large table of an earlier K3s release rewrites it. */
     private static final Duration SCHEMA_LIMIT = Duration.ofHours(1);
 
     private static final long LOOK_EVERY_MILLIS = 100;
     private static final Set<Integer> FULL = Set.of(3, 1021, 1041, 1114);
     private static final Set<Integer> DAMAGED = Set.of(1034, 1035, 1194, 1195, 1712);
     private static final Set<Integer> LOCKED = Set.of(1205, 1213, 3024, 3572);
-    /** Stopping, too many clients, a copy that takes no writes, a connection that was ended. */
+    /** Server shutdown, too many connections, a read-only replica, or a killed connection. */
     private static final Set<Integer> AWAY = Set.of(1040, 1053, 1077, 1079, 1290, 1317, 1836, 1927, 4031);
 
     /**
-     * So that a statement sees what others committed before it, and waits for a lock for seconds only; and so that a server
-     * that died in a transaction soon keeps nobody from writing, which MariaDB can tell from one that is merely idle.
+     * Statements see earlier commits and wait only seconds for a lock. A server that failed during a transaction soon stops blocking
+     * other writers; MariaDB can distinguish it from an idle one.
      */
     private static final List<String> SESSION = List.of(
             "SET SESSION TRANSACTION ISOLATION LEVEL READ COMMITTED",
             "SET SESSION innodb_lock_wait_timeout = 8, SESSION lock_wait_timeout = 8, SESSION wait_timeout = 30"
                     + " /*M!100300 , SESSION idle_transaction_timeout = 10 */");
 
-    /**
-     * K3s has names as text without upper and lower case and with spaces at the end that do not count; as bytes they have the
-     * order of keys, and K3s reads them so too.
-     */
+    /** K3s's name column ignores case and trailing spaces. As bytes, names sort like keys, and K3s can still read them. */
     private static final List<String> TABLES = List.of(
             """
             CREATE TABLE IF NOT EXISTS kine (
@@ -108,7 +105,7 @@ final class MySqlDialect implements Dialect {
         }
     }
 
-    /** Earlier K3s made fewer. */
+    /** Earlier K3s releases created fewer indexes. */
     private static void addIndex(Statement statement, String name, String columns) throws SQLException {
         String question = "SELECT COUNT(*) FROM information_schema.statistics"
                 + " WHERE table_schema = DATABASE() AND table_name = 'kine' AND index_name = '" + name + "'";
@@ -172,7 +169,7 @@ final class MySqlDialect implements Dialect {
         SslMode mode = encryption();
         built.sslMode(mode);
         if (mode != SslMode.DISABLE) {
-            // the driver wants to know of a trust before it lets one be set
+            // the driver requires a trust store before it allows customizing one
             built.fallbackToSystemTrustStore(true).sslContextBuilderCustomizer(this::withFiles);
         }
         return built.build();
@@ -209,7 +206,7 @@ final class MySqlDialect implements Dialect {
         }
     }
 
-    /** Made before: MySQL commits whatever is under way when a table is made. */
+    /** Created earlier, because MySQL commits the current transaction when it creates a table. */
     @Override
     public List<String> schema() {
         return List.of();

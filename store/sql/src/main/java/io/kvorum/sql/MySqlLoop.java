@@ -43,7 +43,7 @@ final class MySqlLoop implements LoopResources {
         throw new IllegalArgumentException("no channel for " + type);
     }
 
-    /** The driver asks for one by the interface of Netty's native library, but uses no more of it than any channel has. */
+    /** The driver requires the interface of Netty's native library, but uses only the methods of an ordinary channel. */
     private static Channel socketFile() {
         Channel channel = new NioDomainSocketChannel();
         channel.pipeline().addLast(new JdkAddresses());

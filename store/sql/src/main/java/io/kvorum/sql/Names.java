@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * bound that is not valid text is rounded up to the next valid text. Stateless.
  */
 final class Names {
-    /** Says up to where history is compacted. */
+    /** The row that stores the compaction revision. */
     static final String COMPACTED = "compact_rev_key";
 
     /** Rows that K3s puts where an id is missing. */
@@ -55,7 +55,7 @@ final class Names {
 
     private static @Nullable String text(Bytes bytes) {
         String text = bytes.utf8();
-        // it may stand for something that is no text, or for itself
+        // the replacement character may be literal or may mark invalid UTF-8
         return text.indexOf(REPLACEMENT) < 0 ? text : exactText(bytes);
     }
 
@@ -84,8 +84,8 @@ final class Names {
     }
 
     /**
-     * The first text at or behind the bytes that the table could hold; null when there is none. Behind {@code k} comes
-     * {@code k, U+0001}, since a zero character is in no name.
+     * The smallest storable text that is not less than the bytes; null if there is none. The successor of {@code k} is {@code k,
+     * U+0001}, because names contain no NUL character.
      */
     private @Nullable String bound(Bytes bytes) {
         int zero = 0;
@@ -99,7 +99,7 @@ final class Names {
         return zero < bytes.length() || !dialect.keeps(text) ? text + FIRST : text;
     }
 
-    /** The first text behind bytes that are none: with the next larger character in place of the broken one. */
+    /** The smallest text after invalid UTF-8: replaces the invalid sequence with the next larger character. */
     private static @Nullable String next(Bytes bytes) {
         int valid = bytes.length() - 1;
         while (text(bytes.slice(0, valid)) == null) {
@@ -118,7 +118,7 @@ final class Names {
         return prefix + Character.toString(isHalf ? Character.MAX_SURROGATE + 1 : next);
     }
 
-    /** By halves: the order of characters is the order of their bytes. */
+    /** Binary search: characters sort in the order of their UTF-8 bytes. */
     private static int firstBehind(Bytes broken) {
         int low = 0;
         int high = Character.MAX_CODE_POINT + 1;

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class PageCounts {
     private static final int MOST = 256;
-    /** A reader may have asked for one item more than it shows, and go on before it. */
+    /** A reader may request one item more than it returns, and continue before that item. */
     private static final int LAST_ITEMS = 2;
 
     private static final Bytes ZERO = Bytes.wrap(new byte[1]);

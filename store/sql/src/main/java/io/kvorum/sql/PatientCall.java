@@ -12,7 +12,7 @@ import java.util.function.Supplier;
 
 /** Runs a database call on a separate thread, so that the caller can continue if it hangs. Single-use. */
 final class PatientCall<T> {
-    /** How often who is past the patience looks whether the database is away. */
+    /** The interval at which a caller checks for an outage once its {@code patience} has passed. */
     private static final Duration LOOK = Duration.ofMillis(250);
 
     private final CompletableFuture<T> answer = new CompletableFuture<>();
@@ -28,9 +28,9 @@ final class PatientCall<T> {
     }
 
     /**
-     * Waits behind the patience only while the database is there.
+     * After {@code patience}, waits only while the database is reachable.
      *
-     * @throws StoreException.NoQuorum when it is away then
+     * @throws StoreException.NoQuorum if it is unreachable then
      */
     T await(Duration patience, Supplier<Optional<Instant>> awaySince) {
         Duration next = patience;

@@ -65,7 +65,7 @@ record PostgresAddress(String hosts, String user, String password, String databa
                 .collect(Collectors.joining(","));
     }
 
-    /** A password with a slash in it would pass for a host's port and a database, which are printed. */
+    /** A password with a slash would be parsed as a port and a database name, which are printed. */
     private static void refuseCutOff(String hosts, String database) {
         boolean areHosts = Stream.of(hosts.split(","))
                 .allMatch(one -> HOST_AND_PORT.matcher(one).matches());
@@ -89,14 +89,14 @@ record PostgresAddress(String hosts, String user, String password, String databa
 
     private static String decoded(String text) {
         try {
-            // a plus sign in a password is one
+            // a plus sign in a password is literal
             return URLDecoder.decode(text.replace("+", "%2B"), StandardCharsets.UTF_8);
         } catch (IllegalArgumentException e) {
             throw new OperatorError("--datastore-endpoint: write % in a user name or password as %25");
         }
     }
 
-    /** Without what must not be seen. */
+    /** Hides the secrets. */
     @Override
     public String toString() {
         return "postgres://" + hosts + "/" + database;

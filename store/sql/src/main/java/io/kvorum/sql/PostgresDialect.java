@@ -25,16 +25,15 @@ final class PostgresDialect implements Dialect {
 
     private static final String DATABASE_MISSING = "3D000";
     private static final String DATABASE_EXISTS = "42P04";
-    /** A large table of earlier K3s is written anew. */
+    /** Migrating a large table of an earlier K3s release rewrites it. */
     private static final Duration SCHEMA_LIMIT = Duration.ofHours(1);
-    /** Of the lock; any number that nobody else uses in this database. */
+    /** The advisory lock ID: any number that no other client of this database uses. */
     private static final long WRITER = 0x6b766f72756dL;
 
     private static final String CHANNEL = "kvorum";
     /**
-     * So that a server that died in a transaction keeps the others from writing for seconds, not for the two hours after
-     * which the system looks whether it is still there; and so that what is committed is on the disk, and each statement of a
-     * writer sees what the one before it committed.
+     * A server that failed during a transaction blocks other writers for seconds, instead of the two hours of the default TCP keepalive.
+     * Commits are durable, and each statement sees the commits of the previous writer.
      */
     private static final String SESSION = """
             SET lock_timeout = '8s';
@@ -47,7 +46,7 @@ final class PostgresDialect implements Dialect {
             SELECT set_config('synchronous_commit', 'on', false) WHERE current_setting('synchronous_commit') = 'off'
             """;
 
-    /** Tables of earlier K3s have ids of 32 bits and names in the order of some language; K3s reads both. */
+    /** Tables of earlier K3s releases have 32-bit IDs and a locale-specific collation. K3s can also read the migrated table. */
     private static final String SCHEMA = """
             DO $$ BEGIN
               CREATE TABLE IF NOT EXISTS kine (
@@ -83,7 +82,7 @@ final class PostgresDialect implements Dialect {
     private final Properties properties;
     private volatile String database;
     private volatile boolean isSearchPathIgnored;
-    /** Of the connection that wrote last: a server has no need to look at the table for what it has written itself. */
+    /** Identifies the connection that wrote last, because a server need not poll for its own writes. */
     private volatile int ownWriter;
 
     PostgresDialect(Datastore.PostgreSql datastore) {
@@ -195,7 +194,7 @@ final class PostgresDialect implements Dialect {
         }
     }
 
-    /** Made before, with a limit of its own. */
+    /** Created earlier, with a separate timeout. */
     @Override
     public List<String> schema() {
         return List.of();
@@ -251,7 +250,7 @@ final class PostgresDialect implements Dialect {
         return true;
     }
 
-    /** The first time it only begins to listen: something may have happened before. */
+    /** The first call only starts listening and returns, because there may be earlier changes. */
     @Override
     public void awaitChanges(Connection connection, Duration atMost) throws SQLException {
         try (Statement statement = connection.createStatement()) {

@@ -42,7 +42,7 @@ public final class PostgresTls extends WrappedFactory {
         factory = context.getSocketFactory();
     }
 
-    /** As libpq: an authority that is given always counts, the system's only count where somebody asks for a check. */
+    /** As in libpq, a configured CA is always used, and the system's CAs only if verification is requested. */
     private static TrustManager @Nullable [] trust(@Nullable String authority, String mode) {
         if (authority != null) {
             return new TrustManager[] {Trust.in(Pem.certificates(Path.of(authority)))};

@@ -17,14 +17,14 @@ final class Quota {
     private static final int ROW_BYTES = 16 << 10;
 
     private final long quotaBytes;
-    /** By what was written since the last look, so that few transactions look. */
+    /** An upper bound from the writes since the last size query, so that few transactions need that query. */
     private long mostUsedBytes = Long.MAX_VALUE;
 
     Quota(long quotaBytes) {
         this.quotaBytes = quotaBytes;
     }
 
-    /** @throws StoreException.Full when no key may be written; the turn then begins the alarm if it is not on */
+    /** @throws StoreException.Full if no key may be written; the transaction then raises the alarm */
     void refuseWhenFull(Turn turn) throws SQLException {
         if (quotaBytes == SqlSettings.NO_QUOTA) {
             return;

@@ -43,7 +43,7 @@ final class Readers implements AutoCloseable {
                     if (dialect.failure(e) != Dialect.Failure.AWAY) {
                         throw e;
                     }
-                    // the database may have ended it long ago, and the others with it: a new one will tell
+                    // the database may have closed all idle connections long ago: retry on a new one
                     closeIdle();
                 }
             }

@@ -10,11 +10,11 @@ import org.jspecify.annotations.Nullable;
 
 /** The events of the newest revisions, contiguous and bounded by a memory budget. Guarded by its owner's lock. */
 final class RecentEvents {
-    /** What objects cost beside their content, roughly. */
+    /** The approximate memory overhead of an event. */
     private static final int EVENT_OVERHEAD_BYTES = 400;
 
     private final long budgetBytes;
-    /** The event of revision {@code r} lies at {@code r % length}. */
+    /** The event of revision {@code r} is at index {@code r % length}. */
     private @Nullable Entry[] entries = new @Nullable Entry[256];
 
     private long first;
@@ -86,10 +86,10 @@ final class RecentEvents {
     }
 
     /**
-     * What is in a range, whole transactions only.
+     * The events in a range, in whole transactions.
      *
-     * @param mostBytes behind so many the transaction under way is the last one
-     * @return empty when {@code from} is not in memory any more
+     * @param mostBytes after this many bytes, reading stops at the end of the current transaction
+     * @return empty if {@code from} is no longer in memory
      */
     Optional<Stretch> from(long from, KeyRange range, long mostBytes) {
         if (from < first) {

@@ -28,7 +28,7 @@ record Row(
         long ttlSeconds,
         Bytes value,
         @Nullable Bytes oldValue) {
-    /** The table does not count changes: what is not new is at its second version. */
+    /** The table does not count changes, so every modified key has version 2. */
     private static final long CHANGED_VERSION = 2;
 
     static Row creation(long id, Key key, Bytes value, long ttlSeconds, @Nullable Row tombstone) {
@@ -43,7 +43,7 @@ record Row(
         return new Row(newId, key, false, true, created(), id, 0, Bytes.EMPTY, value);
     }
 
-    /** Of the value that it replaces. */
+    /** The size of the replaced value. */
     int oldBytes() {
         return oldValue == null ? 0 : oldValue.length();
     }
@@ -52,7 +52,7 @@ record Row(
         return isCreation ? id : createRevision;
     }
 
-    /** The key as it stands after this row, which is no deletion. */
+    /** The key-value after this row, which must not be a deletion. */
     KeyValue toKeyValue() {
         return keyValue(value, id, new LeaseId(ttlSeconds));
     }
@@ -62,7 +62,7 @@ record Row(
         return new KeyValue(key, itsValue, new Revision(created()), new Revision(modified), version, lease);
     }
 
-    /** What watchers see. A row does not tell how long the key before it was to live. */
+    /** The watch event of this row. A row does not store the TTL of the previous key-value. */
     Event toEvent() {
         KeyValue previous = isCreation || oldValue == null ? null : keyValue(oldValue, previousId, LeaseId.NONE);
         if (isDeletion) {

@@ -29,7 +29,7 @@ public record SeenChange(long revision, int checksum) {
                 : Optional.empty();
     }
 
-    /** Compacted changes may be gone from any database. */
+    /** A compacted change may legitimately be absent. */
     boolean isMissing(KineTable table, long compacted) throws SQLException {
         if (revision <= compacted) {
             return false;

@@ -21,10 +21,10 @@ public record SqlSettings(
         long quotaBytes) {
     private static final long MIB = 1 << 20;
 
-    /** For {@code quotaBytes}. */
+    /** The value of {@code quotaBytes} that disables the quota. */
     public static final long NO_QUOTA = Long.MAX_VALUE;
 
-    /** As the embedded store has them, but for the quota, which K3s has for etcd alone. */
+    /** The embedded store's defaults, except for the quota, which K3s applies only to etcd. */
     public static final SqlSettings DEFAULT = new SqlSettings(3 * MIB / 2, Duration.ofSeconds(10), 5000, 8 * MIB, 4);
 
     /** Without a quota. */

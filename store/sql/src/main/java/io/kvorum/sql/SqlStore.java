@@ -61,10 +61,10 @@ public final class SqlStore implements Store {
     }
 
     /**
-     * Opens the database; tables that are missing are made.
+     * Opens the database and creates missing tables.
      *
-     * @throws OperatorError when it cannot be used as it is
-     * @throws StoreException when it does not answer; it may be tried again
+     * @throws OperatorError if the database cannot be used
+     * @throws StoreException if it does not respond; the call may be retried
      */
     public static SqlStore open(Datastore datastore, SqlSettings settings, InstantSource clock) {
         return switch (datastore) {
@@ -109,7 +109,7 @@ public final class SqlStore implements Store {
                 statement.execute(text);
             }
         }
-        // MySQL has ended the transaction, and with it the right to write, at each table
+        // MySQL commits and releases the write lock whenever it creates a table
         table.dialect().beginWriting(table.connection());
         if (!table.hasHistory()) {
             table.beginHistory();
@@ -126,7 +126,7 @@ public final class SqlStore implements Store {
         }
     }
 
-    /** As {@link #status()}, with what only a database has. */
+    /** Like {@link #status()}, with the fields that only a SQL store has. */
     public DatabaseStatus databaseStatus() {
         return database.read(table -> new DatabaseStatus(
                 status(),
@@ -134,13 +134,13 @@ public final class SqlStore implements Store {
                 Math.max(0, feed.compacted() - 1 - new Facts(table).read(Fact.SWEPT))));
     }
 
-    /** Whether the quota was reached, so that no key is written until {@link #endAlarm}. */
+    /** Returns true if the quota was exceeded, so that puts are rejected until {@link #endAlarm}. */
     public boolean isAlarmOn() {
         return settings.quotaBytes() != SqlSettings.NO_QUOTA
                 && database.read(table -> new Facts(table).read(Fact.NO_SPACE)) != 0;
     }
 
-    /** It begins again with the next put if there is still no room. */
+    /** Disarms the alarm. The next put raises it again if the quota is still exceeded. */
     public void endAlarm() {
         writer.write(turn -> {
             turn.facts().write(Fact.NO_SPACE, 0);
@@ -148,19 +148,19 @@ public final class SqlStore implements Store {
         });
     }
 
-    /** @throws StoreException.Stopped when nothing is served before the next start; a database that is away comes back */
+    /** @throws StoreException.Stopped if the store serves nothing until a restart; not thrown during an outage of the database */
     public void refuseIfStopped() {
         database.refuseIfStopped();
     }
 
-    /** The newest change that anybody can have seen by this server; empty before there was one. */
+    /** The newest change that a client can have seen through this server; empty before the first. */
     public Optional<SeenChange> lastSeen() {
         return feed.lastSeen();
     }
 
     /**
-     * Says what clients have seen before this server started. Where it is missing, an older copy of the database was
-     * restored: revisions then go on far behind it, and what clients hold is compacted, so that they list again.
+     * Checks for a change that clients saw before this server started. If it is missing, an older copy of the database was restored: the
+     * revision is then bumped far past it and the history is compacted, so that clients relist.
      */
     public void goOnBehind(SeenChange seen) {
         writer.write(new RevisionBump(seen));

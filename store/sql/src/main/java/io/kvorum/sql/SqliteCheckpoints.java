@@ -20,7 +20,7 @@ final class SqliteCheckpoints implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SqliteCheckpoints.class);
     static final int COMMITS_A_LOOK = 64;
     private static final int MOST_ROUNDS = 8;
-    /** As a part of a long log: what a commit may bring into the file by itself. */
+    /** The fraction of a full log that a commit may checkpoint itself. */
     private static final int REST = 256;
 
     private static final Duration CLOSING = Duration.ofSeconds(30);
@@ -30,18 +30,18 @@ final class SqliteCheckpoints implements AutoCloseable {
     private final int dueBytes;
     private final Semaphore looks = new Semaphore(0);
     private volatile boolean isClosed;
-    /** Whether all but a rest is in the file. */
+    /** True if only a few pages remain to be checkpointed. */
     private volatile boolean isNearlyDone;
-    /** The writing thread's, as all that follows. */
+    /** This and the following fields are used only by the writing thread. */
     private int commits;
 
     private boolean isLimitLow;
     private @Nullable Thread thread;
 
     /**
-     * @param opening for a connection of its own
-     * @param file brings onto stable storage what was written to the database's file
-     * @param dueBytes the log goes into the file when it is so long; at twice that, those who write wait for it
+     * @param opening opens a dedicated connection
+     * @param file syncs the database file
+     * @param dueBytes the log size that triggers a checkpoint; at twice that size, writers wait for it
      */
     SqliteCheckpoints(Opening opening, Syncing file, int dueBytes) {
         this.opening = opening;
@@ -59,7 +59,7 @@ final class SqliteCheckpoints implements AutoCloseable {
         void sync() throws IOException;
     }
 
-    /** For a connection that is new. */
+    /** Sets the checkpoint limit of a new connection. */
     void limit(Connection connection) throws SQLException {
         setLimit(connection, 2 * dueBytes);
     }
@@ -103,8 +103,7 @@ final class SqliteCheckpoints implements AutoCloseable {
                         .addKeyValue("reason", e.getMessage())
                         .log("failed to checkpoint the SQLite write-ahead log");
             } catch (IOException e) {
-                // only the log still has what the disk lost: nobody may have it begin anew before the next start reads
-                // it
+                // only the log still has the lost data, so it must not be reset before the next start reads it
                 isNearlyDone = false;
                 LOG.atDebug()
                         .addKeyValue("reason", e.getMessage())
@@ -114,7 +113,7 @@ final class SqliteCheckpoints implements AutoCloseable {
         }
     }
 
-    /** @return false when there will be none */
+    /** @return false if there will be no further check */
     private boolean awaitLook() {
         looks.acquireUninterruptibly();
         looks.drainPermits();
@@ -130,7 +129,7 @@ final class SqliteCheckpoints implements AutoCloseable {
         }
         for (int round = 0; round < MOST_ROUNDS && progress.left() > due / REST; round++) {
             checkpoint(statement, "PASSIVE");
-            // SQLite leaves that to whoever does the rest, unless nobody has written meanwhile
+            // SQLite syncs the file only when a checkpoint completes, which concurrent writes prevent
             file.sync();
             progress = checkpoint(statement, "NOOP");
         }

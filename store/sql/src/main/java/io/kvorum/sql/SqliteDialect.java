@@ -27,23 +27,23 @@ class SqliteDialect implements Dialect {
     private static final Logger LOG = LoggerFactory.getLogger(SqliteDialect.class);
     private static final String LIBRARY_FOLDER = "org.sqlite.tmpdir";
     private static final int BUSY_MILLIS = 10_000;
-    /** However small a change is, it writes a page of the table and one of the index; large values take several pages. */
+    /** Even the smallest change writes one table page and one index page. Large values use several pages. */
     static final int PAGE_BYTES = 2048;
 
-    /** When the log goes into the file: the fewer times, the less is written twice. */
+    /** The log size that triggers a checkpoint. Fewer checkpoints write fewer pages twice. */
     private static final int CHECKPOINT_BYTES = 32 << 20;
 
-    /** For each connection, as far as it needs it. */
+    /** The maximum page cache of each connection. */
     private static final int CACHE_KIBIBYTES = 8192;
 
     private static final int LOG_LIMIT_BYTES = 64 << 20;
     private static final int PAGES_A_STEP = 500;
     private static final int SPARE_PAGES = 1000;
     private static final int INCREMENTAL = 2;
-    /** A file of K3s with more in it than this is left as it is, since what changes it would read or copy all of that. */
+    /** A K3s file with more data than this is not converted, because the conversion reads or copies all of it. */
     private static final long CONVERTED_BYTES = 256 << 20;
 
-    /** What the column of names, which is one of integers in older files of K3s, would turn into a number, and give back written otherwise. */
+    /** Names that SQLite would convert to a number and return reformatted, because older K3s files declare the column as an integer. */
     private static final Pattern NUMBER = Pattern.compile("\\s*[+-]?(\\d+\\.?\\d*|\\.\\d+)([eE][+-]?\\d+)?\\s*");
 
     private static final String TABLE = """
@@ -51,7 +51,7 @@ class SqliteDialect implements Dialect {
                     id INTEGER PRIMARY KEY AUTOINCREMENT, name TEXT, created INTEGER, deleted INTEGER,
                     create_revision INTEGER, prev_revision INTEGER, lease INTEGER, value BLOB, old_value BLOB)""";
 
-    /** K3s's others serve no statement here, and cost a page or two for each row. */
+    /** K3s's other indexes serve no statement here, and cost a page or two for each row. */
     private static final String INDEX = "kine_name_prev_revision_uindex";
 
     private final Path file;
@@ -76,25 +76,22 @@ class SqliteDialect implements Dialect {
         };
     }
 
-    /**
-     * Looks whether another program has the file open, which would see its rows change. Indexes that K3s made for itself go,
-     * and from now on the file shrinks.
-     */
+    /** Checks that no other process has the file open, drops the indexes that only K3s needs, and enables shrinking of the file. */
     @Override
     public void prepare() throws SQLException {
         Path folder = file.toAbsolutePath().resolveSibling("");
         try {
-            if (!Files.isDirectory(folder)) { // a new server's folder for all it has may be made here
+            if (!Files.isDirectory(folder)) { // this may create the data directory of a new server
                 Files.createDirectories(folder, mode("rwx------"));
             }
-            if (!Files.exists(file)) { // Secrets will be in it, and the log beside it gets the same mode
+            if (!Files.exists(file)) { // it will contain Secrets, and the write-ahead log inherits its mode
                 Files.createFile(file, mode("rw-------"));
             }
             deleteOldLibraries(folder);
         } catch (IOException e) {
             throw new OperatorError("the directory of " + file + " cannot be created: " + e.getMessage(), e);
         }
-        // else the driver unpacks its library into /tmp, where programs may not be allowed
+        // otherwise the driver unpacks its library into /tmp, which may be mounted noexec
         if (System.getProperty(LIBRARY_FOLDER) == null) {
             System.setProperty(LIBRARY_FOLDER, folder.toString());
         }
@@ -103,7 +100,7 @@ class SqliteDialect implements Dialect {
         alone.setLockingMode(SQLiteConfig.LockingMode.EXCLUSIVE);
         try (Connection connection = alone.createConnection(url());
                 Statement statement = connection.createStatement()) {
-            // before the first page is written, or it would take a copy of the whole file
+            // before the first page is written; changing it later requires copying the whole file
             setLayout(statement);
             statement.execute("BEGIN IMMEDIATE");
             statement.execute(TABLE);
@@ -114,7 +111,7 @@ class SqliteDialect implements Dialect {
         }
     }
 
-    /** What the driver unpacked beside the file for a process that was killed. */
+    /** Deletes the native libraries that the driver unpacked for killed processes. */
     private static void deleteOldLibraries(Path folder) throws IOException {
         try (DirectoryStream<Path> old = Files.newDirectoryStream(folder, "sqlite-*-libsqlitejdbc.so*")) {
             for (Path library : old) {
@@ -123,7 +120,7 @@ class SqliteDialect implements Dialect {
         }
     }
 
-    /** For a file that is new or about to be copied. */
+    /** Sets the layout of a file that is new or about to be copied. */
     private static void setLayout(Statement statement) throws SQLException {
         statement.execute("PRAGMA page_size = " + PAGE_BYTES);
         statement.execute("PRAGMA auto_vacuum = INCREMENTAL");
@@ -139,7 +136,7 @@ class SqliteDialect implements Dialect {
         return PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(text));
     }
 
-    /** Without room for that the file stays as it is, and is served all the same. */
+    /** Without enough disk space, the file is served unconverted. */
     private void convert(Connection connection, Statement statement) throws SQLException {
         try {
             for (String index : k3sIndexes(statement)) {
@@ -160,7 +157,7 @@ class SqliteDialect implements Dialect {
         }
     }
 
-    /** Takes up to three times what is in the file, on a disk that pods may write to meanwhile. */
+    /** Needs up to three times the size of the data, on a disk that pods may also write to. */
     private void copy(Connection connection, Statement statement) throws SQLException {
         long bytes = usedBytes(connection);
         if (roomBytes() < 3 * bytes) {
@@ -172,10 +169,10 @@ class SqliteDialect implements Dialect {
                 .log("converting the database file to a smaller page size; this happens once and may take minutes on "
                         + "a slow disk");
         if (sizeBytes(connection) > 2 * bytes) {
-            // only with a write-ahead log is the room that is free in the file left out
+            // the free pages are dropped only in write-ahead log mode
             statement.execute("VACUUM");
         }
-        // with one the pages would keep their size
+        // with a write-ahead log, the page size would not change
         statement.execute("PRAGMA journal_mode = DELETE");
         setLayout(statement);
         statement.execute("VACUUM");
@@ -185,7 +182,7 @@ class SqliteDialect implements Dialect {
         return file.toFile().getUsableSpace();
     }
 
-    /** K3s makes them again when it starts; an operator's own stay. */
+    /** K3s recreates its indexes at startup. Indexes that an operator added are kept. */
     private static List<String> k3sIndexes(Statement statement) throws SQLException {
         List<String> names = new ArrayList<>();
         try (ResultSet found = statement.executeQuery(
@@ -202,8 +199,8 @@ class SqliteDialect implements Dialect {
     }
 
     /**
-     * With synchronous NORMAL, as K3s has it, SQLite syncs around its checkpoints alone. What was committed since the last one
-     * comes onto stable storage by {@link #sync}, before it is acknowledged.
+     * With synchronous NORMAL, as in K3s, SQLite syncs only at checkpoints. {@link #sync} makes later commits durable before they are
+     * acknowledged.
      */
     @Override
     public Connection connect() throws SQLException {
@@ -213,13 +210,13 @@ class SqliteDialect implements Dialect {
         config.setBusyTimeout(BUSY_MILLIS);
         config.setTransactionMode(SQLiteConfig.TransactionMode.IMMEDIATE);
         config.setCacheSize(-CACHE_KIBIBYTES);
-        // else the driver prepares and runs a question for the last id behind each row
+        // otherwise the driver queries the last ID after each row
         config.setGetGeneratedKeys(false);
         config.setPragma(SQLiteConfig.Pragma.JOURNAL_SIZE_LIMIT, Integer.toString(LOG_LIMIT_BYTES));
         Connection connection = config.createConnection(url());
         try {
             checkpoints.limit(connection);
-            // SQLite makes its log with the first look into the file
+            // SQLite creates its log at the first read
             number(connection, "PRAGMA schema_version");
             log.open();
             return connection;
@@ -248,7 +245,7 @@ class SqliteDialect implements Dialect {
         return List.of(TABLE, "CREATE UNIQUE INDEX IF NOT EXISTS " + INDEX + " ON kine (name, prev_revision)");
     }
 
-    /** The driver has begun it: a connection that does not commit by itself holds the file's only right to write. */
+    /** The driver has already started the transaction: a connection without auto-commit holds the file's write lock. */
     @Override
     public void beginWriting(Connection connection) throws SQLException {
         checkpoints.beforeWriting(connection);
@@ -302,19 +299,19 @@ class SqliteDialect implements Dialect {
         return name.startsWith("/") || !NUMBER.matcher(name).matches();
     }
 
-    /** Many simple questions cost less processor time than a large one. */
+    /** Many simple queries use less CPU time than one large query. */
     @Override
     public boolean isRemote() {
         return false;
     }
 
-    /** It knows no parentheses around the parts. */
+    /** SQLite does not allow parentheses around the parts. */
     @Override
     public String partOfUnion(String question) {
         return "SELECT * FROM (" + question + ")";
     }
 
-    /** Some free pages stay, for the rows to come. */
+    /** Keeps some free pages for future rows. */
     @Override
     public boolean shrink(Connection connection) throws SQLException {
         long spare = Math.max(SPARE_PAGES, number(connection, "PRAGMA page_count") / 8);
@@ -322,7 +319,7 @@ class SqliteDialect implements Dialect {
             return false;
         }
         try (Statement statement = connection.createStatement()) {
-            // an update runs to its end; execute() would free one page
+            // executeUpdate() runs to completion; execute() would free only one page
             statement.executeUpdate("PRAGMA incremental_vacuum(" + PAGES_A_STEP + ")");
         }
         return number(connection, "PRAGMA auto_vacuum") != 0;

@@ -9,12 +9,12 @@ import java.sql.SQLException;
  * per commit. It is therefore kept slightly ahead of the rows until a clean shutdown. Used only by the writing thread.
  */
 final class SqliteIdCount {
-    /** So many revisions K3s may leave out behind a server that was killed. */
+    /** The number of revisions that K3s may skip after a server was killed. */
     static final int MOST_AHEAD = 64;
 
     private long reserved;
 
-    /** @param newest id of the last row; a transaction that is rolled back makes this count too high, which costs a few writes */
+    /** @param newest the ID of the last row; a rollback leaves this count too high, which costs a few writes */
     void added(Connection connection, long newest) throws SQLException {
         if (newest > reserved) {
             reserved = newest + MOST_AHEAD;

@@ -25,22 +25,19 @@ final class SqliteLog implements AutoCloseable {
     /** Held during a sync of the log. */
     private final ReentrantLock syncing = new ReentrantLock();
 
-    /** The database's own file, open until all connections are closed: closing it ends SQLite's locks on it. */
+    /** The database file. It stays open until all connections are closed, because closing it releases SQLite's locks. */
     private volatile @Nullable AsynchronousFileChannel content;
 
-    /** Of the same file and closed with it; null until the first checkpoint. Guarded by {@link #opening}. */
+    /** Belongs to the same file and is closed with it; null until the first checkpoint. Guarded by {@link #opening}. */
     private @Nullable Writeback writeback;
 
-    /** Tells the open log from another one of the same name. Guarded by {@link #opening}. */
+    /** Distinguishes the open log from another file of the same name. Guarded by {@link #opening}. */
     private @Nullable Object key;
 
-    /**
-     * The log; null where there is none. Guarded by {@link #syncing}. A FileChannel would be closed when a thread that syncs is
-     * interrupted.
-     */
+    /** The log; null if there is none. Guarded by {@link #syncing}. Not a FileChannel, which an interrupt would close. */
     private @Nullable AsynchronousFileChannel channel;
 
-    /** Told to everybody who syncs afterwards, as Linux would tell them that all is well. Guarded by {@link #syncing}. */
+    /** Reported to all later syncs, for which Linux would report success. Guarded by {@link #syncing}. */
     private @Nullable IOException failure;
 
     SqliteLog(Path database) {
@@ -48,10 +45,10 @@ final class SqliteLog implements AutoCloseable {
     }
 
     /**
-     * Opens what is to be synced. For each new connection, before it writes: a process that may open no more files has then
-     * written nothing that it cannot sync. SQLite keeps its log until the last connection is closed, and begins another one.
+     * Opens the files to sync. Called for each new connection before it writes, so that a process at its open file limit never writes
+     * data that it cannot sync. SQLite deletes its log when the last connection closes, and later creates a new one.
      *
-     * @throws IOException when a file cannot be opened; nothing is lost, and the next call may succeed
+     * @throws IOException if a file cannot be opened; nothing is lost, and the next call may succeed
      */
     void open() throws IOException {
         opening.lock();
@@ -90,8 +87,8 @@ final class SqliteLog implements AutoCloseable {
     }
 
     /**
-     * By its content alone: SQLite's driver would sync its times as well, which is a second write to the disk for each commit.
-     * Without a log everything is in the database's file, which SQLite has synced.
+     * Syncs only the log's data. SQLite's driver would also sync the timestamps, which costs a second disk write per commit. Without a
+     * log, all data is in the database file, which SQLite has synced.
      */
     void sync() throws IOException {
         syncing.lock();
@@ -119,8 +116,8 @@ final class SqliteLog implements AutoCloseable {
     }
 
     /**
-     * Syncs what checkpoints have written to the database's own file, while others sync the log. When that fails, the log must
-     * not begin anew, and {@link #sync} fails from then on.
+     * Syncs the checkpointed pages of the database file, concurrently with log syncs. After a failure, the log must not be reset, and
+     * {@link #sync} always fails.
      */
     void syncDatabase() throws IOException {
         AsynchronousFileChannel opened = content;
@@ -141,7 +138,7 @@ final class SqliteLog implements AutoCloseable {
         }
     }
 
-    /** Only for an even load: where the file cannot be opened once more, the sync writes all of it and loses nothing. */
+    /** Only evens out the load: if the file cannot be reopened, the sync writes everything and loses nothing. */
     private void writeInPieces(long bytes) {
         try {
             writeback().write(bytes);

@@ -10,13 +10,13 @@ final class Sweep {
     static final Duration PAUSE = Duration.ofMillis(20);
 
     private static final int LEAST_ROWS = 20;
-    /** What there is goes within about so many, at the pace of the beginning. */
+    /** The backlog is deleted in about this many steps, at the initial rate. */
     private static final int STEPS = 1500;
 
     private final Database database;
     private final Writer writer;
     private @Nullable CompactedRows rows;
-    /** How many of them are gone. */
+    /** The number of deleted rows. */
     private int gone;
 
     Sweep(Database database, Writer writer) {

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /** One database transaction that runs the writes of many clients in sequence. Used only by the writing thread. */
 final class Turn {
-    /** Clients wait so long for the removal of compacted rows. */
+    /** The longest time that clients wait for the deletion of compacted rows. */
     private static final Duration SWEEP = Duration.ofMillis(3);
 
     private final PendingRows pending;
@@ -48,7 +48,7 @@ final class Turn {
     interface Work<T> {
         T in(Turn turn) throws SQLException;
 
-        /** Whose last rows it will ask for, as far as that is known before: they are read for all clients at once. */
+        /** The keys whose last rows it will read, if known in advance. They are fetched for all clients at once. */
         default List<Key> keys() {
             return List.of();
         }
@@ -59,7 +59,7 @@ final class Turn {
         pending.readAhead(keys);
     }
 
-    /** With every row in it that this turn has written. */
+    /** The table, including all rows that this transaction has written. */
     KineTable table() throws SQLException {
         return pending.inserted();
     }
@@ -72,7 +72,7 @@ final class Turn {
         return nowMillis;
     }
 
-    /** The last row's id before this turn. */
+    /** The ID of the last row before this transaction. */
     long before() {
         return before;
     }
@@ -90,12 +90,12 @@ final class Turn {
         return rows;
     }
 
-    /** For each transaction how many rows there were at its end. */
+    /** The number of rows at the end of each client transaction. */
     List<Integer> ends() {
         return ends;
     }
 
-    /** @param fence null for whoever need not lead */
+    /** @param fence null if the write does not require leadership */
     Answered<Answer.OfTxn> transact(Operation.Txn txn, @Nullable Fence fence) throws SQLException {
         refuseDeposed(fence);
         if (txn.puts()) {
@@ -137,7 +137,7 @@ final class Turn {
         return to;
     }
 
-    /** Leaves out all revisions up to that one, and compacts those before it. Where servers elect a leader, they do so anew. */
+    /** Skips all revisions up to the given one and compacts the earlier ones. Servers that share the database elect a new leader. */
     void skipTo(long revision) throws SQLException {
         KineTable table = table();
         table.insertGap(revision);
@@ -150,7 +150,7 @@ final class Turn {
         compacted = revision;
     }
 
-    /** Deletes keys whose time is up. */
+    /** Deletes expired keys. */
     int expire(Fence fence, int most) throws SQLException {
         refuseDeposed(fence);
         List<Long> ended = facts.ended(nowMillis, most);
@@ -167,16 +167,16 @@ final class Turn {
     }
 
     /**
-     * Removes some of the rows that compacted changes have left, as many as there is time for.
+     * Deletes obsolete rows of compacted changes, as many as time allows.
      *
-     * @param from how many of them are gone
-     * @param most to remove now
-     * @return how many are gone now; all, if they are not what this database has to remove any more
+     * @param from the number already deleted
+     * @param most the maximum number to delete now
+     * @return the number deleted so far; all of them if the list no longer applies to this database
      */
     int sweep(Fence fence, CompactedRows rows, int from, int most) throws SQLException {
         refuseDeposed(fence);
         int all = rows.ids().size();
-        // an older copy of the database may have taken the place of the one where they were found
+        // the database may have been restored to an older copy since they were found
         if (facts.read(Fact.TERM) != rows.term()
                 || facts.read(Fact.SWEPT) != rows.behind()
                 || compacted <= rows.upTo()) {
@@ -196,7 +196,7 @@ final class Turn {
         if (gone == all) {
             facts.write(Fact.SWEPT, rows.upTo());
         }
-        // nobody waits for the disk: what a power cut takes back is done again
+        // no sync is needed: deletions lost in a power failure are repeated
         table.resetWritten(hadWritten);
         return gone;
     }

@@ -33,14 +33,14 @@ final class TxnRun {
     private final Map<Key, Row> before = new HashMap<>();
     private final Set<Key> put = new HashSet<>();
     private final List<KeyRange> deleted = new ArrayList<>();
-    /** Whether a key is both deleted and put, which only a deletion without an end may do: then rows come as they are written. */
     private final ReadBudget budget = new ReadBudget();
 
+    /** True if a key is both deleted and put, which only an unbounded delete allows. Rows then get IDs in write order. */
     private boolean writesTwice;
 
     private final List<Row> written = new ArrayList<>();
 
-    /** @param newest the last row's id; those to be written come behind it */
+    /** @param newest the ID of the last row; new rows follow it */
     TxnRun(PendingRows rows, long newest, long compacted) {
         this.rows = rows;
         this.newest = newest;
@@ -55,7 +55,7 @@ final class TxnRun {
      */
     record Done(Answer.OfTxn answer, List<Row> rows, long newest) {}
 
-    /** @throws StoreException when it is refused; nothing is written then */
+    /** @throws StoreException if the transaction is rejected; nothing is written then */
     Done run(Operation.Txn txn) throws SQLException {
         TxnRules.ETCD.violation(txn).ifPresent(violation -> {
             throw new StoreException.Invalid(violation);
@@ -144,7 +144,7 @@ final class TxnRun {
         }
     }
 
-    /** Looks through the whole path before anything is written: a transaction happens entirely or not at all. */
+    /** Validates the whole path before any write, so that the transaction is atomic. */
     private void plan(Path path, List<List<Key>> writes) throws SQLException {
         int nested = 0;
         for (Operation operation : path.branch()) {
@@ -169,7 +169,7 @@ final class TxnRun {
         }
     }
 
-    /** Nested transactions can do what the rules do not see. */
+    /** Nested transactions can write a key twice in ways that the rules do not detect. */
     private static void refuseTwice(boolean isTwice) {
         if (isTwice) {
             throw new StoreException.Invalid("duplicate key given in txn request");
@@ -205,7 +205,7 @@ final class TxnRun {
         return keys;
     }
 
-    /** What the first operation writes comes last; a key that two operations delete is deleted once. */
+    /** The first operation's writes get the last IDs. A key that two operations delete is deleted once. */
     private void giveIds(List<List<Key>> writes) {
         for (int i = 1; i <= writes.size(); i++) {
             for (Key key : writes.get(i % writes.size())) {
@@ -229,7 +229,7 @@ final class TxnRun {
         return new Answer.OfTxn(path.succeeds(), answers);
     }
 
-    /** Without a revision of its own, a range sees what the transaction has written so far. */
+    /** A range without an explicit revision sees the transaction's earlier writes. */
     private Answer.OfRange range(Operation.Range range) throws SQLException {
         if (!range.at().equals(Revision.ZERO)) {
             return rows.inserted().range(range, range.at().value());
@@ -258,7 +258,7 @@ final class TxnRun {
         long deleted = 0;
         for (Key key : keysIn(delete.range())) {
             Row row = standing(key);
-            // gone, when an operation before has deleted it
+            // null if an earlier operation has deleted it
             Long id = writesTwice ? Long.valueOf(nextId()) : ids.remove(key);
             if (row != null && id != null) {
                 write(row.deletedBy(id));

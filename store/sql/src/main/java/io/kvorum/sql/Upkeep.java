@@ -25,7 +25,7 @@ final class Upkeep implements AutoCloseable {
     private final Writer writer;
     private final Election election;
     private final CountDownLatch closed = new CountDownLatch(1);
-    /** The thread's own, as all that follows. */
+    /** This and the following fields are used only by the maintenance thread. */
     private @Nullable Fence known;
 
     private boolean isTidy = true;
@@ -54,9 +54,9 @@ final class Upkeep implements AutoCloseable {
     }
 
     /**
-     * What fails is tried again a second later.
+     * A failed step is retried a second later.
      *
-     * @return whether there is nothing left to do for now
+     * @return whether there is no work left for now
      */
     private boolean tick(Fence fence) {
         try {

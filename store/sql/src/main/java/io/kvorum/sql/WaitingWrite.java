@@ -22,7 +22,7 @@ final class WaitingWrite<T> {
         this.work = work;
     }
 
-    /** @throws TimeoutException when it is late; from then on it is given up, but may be under way */
+    /** @throws TimeoutException on timeout; the write is then abandoned, but may already be in progress */
     T await(Duration patience) throws TimeoutException {
         try {
             return answer.get(patience.toNanos(), TimeUnit.NANOSECONDS);
@@ -37,7 +37,7 @@ final class WaitingWrite<T> {
         }
     }
 
-    /** Its caller has been told something else: done now, it would come as a surprise. */
+    /** Returns true if the caller has already received an error, so the write must not run. */
     boolean isGivenUp() {
         return answer.isDone();
     }
@@ -57,7 +57,7 @@ final class WaitingWrite<T> {
         }
     }
 
-    /** What {@link #run} found, once that is on stable storage. */
+    /** Completes the write with the result of {@link #run}, once it is durable. */
     void tell() {
         if (refusal != null) {
             answer.completeExceptionally(refusal);

@@ -37,7 +37,7 @@ final class Watches {
 
     /** The history that is no longer in memory. */
     interface History {
-        /** A stretch of whole revisions behind one, up to at most another. */
+        /** Reads whole revisions after one revision, up to at most another. */
         RecentEvents.Stretch read(KeyRange range, long behind, long upTo);
 
         long compacted();
@@ -52,7 +52,7 @@ final class Watches {
         try {
             boolean isNext = rows.isEmpty() || rows.getFirst().id() == newest + 1;
             if (!isNext || nowNewest - newest != rows.size()) {
-                // others' rows lie between, or none that anybody sees: watchers look at the table
+                // there is a gap, from other servers' rows or internal ones: watchers read the table
                 recent.restart(nowNewest);
                 watches.forEach(watch -> watch.wake(newest + 1, nowNewest));
             } else {
@@ -91,7 +91,7 @@ final class Watches {
         }
     }
 
-    /** The store has stopped: whoever waits shall see it. */
+    /** Wakes all waiting readers after the store has stopped. */
     void stop() {
         lock.lock();
         try {
@@ -105,10 +105,10 @@ final class Watches {
     private final class Watch implements WatchStream {
         private final WatchRequest request;
         private final Condition signal = lock.newCondition();
-        /** Nothing before this revision is still to be told. */
+        /** All events before this revision are delivered. */
         private long next;
 
-        /** Whether there may be something from {@link #next} on. */
+        /** True if there may be events at or after {@link #next}. */
         private boolean hasNews;
 
         private boolean wantsProgress;
@@ -124,7 +124,7 @@ final class Watches {
             this.hasNews = next <= newest;
         }
 
-        /** There may be something for it from one revision up to another; it may begin between them. */
+        /** Signals possible events between two revisions. The watch may start between them. */
         private void wake(long first, long last) {
             if (!hasNews && next <= last) {
                 next = Math.max(next, first);
@@ -159,7 +159,7 @@ final class Watches {
                 long newest,
                 @Nullable WatchBatch batch) {}
 
-        /** Waits until there is something, or the time is up; then tells how far it has come. */
+        /** Waits for events or the deadline, and then reports the progress. */
         private Found await(long deadline) throws InterruptedException {
             lock.lock();
             try {
@@ -191,7 +191,7 @@ final class Watches {
             }
         }
 
-        /** A watch that begins behind what there is must wait for it: progress would send its reader back. */
+        /** A watch that starts at a future revision reports no progress yet, because that would move the client backwards. */
         private boolean owesProgress() {
             return wantsProgress && newest >= reported;
         }

@@ -17,7 +17,7 @@ import java.nio.file.Path;
 final class Writeback implements AutoCloseable {
     static final long PIECE_BYTES = 64 << 10;
     private static final int O_CLOEXEC = 02000000;
-    /** Waits for what is under way, writes the rest and waits for that. */
+    /** Waits for writeback in progress, writes the remaining pages and waits for those. */
     private static final int SYNC_FILE_RANGE_WRITE_AND_WAIT = 7;
 
     private final MethodHandle close = function("close", ValueLayout.JAVA_INT);

@@ -26,7 +26,7 @@ final class Writer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Writer.class);
     private static final int MOST_AT_ONCE = 256;
     private static final int MANY = 16;
-    /** As a part of what the last transaction took. */
+    /** The wait for more writes, as a fraction of the last transaction's duration. */
     private static final int PATIENCE = 8;
 
     private final Dialect dialect;
@@ -39,7 +39,7 @@ final class Writer implements AutoCloseable {
     private final BlockingQueue<WaitingWrite<?>> queue;
     private final Thread thread = Thread.ofPlatform().name("sql-writer").unstarted(this::run);
     private volatile boolean isClosed;
-    /** The thread's own, as all that follows; null while there is no connection. */
+    /** Null while there is no connection. This and the following fields are used only by the writing thread. */
     private @Nullable KineTable table;
 
     private long newest;
@@ -53,7 +53,7 @@ final class Writer implements AutoCloseable {
     /** A new connection may lead to a restored database or to a replica that lagged. */
     private boolean hasReconnected;
 
-    /** @param table with a connection that does not commit by itself; the writer closes it */
+    /** @param table has a connection without auto-commit; the writer closes it */
     Writer(KineTable table, Database database, Feed feed, InstantSource clock, SqlSettings settings) {
         this.table = table;
         this.dialect = table.dialect();
@@ -78,7 +78,7 @@ final class Writer implements AutoCloseable {
         return write(work, deadline);
     }
 
-    /** @param patience behind which the write is not made any more, unless it is under way */
+    /** @param patience the time after which the write is abandoned, unless it has started */
     <T> T write(Turn.Work<T> work, Duration patience) {
         WaitingWrite<T> waiting = new WaitingWrite<>(work);
         if (isClosed) {
@@ -140,8 +140,8 @@ final class Writer implements AutoCloseable {
     }
 
     /**
-     * Those who were answered a moment ago write again at once: a disk that took long for them is worth a little patience,
-     * or every other time it would be busy with the quickest of them alone.
+     * Waits briefly for clients that just got a response and will write again. Otherwise, every second sync of a slow disk would serve
+     * only the fastest client.
      */
     private void gather(List<WaitingWrite<?>> group) throws InterruptedException {
         group.add(queue.take());
@@ -158,7 +158,7 @@ final class Writer implements AutoCloseable {
         }
     }
 
-    /** Of many clients half write while the disk syncs what the others wrote; for few, one sync less is worth more. */
+    /** With many clients, half of them write while the disk syncs the other half. With few, saving a sync is worth more. */
     private int share(int clients) {
         return clients < MANY || dialect.isShared() ? MOST_AT_ONCE : Math.min(MOST_AT_ONCE, (clients + 1) / 2);
     }
@@ -178,7 +178,7 @@ final class Writer implements AutoCloseable {
             if (group.size() == 1 || isAway || failure == Dialect.Failure.LOCKED) {
                 tellAll(group, refusal);
             } else {
-                // one of them may be at fault: the others shall not suffer for it
+                // one write may be the cause: retry each separately
                 group.forEach(waiting -> writeTogether(List.of(waiting)));
             }
         }
@@ -188,7 +188,7 @@ final class Writer implements AutoCloseable {
         KineTable now = table;
         if (now == null) {
             now = new KineTable(dialect.connect(), dialect);
-            // first, so that a failure closes it: SQLite's driver asks for the right to write at once
+            // first, so that a failure closes it: SQLite's driver takes the write lock immediately
             table = now;
             hasReconnected = true;
             now.connection().setAutoCommit(false);
@@ -221,7 +221,7 @@ final class Writer implements AutoCloseable {
             hasReconnected = false;
             newest = turn.newest();
             compacted = turn.compacted();
-            // what it looked for may have been written by a commit that nobody has synced
+            // the data that it read may come from a commit that was not synced
             boolean mustSync = now.takeWritten() || mustLook;
             commits.add(new Commits.Commit(turn, mustSync, group), !dialect.isShared() && !queue.isEmpty());
         }
@@ -245,7 +245,7 @@ final class Writer implements AutoCloseable {
         return keys;
     }
 
-    /** @return false when nobody knows whether it happened, which the group then has been told */
+    /** @return false if the outcome is unknown, which has then been reported to the group */
     private boolean commit(List<WaitingWrite<?>> group, KineTable now) throws SQLException {
         try {
             now.connection().commit();
@@ -253,7 +253,7 @@ final class Writer implements AutoCloseable {
         } catch (SQLException e) {
             return switch (dialect.failure(e)) {
                 case FULL, CONFLICT -> throw e;
-                // SQLite's driver also begins the next transaction here, and may be locked out of that one alone
+                // SQLite's driver also starts the next transaction here, and only that may have failed to get the lock
                 case LOCKED, DAMAGED, AWAY, OTHER -> {
                     isUnsure = true;
                     database.refusal(e);
@@ -293,7 +293,7 @@ final class Writer implements AutoCloseable {
         group.forEach(waiting -> waiting.fail(reason));
     }
 
-    /** What was committed last is on the disk; who still waits is refused. */
+    /** Syncs the last commit and rejects the writes that are still queued. */
     @Override
     public void close() {
         isClosed = true;

@@ -45,7 +45,7 @@ final class DatabaseProcess implements AutoCloseable {
         }
     }
 
-    /** Gives a file to the server alone, as databases want it of their keys. */
+    /** Makes a file accessible only to the server, as databases require of their keys. */
     private void giveToServer(Path file) throws IOException {
         if (isRoot()) {
             Files.setOwner(
@@ -53,7 +53,7 @@ final class DatabaseProcess implements AutoCloseable {
         }
     }
 
-    /** A certificate for the server; beside it, its authority's in the file {@code authority}. */
+    /** Issues a certificate for the server, and writes the CA certificate next to it. */
     LeafFiles certificate(CertificateAuthority authority) {
         try {
             LeafFiles files = new LeafFiles(folder, "server");
@@ -79,7 +79,7 @@ final class DatabaseProcess implements AutoCloseable {
         return port;
     }
 
-    /** Runs a command to its end. */
+    /** Runs a command until it exits. */
     void run(Duration limit, String... command) {
         try {
             Process running = builder(command).start();
@@ -132,7 +132,7 @@ final class DatabaseProcess implements AutoCloseable {
         }
     }
 
-    /** As {@code kill -9} does it. */
+    /** Sends SIGKILL. */
     void kill() {
         Process running = process;
         if (running != null) {
@@ -154,13 +154,13 @@ final class DatabaseProcess implements AutoCloseable {
         }
     }
 
-    /** To the server, and then to the processes that it has started: one that is stopped starts no others meanwhile. */
+    /** Signals the server first and then its child processes, so that a stopped server cannot start new ones. */
     void signal(String name) {
         Process running = process;
         if (running != null) {
             shell("kill -" + name + " " + running.pid());
             String started = running.descendants().map(each -> " " + each.pid()).collect(Collectors.joining());
-            // one of them may have ended by now
+            // one of them may have exited
             shell("kill -" + name + started + " || true");
         }
     }

@@ -2,13 +2,13 @@ package io.kvorum.sql;
 
 /** A database server that a test starts, kills and restarts. */
 interface DatabaseServer extends AutoCloseable {
-    /** Returns when it answers. */
+    /** Returns when the server responds. */
     void start();
 
-    /** As {@code kill -9} does it. */
+    /** Sends SIGKILL. */
     void kill();
 
-    /** It answers nothing and closes nothing until it goes on. */
+    /** Suspends the server without closing its connections. */
     void pause();
 
     void resume();

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class ElectionTest {
-    /** Another server takes over behind five seconds of silence; the rest is for a busy machine. */
+    /** Another server takes over after five seconds without a heartbeat; the rest is a margin for a busy host. */
     private static final int BEFORE_ANOTHER_SECONDS = 7;
 
     private static final int SOON_SECONDS = 30;

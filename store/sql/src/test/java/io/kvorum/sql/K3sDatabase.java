@@ -46,7 +46,7 @@ final class K3sDatabase implements AutoCloseable {
         return new K3sDatabase(connection);
     }
 
-    /** Opens the file as any program of SQLite does, also while a server has it. */
+    /** Opens the file as any SQLite client does, even while a server has it open. */
     static K3sDatabase look(Path file) throws SQLException {
         return new K3sDatabase(DriverManager.getConnection("jdbc:sqlite:" + file));
     }

@@ -45,12 +45,12 @@ final class Kine implements AutoCloseable {
                 : Optional.empty();
     }
 
-    /** Where it may write files. */
+    /** A directory that kine may write to. */
     Path folder() {
         return process.folder();
     }
 
-    /** @param endpoint as K3s takes it */
+    /** @param endpoint in K3s's format */
     void start(String endpoint) {
         process.start(
                 program.toString(),
@@ -78,17 +78,17 @@ final class Kine implements AutoCloseable {
         process.kill();
     }
 
-    /** As the API server creates an object. */
+    /** Creates an object as the API server does. */
     String create(String key, String value) {
         return txn("mod(\"" + key + "\") = \"0\"\n\nput " + key + " " + value + "\n\n\n");
     }
 
-    /** As the API server changes an object. */
+    /** Updates an object as the API server does. */
     String update(String key, long revision, String value) {
         return txn("mod(\"%1$s\") = \"%2$d\"\n\nput %1$s %3$s\n\nget %1$s\n\n".formatted(key, revision, value));
     }
 
-    /** As the API server deletes an object. */
+    /** Deletes an object as the API server does. */
     String delete(String key, long revision) {
         return txn("mod(\"%1$s\") = \"%2$d\"\n\ndel %1$s\n\nget %1$s\n\n".formatted(key, revision));
     }
@@ -102,7 +102,7 @@ final class Kine implements AutoCloseable {
         }
     }
 
-    /** Of the key's last change. */
+    /** The revision of the key's last change. */
     long revision(String key) {
         String fields = etcdctl(NOTHING, "get", key, "--write-out=fields");
         Matcher found = REVISION.matcher(fields);
@@ -110,12 +110,12 @@ final class Kine implements AutoCloseable {
         return Long.parseLong(found.group(1));
     }
 
-    /** Each key, and its value behind it. */
+    /** Each key, followed by its value. */
     List<String> all(String prefix) {
         return etcdctl(NOTHING, "get", "--prefix", prefix).lines().toList();
     }
 
-    /** What watchers are told from a revision on: kind, key and value of the first two changes. */
+    /** The type, key and value of the first two watch events from a revision. */
     List<String> firstChanges(String prefix, long revision) {
         try {
             Process watch = new ProcessBuilder(

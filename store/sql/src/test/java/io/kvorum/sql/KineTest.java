@@ -56,7 +56,7 @@ class KineTest {
             newest = calls.put("/registry/pods/a", "a1").value();
             file.run("VACUUM INTO '" + left + "'");
         }
-        // kine has a user of its own
+        // kine runs as a separate user
         Files.setPosixFilePermissions(left, PosixFilePermissions.fromString("rw-rw-rw-"));
 
         kine.start(endpoint(left));
@@ -107,7 +107,7 @@ class KineTest {
             calls.delete("/registry/pods/c");
             Revision third = calls.put("/registry/pods/a", "a3");
             assertThat(third).isEqualTo(new Revision(first + 7));
-            // as after a restore: many revisions are left out
+            // as after a restore: many revisions are skipped
             store.goOnBehind(new SeenChange(third.value() + 1, 0));
             newest = calls.put("/registry/pods/a", "a4");
             assertThat(newest.value()).isGreaterThan(third.value() + 1);

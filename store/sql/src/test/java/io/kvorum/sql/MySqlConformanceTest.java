@@ -6,7 +6,7 @@ class MySqlConformanceTest extends ServerConformance {
         return MySqlServer.started();
     }
 
-    /** As many as etcd takes: each is a statement of its own. */
+    /** etcd's limit, because each operation is a separate statement. */
     @Override
     int mostOperations() {
         return 128;

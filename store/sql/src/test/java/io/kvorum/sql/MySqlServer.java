@@ -44,7 +44,7 @@ final class MySqlServer implements DatabaseServer {
         return process.folder().resolve("data").toString();
     }
 
-    /** Where it is not installed, the test is skipped. */
+    /** Skips the test if the server is not installed. */
     static MySqlServer started() {
         String own = System.getenv("KVORUM_TEST_MYSQLD");
         Path program = own == null ? MARIADB : Path.of(own);
@@ -107,7 +107,7 @@ final class MySqlServer implements DatabaseServer {
         return nextDatabase("root");
     }
 
-    /** @param account the user, and the password behind a colon */
+    /** @param account {@code user:password} */
     Datastore.MySql nextDatabase(String account) {
         databases++;
         return datastore(account, "test" + databases);
@@ -121,7 +121,7 @@ final class MySqlServer implements DatabaseServer {
         return new Datastore.MySql(new Endpoint("mysql://" + address), new TlsFiles(null, null, null));
     }
 
-    /** What a client shows and trusts. */
+    /** The client's certificate, key and CA. */
     ClientKeys keys() {
         return keys;
     }

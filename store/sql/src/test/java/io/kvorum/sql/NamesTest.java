@@ -44,7 +44,7 @@ class NamesTest {
         return text.toString();
     }
 
-    /** Text, text with its last byte one larger, as the end of a prefix has it, or anything. */
+    /** Text, text with its last byte incremented as in the end of a prefix range, or random bytes. */
     private static Bytes bound(Random random) {
         byte[] bytes = Bytes.utf8(text(random)).toByteArray();
         if (bytes.length > 0 && random.nextBoolean()) {

@@ -15,7 +15,7 @@ abstract class OnDatabaseServer {
     private @Nullable DatabaseServer server;
     private Datastore database;
 
-    /** Where it is not installed, the tests are skipped. */
+    /** Skips the tests if the server is not installed. */
     abstract DatabaseServer startServer();
 
     @BeforeAll

@@ -28,7 +28,7 @@ class PostgresKillTest extends KillConformance {
         }
     }
 
-    /** The folder holds nothing but the database's address. */
+    /** The directory contains only the database's address. */
     @Override
     protected Store open(Path folder) {
         return opened(folder);

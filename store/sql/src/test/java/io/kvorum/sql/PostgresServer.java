@@ -70,7 +70,7 @@ final class PostgresServer implements DatabaseServer {
         return process.folder().resolve("data").toString();
     }
 
-    /** Where it is not installed, the test is skipped. */
+    /** Skips the test if the server is not installed. */
     static PostgresServer started() {
         Optional<Path> programs = installed();
         assumeTrue(programs.isPresent(), "no PostgreSQL on this machine: apt-get install postgresql");
@@ -155,7 +155,7 @@ final class PostgresServer implements DatabaseServer {
                 new Endpoint("postgres://postgres@" + address() + "/" + database), new TlsFiles(null, null, null));
     }
 
-    /** What a client shows and trusts. */
+    /** The client's certificate, key and CA. */
     ClientKeys keys() {
         return keys;
     }

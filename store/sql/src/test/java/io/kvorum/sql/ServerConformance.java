@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 
 /** Runs the {@link Store} conformance suite on a database server. */
 abstract class ServerConformance extends OnDatabaseServer {
-    /** How many a transaction may have. */
+    /** The maximum number of operations in a transaction. */
     int mostOperations() {
         return 3000;
     }

@@ -231,7 +231,7 @@ abstract class SharedDatabase extends OnDatabaseServer {
         assertThat(afterALostCommit(LostCommit.Moment.REQUEST)).containsOnly("1");
     }
 
-    /** What the keys hold whose writers, all in one transaction, were told that nobody knows. */
+    /** The values of the keys whose writes, all in one transaction, were reported with an unknown outcome. */
     private List<String> afterALostCommit(LostCommit.Moment moment) {
         LostCommit losses = new LostCommit(dialect());
         Store store = keep(SqlStore.open(losses.dialect(), SqlSettings.DEFAULT, InstantSource.system()));
@@ -318,7 +318,7 @@ abstract class SharedDatabase extends OnDatabaseServer {
         }
     }
 
-    /** Until the threads are to end, which they are too when the test fails. */
+    /** Writes until the executor shuts down, which also happens if the test fails. */
     private static Attempts write(StoreCalls calls, String name, ExecutorService threads) {
         Attempts attempts = new Attempts(new HashMap<>(), new HashSet<>());
         for (int n = 0; !threads.isShutdown(); n++) {

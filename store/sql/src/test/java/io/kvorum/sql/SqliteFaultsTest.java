@@ -157,7 +157,7 @@ class SqliteFaultsTest implements StoreCalls {
                     });
         }
 
-        /** As the driver does: it begins the next transaction at once. */
+        /** Starts the next transaction immediately, as the driver does. */
         private static void commit(Connection connection, Connection other) throws SQLException {
             connection.setAutoCommit(true);
             other.setAutoCommit(false);

@@ -37,7 +37,7 @@ class SqliteLogTest {
         log.close();
     }
 
-    /** Files of the folder that this process has open. */
+    /** The files in the directory that this process has open. */
     private List<String> openFiles() throws IOException {
         List<String> found = new ArrayList<>();
         try (Stream<Path> handles = Files.list(Path.of("/proc/self/fd"))) {
@@ -45,7 +45,7 @@ class SqliteLogTest {
                 try {
                     found.add(Files.readSymbolicLink(handle).toString());
                 } catch (NoSuchFileException e) {
-                    // other tests close theirs meanwhile
+                    // other tests close their files concurrently
                 }
             }
         }
@@ -118,7 +118,7 @@ class SqliteLogTest {
     @Test
     void aFileThatCouldNotBeOpenedHasLostNothing() throws IOException {
         Files.delete(file);
-        Files.createSymbolicLink(file, file); // which nobody can open
+        Files.createSymbolicLink(file, file); // which cannot be opened
         assertThatThrownBy(log::open).isInstanceOf(IOException.class).hasMessageContaining("state.db-wal");
         Files.delete(file);
         Files.createFile(file);
@@ -128,7 +128,7 @@ class SqliteLogTest {
         log.syncDatabase();
     }
 
-    /** As by a process that may open no more files. */
+    /** Simulates a process at its open file limit. */
     @Test
     void aCheckpointNeedsNoFileThatIsNotOpenYet() throws IOException {
         log.open();

@@ -56,7 +56,7 @@ class SweepTest {
         turn.table().connection().commit();
     }
 
-    /** Puts and deletes a few keys often, and compacts all of that but the end. */
+    /** Repeatedly puts and deletes a few keys, and compacts all but the last changes. */
     private void writeHistory() throws SQLException {
         Random random = new Random(3);
         for (int i = 0; i < 60; i++) {
@@ -98,7 +98,7 @@ class SweepTest {
 
         CompactedRows again = CompactedRows.next(table);
         int gone = 0;
-        while (gone < again.ids().size()) { // a step ends when its time is over
+        while (gone < again.ids().size()) { // a step stops when its time is up
             gone = turn().sweep(fence, again, gone, Integer.MAX_VALUE);
         }
 

@@ -70,7 +70,7 @@ class TurnTest {
         assertThat(shared.newest()).isGreaterThan(ROUNDS);
     }
 
-    /** What each of them was answered, or why it was refused. */
+    /** The response or the error of each transaction. */
     private static List<Object> inOneTurn(KineTable table, List<ClientTxn> txns) throws SQLException {
         Turn turn = new Turn(table, new Quota(SqlSettings.NO_QUOTA), 0, table.newest(), table.compacted());
         Set<Key> keys = new LinkedHashSet<>();

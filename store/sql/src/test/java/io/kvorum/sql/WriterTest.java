@@ -149,7 +149,7 @@ class WriterTest implements StoreCalls {
             assertThat(answer.get(20, TimeUnit.SECONDS)).isGreaterThan(new Revision(2));
         }
 
-        // the first one may have been taken before the others came
+        // the first write may have started before the others arrived
         assertThat(recorded.count("kv.name = ?")).isBetween(1L, 2L);
         assertThat(recorded.count("INSERT INTO kine ")).isBetween(1L, 2L);
         assertThat(keys("k")).hasSize(10);

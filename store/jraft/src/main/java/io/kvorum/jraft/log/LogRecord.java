@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 record LogRecord(StoredEntry entry, long batch, int place) {
     static final int HEADER = 40;
-    /** Far above any entry that is let in, so that a length beyond it can only be damage. */
+    /** Far above the largest accepted entry, so a greater length can only be corruption. */
     static final int LARGEST_PAYLOAD = 256 << 20;
 
     static int sizeOf(int payloadLength) {
@@ -48,7 +48,7 @@ record LogRecord(StoredEntry entry, long batch, int place) {
         out.putInt(start + 4, checksum(out, start, out.position() - start));
     }
 
-    /** The record at {@code offset}, or null when what stands there is none or is damaged. */
+    /** The record at {@code offset}; null if there is none or it is damaged. */
     static @Nullable LogRecord read(ByteBuffer in, int offset) {
         if (in.limit() - offset < HEADER) {
             return null;

@@ -36,7 +36,7 @@ final class LogRecovery {
         this.found = found;
     }
 
-    /** The segments in order, with their entries noted; empty when there are none. */
+    /** The segments in order, with their entries indexed; empty if there are none. */
     List<Segment> recover() throws IOException {
         List<Headed> headed = withoutVoided(headers());
         List<Segment> segments = new ArrayList<>();

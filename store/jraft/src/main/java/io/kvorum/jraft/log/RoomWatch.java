@@ -4,7 +4,7 @@ import java.io.IOException;
 
 /** Is notified when the disk has no space for more entries. Called by the appending thread. */
 public interface RoomWatch {
-    /** Nobody waits: the log then takes no more. */
+    /** Does not wait for space, so the log rejects further writes. */
     RoomWatch NONE = new RoomWatch() {
         @Override
         public boolean waitForRoom(IOException shortage) {
@@ -13,14 +13,14 @@ public interface RoomWatch {
 
         @Override
         public void roomAgain() {
-            // Nobody waited.
+            // Nothing was waiting.
         }
     };
 
-    /** Waits a moment; whether to try again. */
+    /** Waits briefly. Returns true if the write should be retried. */
     boolean waitForRoom(IOException shortage);
 
-    /** There was room after all. */
+    /** Called when there is free space again. */
     void roomAgain();
 
     /** A write that leaves no partial data when the disk is full. */
@@ -49,7 +49,7 @@ public interface RoomWatch {
         }
     }
 
-    /** The JDK says it by the system's words only. */
+    /** The JDK reports a full disk only through the operating system's message. */
     static boolean isShortage(IOException failure) {
         String text = String.valueOf(failure.getMessage());
         return text.contains("No space left on device") || text.contains("Disk quota exceeded");

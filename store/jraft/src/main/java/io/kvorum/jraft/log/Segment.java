@@ -17,7 +17,7 @@ import java.util.Arrays;
  * entry's bytes needs no lock.
  */
 final class Segment implements Closeable {
-    /** Of the kernel's cache, which keeps in one piece what was written in one piece. */
+    /** The page size of the kernel's cache, which keeps the data of one write in one folio. */
     private static final int PAGE_BYTES = 4096;
 
     private final Path path;
@@ -44,7 +44,7 @@ final class Segment implements Closeable {
         return new Segment(path, header, FileChannel.open(path, StandardOpenOption.READ, StandardOpenOption.WRITE));
     }
 
-    /** Makes the file under another name first: a segment with a proper name always has its header. */
+    /** Creates the file under a temporary name, so that a segment with its final name always has a header. */
     static Segment create(Path folder, SegmentHeader header) throws IOException {
         Path path = pathOf(folder, header.firstIndex());
         Path unborn = folder.resolve(path.getFileName() + ".new");
@@ -88,7 +88,7 @@ final class Segment implements Closeable {
         return terms[slot(index)];
     }
 
-    /** Where an entry stands; to be read with {@link #read} outside any lock. */
+    /** The location of an entry, which {@link #read} reads without a lock. */
     Place place(long index) {
         int slot = slot(index);
         int next = slot + 1 < count ? offsets[slot + 1] : end;
@@ -102,7 +102,7 @@ final class Segment implements Closeable {
         return (int) (index - firstIndex());
     }
 
-    /** Makes an entry known that stands in the file already. */
+    /** Indexes an entry that is already in the file. */
     void note(LogRecord record) {
         if (count == offsets.length) {
             offsets = Arrays.copyOf(offsets, count * 2);
@@ -114,20 +114,20 @@ final class Segment implements Closeable {
         end += record.size();
     }
 
-    /** Takes room behind the last record; may be tried again when it fails. */
+    /** Allocates space after the last record. May be retried after a failure. */
     void makeRoom(int size, int preallocateBytes) throws IOException {
         if (end + size > allocated) {
             try {
                 allocate(end + size, preallocateBytes);
             } catch (IOException e) {
                 if (end + size > allocated) {
-                    throw e; // less than was wanted would do, but there is not even that
+                    throw e; // even the minimum space is not available
                 }
             }
         }
     }
 
-    /** Writes records behind the last one and waits until they are on stable storage; they are not noted yet. */
+    /** Appends and syncs records, without indexing them. */
     void write(ByteBuffer records) throws IOException {
         writeFully(channel, records, end);
         channel.force(false);
@@ -137,7 +137,7 @@ final class Segment implements Closeable {
         long target = atLeast + preallocateBytes;
         ByteBuffer zeros = ByteBuffer.allocateDirect(PAGE_BYTES);
         while (allocated < target) {
-            // page by page: every entry written later would make the whole of a larger piece dirty
+            // page by page: with a larger write, each later entry would dirty the whole folio
             long toBoundary = PAGE_BYTES - allocated % PAGE_BYTES;
             zeros.clear().limit((int) Math.min(toBoundary, target - allocated));
             int written = zeros.remaining();
@@ -167,7 +167,7 @@ final class Segment implements Closeable {
         return record;
     }
 
-    /** Forgets the entries behind {@code lastKept} in memory. */
+    /** Removes the entries after {@code lastKept} from the in-memory index. */
     void forgetAfter(long lastKept) {
         int keep = (int) (lastKept - firstIndex() + 1);
         if (keep < count) {
@@ -176,7 +176,7 @@ final class Segment implements Closeable {
         }
     }
 
-    /** Cuts off what stands behind the last known entry: left there, it could come to life again. */
+    /** Truncates the data after the last known entry, which recovery could otherwise read as valid. */
     void cutTail() throws IOException {
         channel.truncate(end);
         allocated = end;

@@ -49,17 +49,17 @@ public final class SegmentedLog implements Closeable {
     }
 
     /**
-     * Opens the log in the folder, which is made if it is not there.
+     * Opens the log in the directory, which is created if missing.
      *
-     * @param found is given every configuration entry of the log, in order
-     * @throws LogCorrupt when the files hold what no crash can explain
-     * @throws UncheckedIOException when the files cannot be read or written
+     * @param found receives every configuration entry of the log, in order
+     * @throws LogCorrupt if the files have damage that a crash cannot explain
+     * @throws UncheckedIOException if the files cannot be read or written
      */
     public static SegmentedLog open(Path folder, LogSizes sizes, Consumer<StoredEntry> found) {
         return open(folder, sizes, found, RoomWatch.NONE);
     }
 
-    /** @param watch is asked what to do when the disk has no room for more entries */
+    /** @param watch decides what to do when the disk is full */
     public static SegmentedLog open(Path folder, LogSizes sizes, Consumer<StoredEntry> found, RoomWatch watch) {
         var log = new SegmentedLog(folder, sizes, watch);
         try {
@@ -79,7 +79,7 @@ public final class SegmentedLog implements Closeable {
         return log;
     }
 
-    /** The first entry that is there, or the one that will come first when there is none. */
+    /** The index of the first entry or, if the log is empty, of the next one. */
     public long firstIndex() {
         lock.readLock().lock();
         try {
@@ -89,7 +89,7 @@ public final class SegmentedLog implements Closeable {
         }
     }
 
-    /** The last entry, or the one before {@link #firstIndex} when there is none. */
+    /** The index of the last entry or, if the log is empty, the one before {@link #firstIndex}. */
     public long lastIndex() {
         lock.readLock().lock();
         try {
@@ -122,7 +122,7 @@ public final class SegmentedLog implements Closeable {
             return entry;
         } catch (ClosedChannelException e) {
             if (place(index) == null) {
-                return null; // cut off since
+                return null; // truncated since
             }
             throw new UncheckedIOException("could not read entry %d of the Raft log in %s".formatted(index, folder), e);
         } catch (IOException e) {
@@ -149,9 +149,9 @@ public final class SegmentedLog implements Closeable {
     }
 
     /**
-     * Appends the entries behind the last one; when it returns they are on stable storage.
+     * Appends and syncs the entries.
      *
-     * @throws UncheckedIOException when they are not; the log then takes no more
+     * @throws UncheckedIOException on failure; the log then rejects further writes
      */
     public void append(List<StoredEntry> entries) {
         if (entries.isEmpty()) {
@@ -165,7 +165,7 @@ public final class SegmentedLog implements Closeable {
         changing("append to", () -> {
             List<LogRecord> records = batch(entries);
             ByteBuffer bytes = encoded(records);
-            // Space is taken before a byte of the entries is written, so a full disk leaves the log as it was.
+            // Space is allocated before any entry is written, so a full disk leaves the log unchanged.
             Segment segment = watch.retry(() -> {
                 Segment last = segmentForNextBatch();
                 last.makeRoom(bytes.remaining(), sizes.preallocateBytes());
@@ -207,7 +207,7 @@ public final class SegmentedLog implements Closeable {
         return out.flip();
     }
 
-    /** Lets the entries before {@code firstKept} go; the files follow as far as they hold nothing else. */
+    /** Discards the entries before {@code firstKept}, and deletes the segments that contain no others. */
     public void truncatePrefix(long firstKept) {
         if (firstKept > lastIndex()) {
             reset(firstKept);
@@ -216,7 +216,7 @@ public final class SegmentedLog implements Closeable {
         changing("truncate the start of", () -> dropBefore(firstKept));
     }
 
-    /** Like {@link #truncatePrefix} for an index that is in the log, but any thread may call it beside the writer. */
+    /** Like {@link #truncatePrefix} for an index in the log, but may be called concurrently with the writer. */
     public void dropBefore(long firstKept) {
         dropping.lock();
         try {
@@ -236,7 +236,7 @@ public final class SegmentedLog implements Closeable {
         }
     }
 
-    /** Takes the entries after {@code lastKept} back; returns when they cannot come to life again. */
+    /** Durably discards the entries after {@code lastKept}. */
     public void truncateSuffix(long lastKept) {
         if (lastKept >= lastIndex()) {
             return;
@@ -301,7 +301,7 @@ public final class SegmentedLog implements Closeable {
         try {
             change.run();
         } catch (IOException e) {
-            // After a failed sync nobody knows what is on the disk: only reading it again at a start can tell.
+            // After a failed sync, the content on disk is unknown until it is read again at startup.
             broken = e;
             throw new UncheckedIOException("could not %s the Raft log in %s".formatted(what, folder), e);
         }

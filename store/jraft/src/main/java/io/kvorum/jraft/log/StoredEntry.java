@@ -8,7 +8,7 @@ public record StoredEntry(long index, long term, Kind kind, Bytes payload) {
     public enum Kind {
         /** Opens a term; the payload is empty. */
         NO_OPERATION(1),
-        /** The state machine's. */
+        /** An entry for the state machine. */
         DATA(2),
         /** The members from this entry on. */
         CONFIGURATION(3);

@@ -19,15 +19,15 @@ import org.slf4j.LoggerFactory;
 public final class UrgentThreads {
     private static final Logger LOG = LoggerFactory.getLogger(UrgentThreads.class);
 
-    /** Such a thread gets ten times the processor time of an ordinary one, and gets it as soon as it wakes up. */
+    /** Such a thread gets ten times the CPU time of an ordinary one, and runs as soon as it wakes up. */
     static final int NICENESS = -10;
 
-    /** Of setpriority: the number names a thread, on Linux. */
+    /** The {@code which} argument of setpriority. On Linux, the ID then names a thread. */
     private static final int BY_THREAD = 0;
 
     private static final int SELF = 0;
 
-    /** SCHED_OTHER, and what such a thread starts is ordinary again. */
+    /** SCHED_OTHER with SCHED_RESET_ON_FORK, so that child threads do not inherit the priority. */
     private static final int USUAL_BUT_NOT_INHERITED = 0x40000000;
 
     private static final Optional<Calls> CALLS = Calls.find();
@@ -51,7 +51,7 @@ public final class UrgentThreads {
         }
     }
 
-    /** Threads as the factory makes them, but urgent. */
+    /** Wraps the factory so that its threads have a raised priority. */
     public static ThreadFactory by(ThreadFactory factory) {
         return work -> factory.newThread(() -> {
             CALLS.ifPresent(UrgentThreads::raiseSelf);

@@ -12,7 +12,7 @@ final class ChunkSize {
     private static final long MAX_QUEUING_NANOS = Duration.ofMillis(120).toNanos();
 
     private int bytes = MIN_BYTES;
-    /** Stands for the round-trip time. */
+    /** Approximates the round-trip time. */
     private long fastestNanos = Long.MAX_VALUE;
 
     int bytes() {

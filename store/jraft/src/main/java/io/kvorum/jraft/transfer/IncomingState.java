@@ -26,7 +26,7 @@ public final class IncomingState {
     private static final Logger LOG = LoggerFactory.getLogger(IncomingState.class);
     private static final String UNCHECKED = "unchecked";
 
-    /** One large sync at the end would hold up the other writers of the disk. */
+    /** One large sync at the end would stall other writers of the disk. */
     private static final long SYNC_EVERY_BYTES = 16 << 20;
 
     /** Waits for disk space. */

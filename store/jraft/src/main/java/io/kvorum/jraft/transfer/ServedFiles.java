@@ -64,7 +64,7 @@ final class ServedFiles implements FileReader {
         return chunk.position();
     }
 
-    /** The library's own reader grows its buffer in steps of 1 KiB and copies it each time. */
+    /** JRaft's own reader grows its buffer in steps of 1 KiB and copies it each time. */
     private static ByteBuffer read(Path file, long offset, int maxBytes) throws IOException {
         byte[] bytes = new byte[maxBytes];
         try (InputStream in = Files.newInputStream(file)) {
@@ -73,7 +73,7 @@ final class ServedFiles implements FileReader {
         }
     }
 
-    /** The first request starts the copy: a member that already has this snapshot makes none. */
+    /** The first request starts the copy. A member that already has this snapshot sends no request. */
     private synchronized OutgoingState.Copy copy() throws IOException {
         if (isClosed) {
             throw new IOException("the transfer has ended");
@@ -84,7 +84,7 @@ final class ServedFiles implements FileReader {
         return copy;
     }
 
-    /** The position is at the end, because the library flips the buffer. */
+    /** The position is at the end, because JRaft flips the buffer. */
     private ByteBuffer listing(Map<String, LocalFileMeta> files) {
         var table = new LocalSnapshotMetaTable(new RaftOptions());
         table.setMeta(snapshot);

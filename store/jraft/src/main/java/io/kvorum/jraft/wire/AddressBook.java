@@ -35,9 +35,9 @@ public final class AddressBook {
     private final MemberId self;
     private final InetSocketAddress advertised;
     private final Map<MemberId, List<Place>> places = new TreeMap<>(Comparator.comparingLong(MemberId::value));
-    /** What is to be dialled next, where that is not the newest place. */
+    /** The address to dial next, if it is not the newest one. */
     private final Map<MemberId, Integer> turn = new HashMap<>();
-    /** Held while the disk is waited for, which may take a slow one seconds: who dials does not wait with it. */
+    /** Held during disk writes, which may take seconds. It is a separate lock so that dialing does not wait. */
     private final Object writing = new Object();
 
     /**
@@ -76,7 +76,7 @@ public final class AddressBook {
         }
     }
 
-    /** Whether this member is elsewhere than last time. */
+    /** Returns true if this member's address has changed since the last start. */
     private boolean announceSelf() {
         Optional<Place> last = newest(self);
         boolean isNews = last.isEmpty() || !last.get().address().equals(advertised);
@@ -108,7 +108,7 @@ public final class AddressBook {
         return known.isEmpty() ? Optional.empty() : Optional.of(known.getFirst());
     }
 
-    /** Takes over what another member knows; the members of which that was news. */
+    /** Merges the addresses from another member, and returns the members whose address changed. */
     public List<MemberId> merge(List<Place> heard) {
         List<MemberId> news = new ArrayList<>();
         for (Place place : heard) {
@@ -134,10 +134,10 @@ public final class AddressBook {
         var _ = enter(new Place(self, advertised, above + 1));
     }
 
-    /** Notes an address that was learnt elsewhere; whether that was news. */
+    /** Records an address from an external source. Returns true if it is new. */
     public boolean learn(MemberId member, InetSocketAddress address) {
         if (member.equals(self)) {
-            return false; // it knows better
+            return false; // this member's own address is authoritative
         }
         InetSocketAddress plain = PeerName.address(PeerName.of(member, address));
         boolean isNews;
@@ -154,7 +154,7 @@ public final class AddressBook {
         return isNews;
     }
 
-    /** The newest place of each member. */
+    /** The newest address of each member. */
     public synchronized List<Place> newest() {
         return places.values().stream()
                 .filter(known -> !known.isEmpty())
@@ -162,7 +162,7 @@ public final class AddressBook {
                 .toList();
     }
 
-    /** Where the member is thought to be. */
+    /** The address to dial for the member. */
     public InetSocketAddress current(MemberId member, InetSocketAddress configured) {
         return newest(member).map(Place::address).orElse(configured);
     }
@@ -182,7 +182,7 @@ public final class AddressBook {
         return all;
     }
 
-    /** Nobody answered there, or somebody else: the next address is tried next. */
+    /** Records that the member did not respond at this address, so that the next address is tried. */
     synchronized void failed(PeerId peer, InetSocketAddress dialled) {
         List<InetSocketAddress> all = all(peer);
         int at = all.indexOf(dialled);

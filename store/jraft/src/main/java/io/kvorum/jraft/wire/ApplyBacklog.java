@@ -24,7 +24,7 @@ final class ApplyBacklog {
         this.appliedIndex = appliedIndex;
     }
 
-    /** Heartbeats and probes are always admitted: they tell the follower how far it may apply. */
+    /** Heartbeats and probes are always admitted, because they carry the commit index. */
     synchronized boolean admits(AppendEntriesRequest request) {
         committedIndex = Math.max(committedIndex, request.getCommittedIndex());
         accepted.headMap(appliedIndex.getAsLong(), true).clear();

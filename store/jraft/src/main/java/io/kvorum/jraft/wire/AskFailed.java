@@ -8,7 +8,7 @@ public final class AskFailed extends Exception {
         NOT_SENT,
         /** The peer may have it, and may have acted on it. */
         MAYBE_SENT,
-        /** As before, and the time for the answer is over. */
+        /** Like the previous value, but the request timed out. */
         TIMED_OUT
     }
 

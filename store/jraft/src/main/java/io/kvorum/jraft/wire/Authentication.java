@@ -25,7 +25,7 @@ final class Authentication {
         this.security = security;
     }
 
-    /** Empty when connections are plain. */
+    /** Empty without TLS. */
     Optional<SslContext> forServer() {
         return switch (security) {
             case PeerSecurity.PlainOnLoopback _ -> Optional.empty();
@@ -48,7 +48,7 @@ final class Authentication {
         try {
             GrpcSslContexts.configure(builder);
             if (OpenSsl.isAvailable()) {
-                // what a connection holds outside the heap goes with it, not with the next collection
+                // frees a connection's native memory on close, not at the next garbage collection
                 builder.sslProvider(SslProvider.OPENSSL_REFCNT);
             }
             if (!tls.rules().cipherSuites().isEmpty()) {
@@ -62,7 +62,7 @@ final class Authentication {
         }
     }
 
-    /** Whether the other end of the connection may speak for the member. */
+    /** Returns true if the peer of the connection is authenticated as the member. */
     boolean isProven(Attributes connection, MemberId member) {
         return switch (security) {
             case PeerSecurity.PlainOnLoopback _ -> true;

@@ -25,9 +25,7 @@ public final class ClusterName {
     private final Path file;
     private volatile long id;
 
-    /**
-     * @param wanted used when the file does not say otherwise; 0 means that it follows from the initial members
-     */
+    /** @param wanted used if the file has no ID; 0 derives it from the initial members */
     public ClusterName(Path file, long wanted, List<Member> initial) {
         this.file = file;
         long kept = read(file);
@@ -58,7 +56,7 @@ public final class ClusterName {
         }
     }
 
-    /** The same at every initial member, and not met twice, since members' ids are made by chance. */
+    /** The same on every initial member, and unique, because member IDs are random. */
     private static long of(List<Member> initial) {
         MessageDigest digest = Sha256.digest();
         digest.update("cluster".getBytes(StandardCharsets.US_ASCII));
@@ -76,13 +74,13 @@ public final class ClusterName {
         return id;
     }
 
-    /** From now on this member belongs to that cluster; on stable storage when it returns. */
+    /** Durably changes this member's cluster ID. */
     public synchronized void replace(long now) {
         AtomicFile.write(file, "%016x%n".formatted(now), "rw-r--r--");
         id = now;
     }
 
-    /** Whether a member of that cluster may be spoken with; a member that belongs to none joins it by that. */
+    /** Returns true if a member of that cluster is accepted. A member without a cluster ID adopts this one. */
     synchronized boolean accepts(long other) {
         if (other == NONE || other == id) {
             return true;

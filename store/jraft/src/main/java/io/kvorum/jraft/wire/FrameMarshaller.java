@@ -52,7 +52,7 @@ final class FrameMarshaller implements MethodDescriptor.Marshaller<Frame> {
     @Override
     public Frame parse(InputStream stream) {
         try {
-            // gRPC has the whole message at hand and tells its length.
+            // gRPC has the whole message and reports its length.
             byte[] bytes = new byte[stream.available()];
             int length = stream.readNBytes(bytes, 0, bytes.length);
             if (length < HEADER || stream.read() >= 0) {

@@ -92,7 +92,7 @@ enum MessageType {
         return message;
     }
 
-    /** Where a request of this kind travels; an answer takes the stream its request came by. */
+    /** The lane for a request. A response uses the stream of its request. */
     static Lane laneOf(Message request) {
         return switch (request) {
             case RpcRequests.AppendEntriesRequest append when isHeartbeat(append) -> Lane.CONTROL;
@@ -104,12 +104,12 @@ enum MessageType {
         };
     }
 
-    /** The library tells a heartbeat from a probe the same way: a probe has data, though empty. */
+    /** JRaft distinguishes a heartbeat from a probe the same way: a probe has empty data, and a heartbeat has none. */
     private static boolean isHeartbeat(RpcRequests.AppendEntriesRequest append) {
         return append.getEntriesCount() == 0 && !append.hasData();
     }
 
-    /** The member a request says it comes from; null for requests that do not say. */
+    /** The sender named in a request; null for requests that have no such field. */
     static @Nullable String claimedSender(Message request) {
         return switch (request) {
             case RpcRequests.AppendEntriesRequest append -> append.getServerId();

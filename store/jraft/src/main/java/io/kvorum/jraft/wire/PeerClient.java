@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 /** JRaft's RPC client for one member. Thread-safe. */
 public final class PeerClient implements RpcClient {
     private static final long SWEEP_MILLIS = 50;
-    /** A handshake on a starved machine takes seconds. */
+    /** A handshake on an overloaded host takes seconds. */
     private static final Duration PATIENCE = Duration.ofSeconds(8);
 
     private final PeerNetwork network;
@@ -93,12 +93,12 @@ public final class PeerClient implements RpcClient {
         });
     }
 
-    /** By which the library replicates; it says so while it starts. */
+    /** JRaft's replicators, which it sets during startup. */
     public ReplicatorGroup replicators() {
         return Objects.requireNonNull(replicators, "the Raft node has not started");
     }
 
-    /** The library starts replicating to a peer it could not reach before; that takes its locks, so not on a network thread. */
+    /** Makes JRaft start replicating to a previously unreachable peer. This takes its locks, so it must not run on a network thread. */
     private void connected(PeerId peer) {
         ReplicatorGroup group = replicators;
         if (group != null && !stopped) {
@@ -113,7 +113,7 @@ public final class PeerClient implements RpcClient {
     public Object invokeSync(Endpoint endpoint, Object request, @Nullable InvokeContext context, long timeoutMs)
             throws InterruptedException, RemotingException {
         PeerLink link = link(endpoint);
-        // The library calls this with its lock held: wait for a first connection only, fail at once otherwise.
+        // JRaft calls this with its lock held: wait for a first connection only, fail at once otherwise.
         link.awaitFirst(Duration.ofMillis(timeoutMs));
         var answer = new CompletableFuture<Object>();
         invokeAsync(
@@ -169,12 +169,12 @@ public final class PeerClient implements RpcClient {
         });
     }
 
-    /** Returns once a connection to a new peer stands, or the first attempt has failed. */
+    /** Waits until the first connection attempt to a new peer has succeeded or failed. */
     public void awaitFirstConnection(PeerId peer, Duration atMost) throws InterruptedException {
         link(peer.getEndpoint()).awaitFirst(atMost);
     }
 
-    /** Asks a peer one of this product's own questions; the answer or an {@link AskFailed} ends the future. */
+    /** Sends a Kvorum-specific request to a peer. The future completes with the response or an {@link AskFailed}. */
     public CompletableFuture<Message> ask(PeerId peer, Message request, Duration timeout) {
         var answered = new CompletableFuture<Message>();
         ask(link(peer.getEndpoint()), request, timeout, new Answer() {
@@ -191,7 +191,7 @@ public final class PeerClient implements RpcClient {
         return answered;
     }
 
-    /** Who waits is told even when the member's threads take nothing more. */
+    /** Runs the callback even if the member's thread pool rejects it. */
     private void surely(Runnable telling) {
         try {
             network.workers().execute(telling);
@@ -200,27 +200,27 @@ public final class PeerClient implements RpcClient {
         }
     }
 
-    /** Calls back, on a thread of the network, whenever the last entries on their way to some peer were answered. */
+    /** Calls back on a network thread whenever a peer has acknowledged all its entries in flight. */
     public void whenQuiet(Runnable callback) {
         onQuiet = callback;
     }
 
-    /** Has the last word on what peers are told together with entries. */
+    /** Sets a function that may modify each AppendEntries request before it is sent. */
     public void beforeEntries(UnaryOperator<AppendEntriesRequest> change) {
         beforeEntries = change;
     }
 
-    /** Calls back whenever a connection to a peer stands. */
+    /** Calls back whenever a connection to a peer is established. */
     public void whenConnected(Consumer<PeerId> callback) {
         onConnected = callback;
     }
 
-    /** Breaks all connections; those that may be made again are made when they are needed. */
+    /** Closes all connections. They are reopened on demand, if still allowed. */
     public void dropAll(String reason) {
         links.values().forEach(link -> link.drop(reason));
     }
 
-    /** Dials those anew that were not reached where they were thought to be. */
+    /** Redials the members that were unreachable at their old address. */
     public void dialAnew(List<MemberId> moved) {
         links.forEach((name, link) -> {
             if (!stopped && moved.contains(PeerName.id(name))) {
@@ -234,7 +234,7 @@ public final class PeerClient implements RpcClient {
         return links.values().stream().flatMap(link -> link.report().stream()).toList();
     }
 
-    /** Whether the peer can be reached and no entries are on their way to it. */
+    /** Returns true if the peer is connected and has no entries in flight. */
     public boolean isQuiet(PeerId peer) {
         PeerLink link = link(peer.getEndpoint());
         return link.isReady() && !link.hasAppendsUnderWay();
@@ -245,7 +245,7 @@ public final class PeerClient implements RpcClient {
         sweepSoon();
     }
 
-    /** One timer for all requests, and none while nothing is asked: an idle lone member must not wake up for it. */
+    /** One timer serves all requests and stops when there are none, so that an idle single member does not wake up. */
     private void sweepSoon() {
         if (!stopped && sweeping.compareAndSet(false, true)) {
             network.timers().schedule(this::sweep, SWEEP_MILLIS, TimeUnit.MILLISECONDS);

@@ -34,7 +34,7 @@ final class PeerLink {
     static final Metadata.Key<String> TARGET = Metadata.Key.of("kvorum-target", Metadata.ASCII_STRING_MARSHALLER);
 
     private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
-    /** After this many requests without any sign of life a new connection is tried: the old one may lead nowhere. */
+    /** Reconnects after this many consecutive timeouts without any traffic, because the connection may be dead. */
     private static final int SILENT_TIMEOUTS = 4;
 
     /** Entries in flight can fill the queues of a slow link and delay heartbeats for this long. */
@@ -57,7 +57,7 @@ final class PeerLink {
     private volatile boolean closed;
     private volatile @Nullable Response lastResponse;
 
-    /** @param patience how long an attempt may take to get through to a member that answers */
+    /** @param patience the timeout of a connection attempt */
     PeerLink(PeerNetwork network, PeerId name, Duration patience, Runnable onReady, Runnable onQuiet) {
         this(network, network::channelTo, name, patience, onReady, onQuiet);
     }
@@ -84,7 +84,7 @@ final class PeerLink {
         return attempt != null && attempt.isReady();
     }
 
-    /** Starts to connect unless that is under way or was tried a moment ago. */
+    /** Starts connecting, unless an attempt is in progress or was made very recently. */
     void connect() {
         if (closed || current.get() != null || System.nanoTime() - lastAttemptNanos < RETRY_NANOS) {
             return;
@@ -96,7 +96,7 @@ final class PeerLink {
         }
     }
 
-    /** Waits for the very first attempt to end, so that a member that just started need not lose its first election. */
+    /** Waits for the first connection attempt to finish, so that a member that just started does not lose its first election. */
     void awaitFirst(Duration atMost) throws InterruptedException {
         connect();
         var _ = firstTried.await(atMost.toMillis(), TimeUnit.MILLISECONDS);
@@ -115,9 +115,8 @@ final class PeerLink {
     }
 
     /**
-     * A heartbeat says behind which entry it was sent. When it overtakes entries on the other stream, the follower would
-     * deny having that one, and the leader would probe. So it then claims none, as the library itself has it when the
-     * entry is compacted; the commit index travels with the entries.
+     * A heartbeat names the previous entry. If it overtakes entries on the other stream, the follower would reject it and the leader
+     * would probe. In that case it names no entry, as JRaft does for a compacted one; the entries carry the commit index.
      */
     private static Message overtaking(Attempt attempt, Message request) {
         return request instanceof RpcRequests.AppendEntriesRequest heartbeat
@@ -126,7 +125,7 @@ final class PeerLink {
                 : request;
     }
 
-    /** Records how far the peer's log goes, according to its response. */
+    /** Records the peer's last log index from its response. */
     void responded(RpcRequests.AppendEntriesRequest request, RpcRequests.AppendEntriesResponse response) {
         if (response.hasLastLogIndex()) {
             lastResponse = new Response(response.getLastLogIndex(), System.nanoTime());
@@ -141,19 +140,19 @@ final class PeerLink {
                         last.lastIndex(), Duration.ofNanos(System.nanoTime() - last.atNanos()), isReady()));
     }
 
-    /** Whether entries are on their way to the peer and not answered yet. */
+    /** Returns true if entries are in flight to the peer. */
     boolean hasAppendsUnderWay() {
         Attempt attempt = current.get();
         return attempt != null && attempt.isReady() && attempt.stream(Lane.BULK).hasAppendsUnderWay();
     }
 
-    /** Ends the wait of requests whose time is over; true when more are waiting. */
+    /** Fails the requests that have timed out. Returns true if others are still pending. */
     boolean expire(long nowNanos) {
         Attempt attempt = current.get();
         return attempt != null && attempt.expire(nowNanos);
     }
 
-    /** Gives up an attempt that stands nowhere yet, since there is a better address. */
+    /** Abandons an unfinished connection attempt, because there is a better address. */
     void dialAnew() {
         Attempt attempt = current.get();
         if (attempt != null && !attempt.isReady()) {
@@ -163,7 +162,7 @@ final class PeerLink {
         connect();
     }
 
-    /** Breaks the connection; the next request makes a new one. */
+    /** Closes the connection. The next request opens a new one. */
     void drop(String reason) {
         Attempt attempt = current.get();
         if (attempt != null) {
@@ -201,7 +200,7 @@ final class PeerLink {
             }
         }
 
-        /** Something may listen there that never answers. */
+        /** The address may accept connections but never respond. */
         private void giveUp() {
             if (!isReady()) {
                 end("the peer did not respond within " + patience);
@@ -253,7 +252,7 @@ final class PeerLink {
         }
 
         boolean isReady() {
-            // Asked several times for each message.
+            // Called several times for each message.
             return streams != null
                     && stream(Lane.CONTROL).isOpen()
                     && stream(Lane.BULK).isOpen();

@@ -17,7 +17,7 @@ public final class PeerName {
         return of(member.id(), member.peerAddress());
     }
 
-    /** Colons separate fields in the library's text form, so an IPv6 address is written with underscores. */
+    /** Colons separate fields in JRaft's text form, so an IPv6 address is written with underscores. */
     public static PeerId of(MemberId id, InetSocketAddress address) {
         return new PeerId("%016x@%s".formatted(id.value(), host(address).replace(':', '_')), address.getPort());
     }

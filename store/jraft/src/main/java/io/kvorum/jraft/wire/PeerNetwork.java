@@ -75,7 +75,8 @@ public final class PeerNetwork implements AutoCloseable {
         this.timers = timers;
         this.loops = new MultiThreadIoEventLoopGroup(
                 2, UrgentThreads.by(new DefaultThreadFactory("peer-network", true)), NioIoHandler.newFactory());
-        // A full queue is answered with "busy". Eight threads, since an InstallSnapshot holds one as long as it takes.
+        // A full queue results in a "busy" response. Eight threads, because an InstallSnapshot occupies one until it
+        // finishes.
         this.workers = new ThreadPoolExecutor(
                 8,
                 8,
@@ -103,14 +104,14 @@ public final class PeerNetwork implements AutoCloseable {
         return traffic.computeIfAbsent(peer, _ -> new TrafficCounter());
     }
 
-    /** What went between this member and each other one, in the order of their ids. */
+    /** The traffic between this member and each peer, ordered by ID. */
     public Map<MemberId, PeerTraffic> traffic() {
         Map<MemberId, PeerTraffic> all = new TreeMap<>(Comparator.comparing(MemberId::value, Long::compareUnsigned));
         traffic.forEach((peer, counter) -> all.put(peer, counter.traffic()));
         return all;
     }
 
-    /** Why a member whose identity is proven may not be spoken with all the same; null when it may. */
+    /** The reason to reject an authenticated member; null if it is accepted. */
     @Nullable
     String refusalOf(MemberId peer, Metadata headers) {
         String other = headers.get(PeerLink.CLUSTER);
@@ -136,7 +137,7 @@ public final class PeerNetwork implements AutoCloseable {
         return timers;
     }
 
-    /** TLS takes a buffer of 17 KB for every record: one small pool of which the network's threads alone keep shares. */
+    /** TLS needs a 17 KB buffer for every record. One small pool serves them, with caches only for the network threads. */
     private static ByteBufAllocator buffers() {
         return new PooledByteBufAllocator(
                 false,

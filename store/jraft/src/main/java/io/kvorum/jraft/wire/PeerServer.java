@@ -82,7 +82,7 @@ public final class PeerServer implements RpcServer {
         return stream;
     }
 
-    /** A peer tries again many times a second; it is told of once a minute. */
+    /** Logs a rejection at most once a minute, because a peer retries many times per second. */
     private void tell(String refused, ServerCall<Frame, Frame> call) {
         long now = System.nanoTime();
         if (told.size() > MOST_TOLD) {
@@ -128,7 +128,7 @@ public final class PeerServer implements RpcServer {
         return processors.get(request.getClass().getName());
     }
 
-    /** Calls back, on a thread of the network, whenever a peer hands in an entry or asks how far to read. */
+    /** Calls back on a network thread whenever a peer forwards an entry or requests a read index. */
     public void whenAsked(Runnable callback) {
         onAsked = callback;
     }
@@ -155,14 +155,14 @@ public final class PeerServer implements RpcServer {
             return;
         }
         try {
-            // The listeners are the library's, which may take its locks: not on a network thread.
+            // JRaft's listeners may take its locks, so they must not run on a network thread.
             network.workers().execute(() -> closeListeners.forEach(l -> l.onClosed(stream.toString(), stream)));
         } catch (RejectedExecutionException _) {
-            // Stopping, or too busy: it keeps no threads for peers that it would have to end.
+            // Stopping or too busy. JRaft keeps no per-peer threads that would need stopping.
         }
     }
 
-    /** Breaks all connections others made. */
+    /** Closes all inbound connections. */
     public void dropAll(String reason) {
         List.copyOf(streams).forEach(stream -> stream.drop(reason));
     }

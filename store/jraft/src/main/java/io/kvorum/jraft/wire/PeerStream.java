@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  */
 final class PeerStream {
-    /** Requests that the connection does not take yet wait here; beyond this many bytes they fail at once. */
+    /** The limit on requests queued for the connection. Further requests fail immediately. */
     private static final long WAITING_BYTES = 32L << 20;
 
     /** The slowest link on which entries still arrive in time: 128 kbit/s. */
@@ -41,7 +41,7 @@ final class PeerStream {
 
     /** Receives the stream's events on a network thread. */
     interface Listener {
-        /** Why the other end is not who it should be; null when it is. */
+        /** The reason why the peer is not the expected member; null if it is. */
         @Nullable
         String refusal(io.grpc.Attributes connection, Metadata headers);
 
@@ -51,7 +51,7 @@ final class PeerStream {
 
         void answered(long tookNanos);
 
-        /** The last entries on their way were answered. */
+        /** Called when all entries in flight are acknowledged. */
         void quiet();
     }
 
@@ -65,7 +65,7 @@ final class PeerStream {
     private final Lane lane;
     private final Map<Long, Pending> pending = new ConcurrentSkipListMap<>();
     private volatile long lastMessageNanos = System.nanoTime();
-    /** Guards the call, which takes one thread at a time, and what waits for it. */
+    /** Guards the call, which is not thread-safe, and its queue. */
     private final ReentrantLock lock = new ReentrantLock();
 
     private final Deque<Frame> waiting = new ArrayDeque<>();
@@ -86,7 +86,7 @@ final class PeerStream {
         return phase == Phase.OPEN;
     }
 
-    /** How many requests in a row got no answer in time while nothing else arrived either. */
+    /** The number of consecutive requests that timed out while nothing else arrived. */
     int silentTimeouts() {
         return silentTimeouts.get();
     }
@@ -114,7 +114,7 @@ final class PeerStream {
         return appends.get() > 0;
     }
 
-    /** Who asked, once; null when the answer came already. */
+    /** Removes and returns the pending request; null if its response has already arrived. */
     private @Nullable Pending take(Long id) {
         Pending asked = pending.remove(id);
         if (asked != null && asked.isAppend() && appends.decrementAndGet() == 0) {
@@ -123,7 +123,7 @@ final class PeerStream {
         return asked;
     }
 
-    /** Why the frame was not taken; null when it was. */
+    /** Returns the reason why the frame was rejected; null if it was accepted. */
     private @Nullable String send(Frame frame) {
         lock.lock();
         try {
@@ -146,7 +146,7 @@ final class PeerStream {
         }
     }
 
-    /** The library may reuse the buffer of a request as soon as the request has failed. */
+    /** JRaft may reuse the buffer of a request as soon as the request has failed. */
     private static Frame detached(Frame frame) {
         if (frame.message() instanceof RpcRequests.AppendEntriesRequest append && append.hasData()) {
             ByteString copy = UnsafeByteOperations.unsafeWrap(append.getData().toByteArray());
@@ -216,7 +216,7 @@ final class PeerStream {
         end(reason, () -> {});
     }
 
-    /** Nobody may find the stream open and its call cancelled: the library would lose its place with the peer for good. */
+    /** No thread may see the stream open while its call is cancelled: JRaft would permanently lose its position for the peer. */
     private void end(String reason, Runnable hangUp) {
         Deque<Frame> unsent;
         lock.lock();

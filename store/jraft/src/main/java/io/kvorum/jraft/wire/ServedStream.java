@@ -26,20 +26,20 @@ import org.slf4j.LoggerFactory;
 final class ServedStream extends ServerCall.Listener<Frame> implements Connection {
     private static final Logger LOG = LoggerFactory.getLogger(ServedStream.class);
 
-    /** Several times what a leader has on its way. */
+    /** Several times the number of batches that a leader has in flight. */
     private static final int MOST_WAITING = 512;
 
     private final MemberId peer;
     private final ServerCall<Frame, Frame> call;
     private final PeerServer server;
     private final Map<String, Object> attributes = new ConcurrentHashMap<>();
-    /** Guards the call, which takes one thread at a time. */
+    /** Guards the call, which is not thread-safe. */
     private final ReentrantLock lock = new ReentrantLock();
 
     /**
-     * Takes entries one batch after the other, since their order matters. The library's own threads for that are ended under
-     * a lock that what still waits for them needs: when a busy leader died, each follower would stand still for 15 s.
-     * Full, which a leader's limit of batches on their way does not let happen, it answers "busy".
+     * Processes batches of entries in order. JRaft shuts down its own threads for this under a lock that their queued tasks need, which
+     * would stall each follower for 15 s when a busy leader fails. A full queue results in a "busy" response, but the leader's in-flight
+     * limit prevents that.
      */
     private final ThreadPoolExecutor entries;
 
@@ -153,7 +153,7 @@ final class ServedStream extends ServerCall.Listener<Frame> implements Connectio
         release();
     }
 
-    /** What came before is still taken, as it would be by any other way. */
+    /** Entries that have already arrived are still processed. */
     private void release() {
         entries.shutdown();
         server.ended(this);

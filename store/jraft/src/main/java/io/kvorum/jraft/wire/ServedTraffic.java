@@ -35,7 +35,7 @@ final class ServedTraffic extends ServerStreamTracer.Factory {
                     counter = network.trafficWith(peer);
                 }
             } catch (IllegalArgumentException e) {
-                counter = null; // the server refuses it and says why
+                counter = null; // the server rejects it and logs the reason
             }
         }
 

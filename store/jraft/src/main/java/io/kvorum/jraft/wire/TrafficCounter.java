@@ -33,7 +33,7 @@ final class TrafficCounter {
         return new PeerTraffic(roundTrips, sentBytes.sum(), receivedBytes.sum(), failures.sum());
     }
 
-    /** For the streams on which this member asks. */
+    /** Traces the streams on which this member is the client. */
     ClientStreamTracer.Factory ofAsking() {
         return new ClientStreamTracer.Factory() {
             @Override

@@ -66,9 +66,7 @@ class SegmentedLogTest {
         }
     }
 
-    /**
-     * A seeded walk against a list: appends, cuts at both ends, resets, reopenings. A failure names the seed.
-     */
+    /** Compares seeded random appends, truncations, resets and reopenings with a list. A failure reports the seed. */
     @Test
     void theLogIsAListWhateverHappensToIt() throws IOException {
         for (long seed = 1; seed <= 60; seed++) {
@@ -194,7 +192,7 @@ class SegmentedLogTest {
         byte[] whole = Files.readAllBytes(file);
         for (long cut = begin; cut <= end; cut++) {
             byte[] torn = java.util.Arrays.copyOf(whole, (int) cut);
-            // once the file ends there, once zeros were preallocated behind
+            // once with the file ending there, and once followed by preallocated zeros
             for (int padding : List.of(0, 64)) {
                 Files.write(file, java.util.Arrays.copyOf(torn, (int) cut + padding));
                 checkRecovered(acknowledged, last, cut == end, "cut at " + cut + " with " + padding);
@@ -221,7 +219,7 @@ class SegmentedLogTest {
         }
     }
 
-    /** Pages reach the disk in any order: the beginning of the last batch may be missing while its end is there. */
+    /** Pages reach the disk in any order: the start of the last batch may be missing while its end is present. */
     @Test
     void aHoleInTheLastBatchIsATornWrite() throws IOException {
         long begin;
@@ -310,7 +308,7 @@ class SegmentedLogTest {
         assertThatThrownBy(this::open).isInstanceOf(LogCorrupt.class).hasMessageContaining("the previous segment");
     }
 
-    /** A reset first makes the new segment, then deletes the others: a crash may leave any of them behind. */
+    /** A reset creates the new segment before it deletes the others, so a crash may leave any of them. */
     @Test
     void aResetThatWasInterruptedIsFinishedAtTheNextStart() throws IOException {
         Path kept = folder.resolve("kept");

@@ -66,7 +66,7 @@ class PeerClientTest {
         }
     }
 
-    /** Its caller would wait for ever, and what it keeps for the answer would never be free again. */
+    /** Otherwise the caller would wait forever and never release the request's resources. */
     @Test
     void responseArrivesWhileTheThreadPoolIsSaturated() throws Exception {
         var burst = new CountDownLatch(1);
@@ -92,7 +92,7 @@ class PeerClientTest {
         }
     }
 
-    /** Until no thread is left that could end what it does and make room. */
+    /** Fills the pool until no thread can finish its task and free a slot. */
     private static void fill(PeerNetwork network, CountDownLatch burst) {
         ThreadPoolExecutor workers = network.workers();
         var busy = new AtomicInteger();

@@ -49,7 +49,7 @@ class PeerLinkTest {
         }
     }
 
-    /** The consensus library connects while it holds a lock that it does not release after an exception. */
+    /** JRaft connects while it holds a lock that it does not release after an exception. */
     @Test
     void aFailureToOpenTheStreamsEndsTheAttemptWithoutAnException() throws Exception {
         var here = new InetSocketAddress(InetAddress.getLoopbackAddress(), 1);

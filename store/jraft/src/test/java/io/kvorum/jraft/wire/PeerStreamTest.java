@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 class PeerStreamTest {
     private final List<String> outcomes = new ArrayList<>();
 
-    /** Whoever asks would get an exception from a call that was cancelled, and the consensus library takes none. */
+    /** A cancelled call would throw at the sender, and JRaft does not handle exceptions there. */
     @Test
     void requestOnAClosedStreamFailsAsNotSent() {
         var channel = new OneCallChannel();

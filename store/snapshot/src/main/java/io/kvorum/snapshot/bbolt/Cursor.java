@@ -21,10 +21,10 @@ public final class Cursor {
     }
 
     /**
-     * Moves to the next entry, at first to the first.
+     * Moves to the next entry; the first call moves to the first one.
      *
-     * @return whether there is one
-     * @throws SnapshotDamaged when the way there is damaged
+     * @return false at the end
+     * @throws SnapshotDamaged if a page is damaged
      */
     public boolean next() {
         while (!path.isEmpty()) {
@@ -43,7 +43,7 @@ public final class Cursor {
         return false;
     }
 
-    /** The key of the place, which must come after everything seen so far. */
+    /** The element's key, which must be greater than all previous keys. */
     private Bytes after(Place place) {
         Bytes key = place.node.key(place.index);
         if (last != null && key.compareTo(last) <= 0) {
@@ -79,7 +79,7 @@ public final class Cursor {
         return here().node.value(here().index);
     }
 
-    /** @throws SnapshotDamaged when the entry is a bucket: etcd keeps none within a bucket */
+    /** @throws SnapshotDamaged if the entry is a nested bucket, which etcd never writes */
     public void mustBePlain() {
         if (isBucket()) {
             throw damaged("found a nested bucket, which etcd never writes");
@@ -90,12 +90,12 @@ public final class Cursor {
         return here().node.isBucket(here().index);
     }
 
-    /** Where the value starts in the file. */
+    /** The file offset of the value. */
     long valueAt() {
         return here().node.valueAt(here().index);
     }
 
-    /** The complaint of a reader who finds the entry's key or value senseless. */
+    /** Creates the exception for a malformed key or value of the current entry. */
     public SnapshotDamaged damaged(String what) {
         long start = valueAt();
         return new SnapshotDamaged(pages.file(), start - key().length(), start + value().length(), what);

@@ -30,9 +30,9 @@ public final class DatabaseFile implements AutoCloseable {
     /**
      * Opens a file for reading.
      *
-     * @param trailerBytes how many bytes at the end of the file do not belong to the database
-     * @throws SnapshotDamaged when it is not such a file or is cut
-     * @throws SnapshotInaccessible when the disk refuses
+     * @param trailerBytes the number of bytes at the end of the file that are not part of the database
+     * @throws SnapshotDamaged if it is not a bbolt file or is truncated
+     * @throws SnapshotInaccessible on an I/O error
      */
     public static DatabaseFile open(Path file, int trailerBytes) {
         try {
@@ -144,7 +144,7 @@ public final class DatabaseFile implements AutoCloseable {
     public interface Visitor {
         void bucket(Bytes name);
 
-        /** @param entry standing at the entry, not to be moved */
+        /** @param entry a cursor at the entry, which must not be moved */
         void entry(Bytes bucket, Cursor entry);
     }
 }

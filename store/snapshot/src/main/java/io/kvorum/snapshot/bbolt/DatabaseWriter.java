@@ -35,9 +35,9 @@ public final class DatabaseWriter implements AutoCloseable {
     }
 
     /**
-     * Starts a file that is not there yet.
+     * Creates a new file.
      *
-     * @throws SnapshotInaccessible when it is there, or the disk refuses
+     * @throws SnapshotInaccessible if it already exists, or on an I/O error
      */
     public static DatabaseWriter create(Path file) {
         try {
@@ -53,7 +53,7 @@ public final class DatabaseWriter implements AutoCloseable {
         }
     }
 
-    /** Ends the bucket under way and starts another one, which may stay empty; buckets come in any order, each once. */
+    /** Finishes the current bucket and starts another, which may stay empty. Buckets may be written in any order, each once. */
     public void bucket(Bytes name) {
         endBucket();
         if (buckets.containsKey(name)) {
@@ -63,7 +63,7 @@ public final class DatabaseWriter implements AutoCloseable {
         bucket = new TreeWriter(sink);
     }
 
-    /** Adds an entry to the bucket under way; keys come in ascending order. */
+    /** Adds an entry to the current bucket. Keys must be in ascending order. */
     public void put(Bytes key, Bytes value) {
         if (name == null) {
             throw new IllegalStateException("an entry needs a bucket first");
@@ -87,9 +87,9 @@ public final class DatabaseWriter implements AutoCloseable {
     }
 
     /**
-     * Completes the file and waits until the disk has it.
+     * Completes and syncs the file.
      *
-     * @return its bytes
+     * @return its size in bytes
      */
     public long finish() {
         endBucket();
@@ -101,7 +101,7 @@ public final class DatabaseWriter implements AutoCloseable {
             long root = top.finish();
             long freelist = sink.emptyFreelist();
             sink.flush();
-            // The rest before the metas: a file whose metas are whole is whole.
+            // Syncs the data before the meta pages, so that valid meta pages imply a complete file.
             channel.force(true);
             writeMeta(0, new Meta(PAGE_SIZE, root, 0, freelist, sink.nextPage(), TRANSACTION));
             writeMeta(1, new Meta(PAGE_SIZE, root, 0, freelist, sink.nextPage(), TRANSACTION - 1));

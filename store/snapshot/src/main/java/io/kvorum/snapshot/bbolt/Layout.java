@@ -21,10 +21,10 @@ final class Layout {
     /** Flag of a leaf's element whose value is a bucket. */
     static final int IS_BUCKET = 0x01;
 
-    /** A freelist of this count or longer keeps its count in its first word. */
+    /** A freelist with this many entries or more stores its count in its first word. */
     static final int LONG_COUNT = 0xFFFF;
 
-    /** In place of the freelist's page: the file has none, whoever opens it for writing gathers it. */
+    /** The freelist page ID of a file without a freelist. A writer rebuilds the list when it opens the file. */
     static final long NO_FREELIST = -1L;
 
     static final int FIRST_DATA_PAGE = 2;
@@ -32,7 +32,7 @@ final class Layout {
     static final int MOST_PAGE_SIZE = 65_536;
     static final int MOST_KEY_BYTES = 32_768;
 
-    /** Far above what etcd's largest request makes of a page, far below what would endanger the heap. */
+    /** Far larger than a page with etcd's largest request, but small enough for the heap. */
     static final long MOST_NODE_BYTES = 64L << 20;
 
     /** A tree of this height would have more leaves than a file has bytes. */

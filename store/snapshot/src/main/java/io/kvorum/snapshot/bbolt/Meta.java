@@ -45,7 +45,7 @@ record Meta(int pageSize, long root, long sequence, long freelist, long pages, l
         return Optional.of(new Meta(pageSize, in.getLong(), in.getLong(), in.getLong(), in.getLong(), in.getLong()));
     }
 
-    /** FNV-1a of 64 bits over what stands before the checksum. */
+    /** The 64-bit FNV-1a hash of the fields before the checksum. */
     private static long checksum(byte[] page) {
         long hash = FNV_START;
         for (int i = Layout.HEADER; i < Layout.HEADER + CHECKED; i++) {

@@ -98,7 +98,7 @@ final class Node {
         return (int) (keyStart(index) + keyBytes(index));
     }
 
-    /** Where the value starts in the file. */
+    /** The file offset of the value. */
     long valueAt(int index) {
         return at + valueStart(index);
     }

@@ -97,7 +97,7 @@ final class PageSink {
         }
     }
 
-    /** @return the bytes of all pages this one takes */
+    /** @return the size of this page in bytes, including its overflow pages */
     private long begin(int flags, int count, long contentBytes) throws IOException {
         long pages = (contentBytes + pageSize - 1) / pageSize;
         room(Layout.HEADER);

@@ -70,7 +70,7 @@ final class Pages {
         return file;
     }
 
-    /** @param seen takes the pages that were read; a page that is in it already is reached twice, which is damage */
+    /** @param seen collects the IDs of the pages read; a page that is referenced twice is corruption */
     Node node(long id, BitSet seen) {
         try {
             // Most nodes are one page: it is read at once, not its header first.
@@ -141,7 +141,7 @@ final class Pages {
         }
     }
 
-    /** Where a page begins, which is within the file. */
+    /** The file offset of a page, checked to be within the file. */
     private long at(long id) {
         long pageSize = meta.pageSize();
         if (id < Layout.FIRST_DATA_PAGE || id >= meta.pages() || id >= Integer.MAX_VALUE) {

@@ -11,7 +11,7 @@ public final class SnapshotDamaged extends RuntimeException {
     private final long toByte;
     private final String what;
 
-    /** @param toByte the first byte behind the damaged stretch */
+    /** @param toByte the first byte after the damaged range */
     public SnapshotDamaged(Path file, long fromByte, long toByte, String what) {
         super("snapshot %s is damaged in bytes %d to %d: %s; copy it again or use another snapshot"
                 .formatted(file, fromByte, toByte, what));

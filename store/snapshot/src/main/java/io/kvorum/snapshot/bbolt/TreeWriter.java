@@ -58,7 +58,7 @@ final class TreeWriter {
         long page = sink.leaf(leaf);
         leaf.clear();
         leafBytes = Layout.HEADER;
-        // Its own copy: the key may share the memory of much more, and waits here for long.
+        // Copies the key, which is held for a long time and may be a slice of a much larger buffer.
         add(0, new Child(Bytes.wrap(first.toByteArray()), page));
     }
 
@@ -85,7 +85,7 @@ final class TreeWriter {
         return parent;
     }
 
-    /** Writes what is left; the tree takes no more entries. */
+    /** Writes the remaining pages. No more entries may be added. */
     long finish() throws IOException {
         if (branches.isEmpty()) {
             return sink.leaf(leaf);
@@ -101,7 +101,7 @@ final class TreeWriter {
         return flush(branches.get(level)).page();
     }
 
-    /** As {@link #finish()}, for the value of a bucket: a small tree goes into the value itself. */
+    /** Like {@link #finish()}, but returns the value of a bucket, in which a small tree is inlined. */
     Bytes finishBucket() throws IOException {
         boolean isInline = branches.isEmpty() && leafBytes <= sink.pageSize() / 4;
         if (!isInline) {

@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 
 /** The files of a catalogue: the snapshot directory and the metadata next to it. Guarded by the catalogue's lock. */
 record Folder(Path snapshots, Path metadata) {
-    /** What a save under way is called; left behind only by a process that was killed. */
+    /** The suffix of a snapshot that is being saved. Only a killed process leaves such a file. */
     static final String PART = ".part";
 
     private static final int MOST_METADATA_BYTES = 1 << 20;
@@ -82,7 +82,7 @@ record Folder(Path snapshots, Path metadata) {
                 : Optional.empty();
     }
 
-    /** What is known comes first: a snapshot under its name is a whole one, with all that belongs to it. */
+    /** Writes the metadata first, so that a snapshot with its final name is always complete. */
     void publish(Path part, SnapshotName name, Particulars particulars) throws IOException {
         Path known = metadata.resolve(name.text());
         AtomicFile.write(known, particulars.toJson(), "rw-------");

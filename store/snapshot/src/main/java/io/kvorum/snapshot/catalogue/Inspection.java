@@ -40,7 +40,7 @@ public record Inspection(
         boolean isComplete) {
     private static final int MOST_NODES = 1000;
     private static final int MOST_KINDS = 10_000;
-    /** Kinds past the most. */
+    /** The label for kinds beyond the limit. */
     private static final String OTHER_KINDS = "other kinds";
 
     private static final Bytes SYSTEM_NAMESPACE = Bytes.utf8("/registry/namespaces/kube-system");
@@ -48,7 +48,7 @@ public record Inspection(
     private static final Pattern UID = Pattern.compile("[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}");
 
     private static final Bytes BOOTSTRAP = Bytes.utf8("/bootstrap/");
-    /** Each token that is still good has one; their values are held in memory. */
+    /** There is one for each valid token, and their values are held in memory. */
     private static final int MOST_BOOTSTRAP = 16;
 
     public Inspection {
@@ -58,9 +58,9 @@ public record Inspection(
     }
 
     /**
-     * Reads the file through and believes nothing: its checksum, its pages and each of its records.
+     * Reads the whole file and verifies its checksum, its pages and each record.
      *
-     * @throws SnapshotDamaged when anything is not as it must be
+     * @throws SnapshotDamaged if a check fails
      */
     public static Inspection of(Path file) {
         try (SnapshotFile snapshot = SnapshotFile.open(file)) {
@@ -85,7 +85,7 @@ public record Inspection(
                 !tally.alive.isFull());
     }
 
-    /** All objects together. */
+    /** The total number of objects. */
     public long objectCount() {
         return sum(objects);
     }
@@ -117,7 +117,7 @@ public record Inspection(
             }
         }
 
-        /** A copy, for what the record gives out keeps its whole page in memory. */
+        /** Copies the value, because a slice would retain its whole page. */
         private void seal(String name, boolean isDeletion, Bytes sealed) {
             if (isDeletion) {
                 bootstrap.remove(name);

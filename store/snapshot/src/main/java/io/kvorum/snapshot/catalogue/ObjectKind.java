@@ -10,7 +10,7 @@ final class ObjectKind {
 
     private ObjectKind() {}
 
-    /** A resource's plural, with its group where the key tells it; empty for what is no object. */
+    /** The plural resource name, with its group if the key contains it. Empty if the key is not that of an object. */
     static Optional<String> of(String key) {
         if (!key.startsWith(REGISTRY)) {
             return Optional.empty();

@@ -33,7 +33,7 @@ public record Particulars(
         objects = Collections.unmodifiableSortedMap(new TreeMap<>(objects));
     }
 
-    /** All objects together. */
+    /** The total number of objects. */
     public long objectCount() {
         return Inspection.sum(objects);
     }
@@ -64,7 +64,7 @@ public record Particulars(
         return JSON.writeValueAsString(tree) + "\n";
     }
 
-    /** Empty when this is not of ours: the snapshot is no worse for it. */
+    /** Empty if the text is not Kvorum's metadata. The snapshot is still usable. */
     static Optional<Particulars> parse(String json) {
         try {
             var tree = JSON.readTree(json);

@@ -32,10 +32,10 @@ public sealed interface Resolution<S extends NamedSnapshot> {
     Pattern DATED = Pattern.compile("(.*?)-?(\\d{4}-\\d{2}-\\d{2})");
 
     /**
-     * Takes the snapshot of that name; else the newest whose name begins so; else, where the text ends in a date such as
-     * {@code 2026-02-09}, the newest of that day whose name begins with what stands before the date.
+     * Selects the snapshot with that name, or else the newest with that prefix. Otherwise, if the text ends in a date such as {@code
+     * 2026-02-09}, selects the newest of that day whose name starts with the text before the date.
      *
-     * @param zone in which the day is meant
+     * @param zone the time zone of the date
      */
     static <S extends NamedSnapshot> Resolution<S> of(String text, List<S> all, ZoneId zone) {
         for (S each : all) {

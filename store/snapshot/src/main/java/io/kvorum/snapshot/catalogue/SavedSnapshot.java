@@ -13,7 +13,7 @@ import java.util.Optional;
 public record SavedSnapshot(
         SnapshotName name, Path file, long sizeBytes, Instant createdAt, Optional<Particulars> particulars)
         implements NamedSnapshot {
-    /** As K3s writes it. */
+    /** The location in K3s's format. */
     public String location() {
         return "file://" + file.toAbsolutePath();
     }

@@ -5,7 +5,7 @@ import io.kvorum.model.Bytes;
 /** A bounded set of 64-bit key hashes, used to count the keys of any snapshot in little memory. Not thread-safe. */
 final class SeenKeys {
     private static final int LEAST_SLOTS = 1 << 12;
-    /** 32 MiB, room for two million keys; beyond it nothing new is remembered. */
+    /** 32 MiB, enough for two million keys. Further keys are not stored. */
     private static final int MOST_SLOTS = 1 << 22;
 
     private static final long FREE = 0;
@@ -65,12 +65,12 @@ final class SeenKeys {
         return true;
     }
 
-    /** Whether there were more keys than can be remembered: what was counted is too much then. */
+    /** Returns true if the capacity was exceeded, in which case the counts are too high. */
     boolean isFull() {
         return isFull;
     }
 
-    /** Where the hash is, or the free slot where it may go. */
+    /** The slot that contains the hash, or the free slot for it. */
     private int slotOf(long hash) {
         int at = (int) hash & (slots.length - 1);
         while (slots[at] != FREE && slots[at] != hash) {

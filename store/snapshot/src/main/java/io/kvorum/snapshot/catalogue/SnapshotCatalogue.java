@@ -37,11 +37,11 @@ public final class SnapshotCatalogue {
     }
 
     /**
-     * Writes the content, reads it through again, and only then gives it its name.
+     * Writes the content, verifies it, and only then gives it its final name.
      *
-     * @throws SaveBusy when another save is under way
-     * @throws SnapshotDamaged when the disk gives back other than was written
-     * @throws SnapshotInaccessible when the disk refuses
+     * @throws SaveBusy if another save is in progress
+     * @throws SnapshotDamaged if the file differs from what was written
+     * @throws SnapshotInaccessible on an I/O error
      */
     public SavedSnapshot save(SaveOrder order, SnapshotContent content, Instant now, SaveProgress progress) {
         if (!saving.tryLock()) {
@@ -75,7 +75,7 @@ public final class SnapshotCatalogue {
         }
     }
 
-    /** Two in one second get names of two seconds. */
+    /** A second snapshot within one second is named after the next second. */
     private SnapshotName freeName(SaveOrder order, Instant now) {
         Instant at = now;
         SnapshotName name = SnapshotName.of(order.prefix(), order.node(), at, order.isCompressed());
@@ -110,7 +110,7 @@ public final class SnapshotCatalogue {
         return seen;
     }
 
-    /** The archive is unpacked again too: what was packed must come out. */
+    /** Compresses the file, and verifies the archive by unpacking it. */
     private static void compress(Path plain, SnapshotName name, Path zip, SaveProgress progress) throws IOException {
         String entry = name.text().substring(0, name.text().length() - SnapshotName.COMPRESSED.length());
         ZipArchive.pack(plain, entry, zip, done -> progress.reached(Step.COMPRESSING, done));
@@ -127,7 +127,7 @@ public final class SnapshotCatalogue {
         }
     }
 
-    /** By their time, the oldest first. */
+    /** The snapshots, oldest first. */
     public List<SavedSnapshot> list() {
         try {
             List<SavedSnapshot> found = new ArrayList<>();
@@ -141,7 +141,7 @@ public final class SnapshotCatalogue {
         }
     }
 
-    /** Empty when it was deleted meanwhile, or no snapshot can be called so. */
+    /** Empty if the file was just deleted or its name is not a valid snapshot name. */
     private Optional<SavedSnapshot> read(Path file) throws IOException {
         try {
             var name = new SnapshotName(file.getFileName().toString());
@@ -179,7 +179,7 @@ public final class SnapshotCatalogue {
         return List.copyOf(old);
     }
 
-    /** Reads a snapshot through, unpacking it beside first where it is compressed. */
+    /** Reads a whole snapshot. A compressed one is first unpacked next to the archive. */
     public static Inspection inspect(Path file) {
         try (PlainSnapshot plain = PlainSnapshot.of(file)) {
             return Inspection.of(plain.file());

@@ -33,7 +33,7 @@ public record SnapshotName(String text) implements Comparable<SnapshotName> {
         return text.endsWith(COMPRESSED);
     }
 
-    /** When it was taken, as far as the name tells. */
+    /** The creation time, if the name contains it. */
     public Optional<Instant> takenAt() {
         Matcher timed = TIMED.matcher(text);
         try {

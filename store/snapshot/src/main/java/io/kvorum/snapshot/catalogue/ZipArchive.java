@@ -27,7 +27,7 @@ final class ZipArchive {
 
     private ZipArchive() {}
 
-    /** Packs a file and waits until the disk has it. */
+    /** Compresses a file and syncs the archive. */
     static void pack(Path plain, String entryName, Path zip, LongConsumer progress) {
         try (FileChannel channel = secretFile(zip);
                 OutputStream file = Channels.newOutputStream(channel);
@@ -44,9 +44,9 @@ final class ZipArchive {
     }
 
     /**
-     * Unpacks the one file.
+     * Unpacks the single file.
      *
-     * @param mostBytes more than that cannot be a snapshot of ours: an archive can promise endless content
+     * @param mostBytes the size limit, because an archive can expand to any size
      */
     static void unpack(Path zip, Path plain, long mostBytes) {
         try (InputStream file = Files.newInputStream(zip);

@@ -22,23 +22,20 @@ import java.nio.file.Path;
  * old cluster. Stateless.
  */
 public final class SnapshotRestore {
-    /**
-     * So far the revision jumps, as etcd's own advice is: whoever saw revisions that were written after the snapshot
-     * must not meet other content under them.
-     */
+    /** The revision bump that etcd recommends, so that revisions written after the snapshot are never reused for other content. */
     public static final long REVISION_JUMP = 1_000_000_000;
 
-    /** Where a restored member's log begins: behind one entry, so that nobody can follow it from an empty state. */
+    /** The start of a restored member's log. It is after the first entry, so that no member can follow it from an empty state. */
     public static final LogPosition LOG_BEGIN = new LogPosition(1, 1);
 
     private SnapshotRestore() {}
 
     /**
-     * Restores a snapshot into a folder in which there is no state yet.
+     * Restores a snapshot into a directory that has no state yet.
      *
-     * @param jump by how much the revision is raised, and all history before it counts as compacted; 0 leaves both
+     * @param jump the revision bump, which also marks all earlier history as compacted; 0 does neither
      * @return the revision of the new state
-     * @throws SnapshotDamaged when the file is not whole; the folder holds a part then and is to be deleted
+     * @throws SnapshotDamaged if the file is damaged; the caller must then delete the partial directory
      */
     public static Revision into(Path dataFolder, Path snapshot, long jump) {
         try (SnapshotFile file = SnapshotFile.open(snapshot);

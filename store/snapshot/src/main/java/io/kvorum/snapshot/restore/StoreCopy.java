@@ -38,12 +38,12 @@ public final class StoreCopy {
     public record Copied(Revision revision, long keys) {}
 
     /**
-     * Copies into a folder in which there is no state yet; after a failure it holds a part and is to be deleted.
+     * Copies into a directory that has no state yet. After a failure, the caller must delete the partial directory.
      *
-     * @param isDatabase whether it knows a key's lease by its seconds, which begin anew then; of others the leases cannot be
-     *     read, and their keys stay for good
-     * @throws io.kvorum.store.StoreException when the source cannot be read
-     * @throws OperatorError when the copy does not hold as many keys as the source
+     * @param isDatabase whether the source is a SQL store, whose TTLs restart in the copy; the leases of other stores cannot be read, so
+     *     their keys never expire
+     * @throws io.kvorum.store.StoreException if the source cannot be read
+     * @throws OperatorError if the copy has a different number of keys than the source
      */
     public static Copied into(Path dataFolder, Store source, boolean isDatabase) {
         try (RestoredState state = RestoredState.create(dataFolder, CONTENT_BYTES)) {

@@ -12,7 +12,7 @@ import java.time.Instant;
  */
 public record BucketSnapshot(SnapshotName name, S3Settings bucket, long sizeBytes, Instant createdAt, String tokenHash)
         implements NamedSnapshot {
-    /** As K3s writes it: {@code s3://bucket/folder/name}. */
+    /** The location in K3s's format: {@code s3://bucket/prefix/name}. */
     public String location() {
         return bucket.place().location(name);
     }

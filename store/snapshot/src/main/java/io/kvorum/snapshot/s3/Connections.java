@@ -16,7 +16,7 @@ import software.amazon.awssdk.services.s3.S3Configuration;
 
 /** Creates S3 clients from the settings. Stateless. */
 final class Connections {
-    /** With pauses that double up to 20 seconds. */
+    /** The backoff between attempts doubles, up to 20 seconds. */
     private static final int TRIES = 5;
 
     private Connections() {}
@@ -30,10 +30,10 @@ final class Connections {
                 .serviceConfiguration(S3Configuration.builder()
                         .pathStyleAccessEnabled(connection.hasBucketInPath())
                         .expectContinueEnabled(false)
-                        // over plain HTTP; older servers that are not Amazon's refuse a signature for each chunk
+                        // over plain HTTP; older S3-compatible servers reject per-chunk signatures
                         .chunkedEncodingEnabled(false)
                         .build())
-                // parts carry an MD5, which every server checks; newer sums are refused by many that are not Amazon's
+                // parts carry an MD5, which every server checks; many S3-compatible servers reject newer checksums
                 .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
                 .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
                 .overrideConfiguration(

@@ -26,10 +26,10 @@ final class HttpConnections implements UrlConnectionFactory {
     private static final Duration SILENCE_LIMIT = Duration.ofSeconds(60);
 
     private final S3Settings.Connection settings;
-    /** Empty where nothing is to be encrypted: reading the machine's authorities takes a while. */
+    /** Empty without TLS, because reading the host's CAs is slow. */
     private final Optional<SSLSocketFactory> tls;
 
-    /** @throws BucketFailure when the authority of the settings is none */
+    /** @throws BucketFailure if the configured CA is invalid */
     HttpConnections(S3Settings.Connection settings) {
         this.settings = settings;
         this.tls = settings.isPlain() && settings.authority().isEmpty() ? Optional.empty() : Optional.of(tls(settings));
@@ -81,8 +81,8 @@ final class HttpConnections implements UrlConnectionFactory {
     }
 
     /**
-     * For TLS the proxy is told when it asks, since a header would go through the tunnel to the bucket. Without TLS it is
-     * told at once, since content that was sent cannot be sent again.
+     * With TLS, sends the credentials on the proxy's challenge, because a header would go through the tunnel to the bucket. Without TLS,
+     * sends them preemptively, because a request body cannot be resent.
      */
     private static void authenticate(HttpURLConnection connection, ProxyAddress.Credentials credentials) {
         if (connection instanceof HttpsURLConnection) {

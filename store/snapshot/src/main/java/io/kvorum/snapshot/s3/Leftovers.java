@@ -16,7 +16,7 @@ import software.amazon.awssdk.services.s3.model.MultipartUpload;
  */
 final class Leftovers {
     private static final Logger LOG = LoggerFactory.getLogger(Leftovers.class);
-    /** What names of one node and prefix differ in. */
+    /** The part in which the names of one node and prefix differ. */
     private static final String TIME = "\\d+(" + Pattern.quote(SnapshotName.COMPRESSED) + ")?";
 
     private static final Pattern NAME = Pattern.compile("(.*-)" + TIME);
@@ -31,10 +31,7 @@ final class Leftovers {
         this.deadline = deadline;
     }
 
-    /**
-     * Aborts the uploads of snapshots that are called as this one is but for their time. A bucket that does not let us
-     * is no reason not to upload.
-     */
+    /** Aborts the uploads of snapshots whose names differ from this one only in the time. A failure does not prevent the upload. */
     void abortBefore(String folder, SnapshotName name) {
         Matcher parts = NAME.matcher(name.text());
         if (!parts.matches()) {

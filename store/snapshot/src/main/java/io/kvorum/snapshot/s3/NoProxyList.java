@@ -94,7 +94,7 @@ final class NoProxyList {
         return host.startsWith("[") && host.endsWith("]") ? host.substring(1, host.length() - 1) : host;
     }
 
-    /** Whether a host is reached without a proxy; this machine itself always is. */
+    /** Returns true if the host bypasses the proxy, as localhost always does. */
     boolean covers(String name, int port) {
         String plain = withoutBrackets(name.toLowerCase(Locale.ROOT));
         Optional<InetAddress> address = address(plain);

@@ -24,10 +24,10 @@ record ProxyAddress(Proxy.Type type, String host, int port, Optional<Credentials
     }
 
     /**
-     * Reads an address as Go's programs do: without a scheme it is HTTP's, without a port that of the scheme.
+     * Parses an address as Go does: the default scheme is HTTP, and the default port is the scheme's.
      *
-     * @param source what holds it, for the message when it cannot be used
-     * @throws IllegalArgumentException then
+     * @param source the flag or variable, for the error message
+     * @throws IllegalArgumentException if the address is invalid
      */
     static ProxyAddress parse(String text, String source) {
         Matcher parts = FORM.matcher(text.strip());
@@ -76,7 +76,7 @@ record ProxyAddress(Proxy.Type type, String host, int port, Optional<Credentials
                         + "http://USER:PASSWORD@proxy.example:3128 (encode % as %25) or socks5://proxy.example:1080");
     }
 
-    /** The name is left for whoever connects to look up. */
+    /** The hostname is not resolved until a connection is opened. */
     Proxy proxy() {
         return new Proxy(type, InetSocketAddress.createUnresolved(host, port));
     }

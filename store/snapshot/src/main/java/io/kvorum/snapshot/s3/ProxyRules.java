@@ -22,8 +22,8 @@ public final class ProxyRules {
     private final Map<String, String> environment;
 
     /**
-     * @param named by {@code --etcd-s3-proxy}; empty for what the environment says
-     * @throws IllegalArgumentException when no proxy can be named so
+     * @param named the value of {@code --etcd-s3-proxy}; empty to use the environment
+     * @throws IllegalArgumentException if it is not a valid proxy address
      */
     public ProxyRules(String named, Map<String, String> environment) {
         this.named = named.isEmpty() ? Optional.empty() : Optional.of(ProxyAddress.parse(named, "--etcd-s3-proxy"));
@@ -32,9 +32,9 @@ public final class ProxyRules {
     }
 
     /**
-     * The proxy on the way to an address; empty for none.
+     * The proxy for an address; empty for a direct connection.
      *
-     * @throws IllegalArgumentException when a variable that counts for it holds something else
+     * @throws IllegalArgumentException if the applicable variable is not a valid proxy address
      */
     Optional<ProxyAddress> forTarget(URI target) {
         if (named.isPresent()) {
@@ -52,7 +52,7 @@ public final class ProxyRules {
                 set("NO_PROXY", "no_proxy").map(environment::get).orElse(""));
     }
 
-    /** The first of the variables that says something. */
+    /** The first of the variables that is not empty. */
     private Optional<String> set(String... names) {
         return Stream.of(names)
                 .filter(name -> !environment.getOrDefault(name, "").isEmpty())

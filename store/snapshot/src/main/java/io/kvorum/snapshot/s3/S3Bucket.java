@@ -35,13 +35,13 @@ import software.amazon.awssdk.services.s3.model.ServerSideEncryption;
  */
 public final class S3Bucket implements AutoCloseable {
     static final String SUM = "kvorum-sha256";
-    /** As K3s names it. */
+    /** The metadata key that K3s uses. */
     private static final String NODE = "k3s-node-name";
 
     private static final String TOKEN_HASH = "k3s-token-hash";
-    /** K3s keeps an object of the same name there for what it wants to know of a snapshot. */
+    /** The prefix under which K3s stores a snapshot's metadata, as an object of the same name. */
     private static final String K3S_METADATA = ".metadata/";
-    /** Content of a small object, or of one sent in parts; other tags say nothing about it. */
+    /** An ETag that is derived from the content, of a simple or a multipart upload. Other ETags cannot be verified. */
     private static final Pattern TELLING_TAG = Pattern.compile("[0-9a-f]{32}(-\\d+)?");
 
     private static final int MOST_LISTED = 100_000;
@@ -50,7 +50,7 @@ public final class S3Bucket implements AutoCloseable {
     private final SdkHttpClient http;
     private final S3Client client;
 
-    /** @throws BucketFailure when the settings cannot be used, such as an authority that is none */
+    /** @throws BucketFailure if the settings are invalid, such as a malformed CA */
     public S3Bucket(S3Settings settings) {
         this.settings = settings;
         this.http = Connections.http(settings.connection());
@@ -58,11 +58,11 @@ public final class S3Bucket implements AutoCloseable {
     }
 
     /**
-     * Copies a snapshot there and makes sure that it arrived whole. What a killed process left of an upload of the same
-     * node and prefix is deleted first, so two of them must not be under way at a time.
+     * Uploads a snapshot and verifies it. Incomplete uploads with the same node and prefix are deleted first, so two such uploads must
+     * not run concurrently.
      *
-     * @param progress hears how many bytes have arrived
-     * @throws BucketFailure when the bucket refuses, does not answer in time, or holds something else afterwards
+     * @param progress receives the number of uploaded bytes
+     * @throws BucketFailure if the request is rejected or times out, or the stored object differs
      */
     public BucketSnapshot upload(SavedSnapshot snapshot, LongConsumer progress) {
         SnapshotName name = snapshot.name();
@@ -102,7 +102,7 @@ public final class S3Bucket implements AutoCloseable {
         }
     }
 
-    /** Some servers have tags of their own, or tell no size; there the content itself must tell. */
+    /** Verifies the object by downloading it, for servers that use custom ETags or report no size. */
     private void readBack(SavedSnapshot snapshot, Deadline deadline) throws IOException {
         String found = client.getObject(
                 request -> request.bucket(bucket()).key(key(snapshot.name())).overrideConfiguration(deadline::limit),
@@ -112,7 +112,7 @@ public final class S3Bucket implements AutoCloseable {
         }
     }
 
-    /** By their time, the oldest first. */
+    /** The snapshots, oldest first. */
     public List<BucketSnapshot> list() {
         Deadline deadline = Deadline.in(settings.timeout());
         return attempt("list " + location(), () -> {
@@ -147,7 +147,7 @@ public final class S3Bucket implements AutoCloseable {
         }
     }
 
-    /** The hash of the server token that opens a snapshot; empty when the bucket does not tell. */
+    /** The hash of the server token that decrypts a snapshot; empty if it is not available. */
     public String tokenHash(SnapshotName name) {
         Deadline deadline = Deadline.in(settings.timeout());
         return attempt(
@@ -159,9 +159,9 @@ public final class S3Bucket implements AutoCloseable {
     }
 
     /**
-     * Deletes it, and what K3s has put beside it.
+     * Deletes the snapshot and K3s's metadata object for it.
      *
-     * @return whether it was there
+     * @return whether it existed
      */
     public boolean delete(SnapshotName name) {
         Deadline deadline = Deadline.in(settings.timeout());
@@ -188,9 +188,9 @@ public final class S3Bucket implements AutoCloseable {
     }
 
     /**
-     * Fetches a snapshot; the file is there only once it is whole.
+     * Downloads a snapshot. The file appears only when it is complete.
      *
-     * @param target a file that may be there already, and is replaced then
+     * @param target is replaced if it exists
      */
     public void download(SnapshotName name, Path target) {
         Deadline deadline = Deadline.in(settings.timeout());
@@ -263,7 +263,7 @@ public final class S3Bucket implements AutoCloseable {
         return settings.place().prefix() + name.text();
     }
 
-    /** Where the snapshots are. */
+    /** The location of the snapshots. */
     public String location() {
         return "s3://" + bucket() + "/" + settings.place().folder();
     }

@@ -44,14 +44,17 @@ public record S3Settings(Place place, Connection connection, Optional<Credential
             boolean isUnverified,
             String authority,
             ProxyRules proxies) {
-        /** Of a region, or {@code s3.amazonaws.com} for that of any. */
+        /** A regional AWS endpoint, or the global {@code s3.amazonaws.com}. */
         private static final Pattern PUBLIC =
                 Pattern.compile("s3([.-](?!fips|accelerate)[a-z0-9-]+)?\\.amazonaws\\.com");
-        /** Amazon's others: FIPS, dual stack, accelerated, and those of a private network. */
+        /** Other AWS endpoints: FIPS, dual-stack, accelerated and VPC endpoints. */
         private static final Pattern SPECIAL = Pattern.compile("(s3(-fips|-accelerate)?(\\.dualstack)?(\\.[a-z0-9-]+)?"
                 + "|.+\\.s3\\.[a-z0-9-]+\\.vpce)\\.amazonaws\\.com");
 
-        /** Whether the region tells the host, as in K3s, whatever region a public endpoint names; others stay as given. */
+        /**
+         * Returns true if the host is derived from the region. As in K3s, this applies to every public AWS endpoint, whichever region it
+         * names. Other endpoints are used as given.
+         */
         boolean isOfRegion() {
             return !isPlain && isPublic();
         }
@@ -69,7 +72,7 @@ public record S3Settings(Place place, Connection connection, Optional<Credential
             return URI.create((isPlain ? "http://" : "https://") + endpoint);
         }
 
-        /** The endpoint, and the proxy on the way there, for people. */
+        /** A human-readable description of the endpoint and its proxy. */
         public String route() {
             try {
                 return endpoint
@@ -84,7 +87,7 @@ public record S3Settings(Place place, Connection connection, Optional<Credential
 
     /** The bucket addressing style. */
     public enum Lookup {
-        /** In the host's name at Amazon, in the path elsewhere. */
+        /** Virtual-hosted style for AWS, and path style for other servers. */
         AUTO,
         DNS,
         PATH

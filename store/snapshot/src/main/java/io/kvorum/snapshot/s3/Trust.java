@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
 final class Trust {
     private static final Logger LOG = LoggerFactory.getLogger(Trust.class);
 
-    /** Where distributions keep the machine's authorities, such as a site's own; the first that is there counts. */
+    /** The paths of the host's CA bundle in common distributions. The first one that exists is used. */
     static final List<Path> MACHINE = List.of(
             Path.of("/etc/ssl/certs/ca-certificates.crt"),
             Path.of("/etc/pki/tls/certs/ca-bundle.crt"),
@@ -35,8 +35,8 @@ final class Trust {
     private Trust() {}
 
     /**
-     * @param named a file of certificates in PEM form, or such certificates, or the same in base64; may be empty
-     * @throws BucketFailure when what is named is none of these
+     * @param named a PEM certificate file, PEM text, or base64-encoded PEM; may be empty
+     * @throws BucketFailure if it is none of these
      */
     static X509TrustManager of(String named, List<Path> machine) {
         try {
@@ -91,7 +91,7 @@ final class Trust {
                 : Base64.getMimeDecoder().decode(named);
     }
 
-    /** Believes any server, for those who ask for it by {@code --etcd-s3-skip-ssl-verify}. */
+    /** Trusts any server, for {@code --etcd-s3-skip-ssl-verify}. */
     static X509TrustManager trustingAll() {
         return new X509TrustManager() {
             @Override

@@ -26,9 +26,9 @@ import software.amazon.awssdk.services.s3.model.CompletedPart;
 final class Upload {
     private static final int BUFFER_BYTES = 1 << 17;
     private static final long LEAST_PART_BYTES = 16L << 20;
-    /** S3 takes 10,000. */
+    /** S3 allows 10,000. */
     private static final long MOST_PARTS = 9_000;
-    /** Removing the parts of a failed upload is tried even when its own time is over. */
+    /** A failed upload is aborted even after its own timeout. */
     private static final Duration ABORT_LIMIT = Duration.ofSeconds(20);
 
     private final S3Client client;
@@ -45,7 +45,7 @@ final class Upload {
         this.deadline = deadline;
     }
 
-    /** @return the entity tag by which the bucket should know the content */
+    /** @return the expected ETag of the content */
     String send(Map<String, String> metadata, LongConsumer progress) throws IOException {
         long size = Files.size(file);
         if (size <= LEAST_PART_BYTES) {
@@ -106,7 +106,7 @@ final class Upload {
         return CompletedPart.builder().partNumber(number).eTag(tag).build();
     }
 
-    /** Parts that stay behind cost money and are seen by nobody. */
+    /** Aborts the upload, because leftover parts are invisible but incur charges. */
     private void abort(String id) {
         try {
             client.abortMultipartUpload(request -> request.bucket(bucket)
@@ -116,12 +116,12 @@ final class Upload {
                             .apiCallTimeout(ABORT_LIMIT)
                             .build()));
         } catch (SdkException e) {
-            // the failure that led here is the one to tell
+            // the original failure is the one to report
         }
     }
 
-    /** A stretch of the file. */
-    @SuppressWarnings("ArrayRecordComponent") // a digest on its way to two forms; parts are never compared
+    /** One part of the file. */
+    @SuppressWarnings("ArrayRecordComponent") // a short-lived digest; parts are never compared
     private record Part(byte[] md5, RequestBody body) {
         String md5Text() {
             return Base64.getEncoder().encodeToString(md5);
@@ -146,7 +146,7 @@ final class Upload {
                 RequestBody.fromContentProvider(() -> stretch(from, length), length, "application/octet-stream"));
     }
 
-    /** Opened anew for every try. */
+    /** Opened again for each attempt. */
     private InputStream stretch(long from, long length) {
         try {
             return new Stretch(open(from), length);

@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
 public final class SnapshotSchedule implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotSchedule.class);
 
-    /** A clock that is set must not let the thread sleep past a time. */
+    /** Limits the sleep, so that a clock change does not make the thread miss a scheduled time. */
     private static final Duration LONGEST_SLEEP = Duration.ofSeconds(20);
 
     private static final Duration STOP_PATIENCE = Duration.ofSeconds(10);
@@ -30,10 +30,10 @@ public final class SnapshotSchedule implements AutoCloseable {
     private final Thread thread;
 
     /**
-     * Starts at once.
+     * Starts immediately.
      *
-     * @param latestTaken when the newest snapshot of this schedule was taken; asked once
-     * @param take takes a snapshot; what it throws is logged
+     * @param latestTaken the time of this schedule's newest snapshot; called once
+     * @param take takes a snapshot; its exceptions are logged
      */
     public SnapshotSchedule(
             CronTimes times, InstantSource clock, Supplier<Optional<Instant>> latestTaken, Runnable take) {
@@ -66,7 +66,7 @@ public final class SnapshotSchedule implements AutoCloseable {
         }
     }
 
-    /** A schedule that never took one yet waits for its first time. */
+    /** A schedule without any snapshot waits for its first scheduled time. */
     private boolean wasMissed(Instant now) {
         try {
             Optional<Instant> due = times.last(now);

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 class SnapshotFuzzTest {
     private static final int ROUNDS = 600 * Integer.getInteger("fuzz.scale", 1);
     private static final int TRAILER = 32;
-    /** A look at so small a file may not need more, whatever lengths it promises. */
+    /** Inspecting such a small file must not allocate more, whatever lengths it declares. */
     private static final long MOST_ALLOCATED = 64L << 20;
 
     @TempDir

@@ -19,7 +19,7 @@ public final class FaultyLog extends SingleMemberLog {
     private volatile boolean isLeaderSilent;
     private volatile boolean isDiskFull;
 
-    /** From now on this member knows of no leader; read barriers fail at once. */
+    /** Simulates the loss of the leader: read barriers fail immediately. */
     public void loseLeader() {
         changeLeadership(true);
     }
@@ -37,12 +37,12 @@ public final class FaultyLog extends SingleMemberLog {
         }
     }
 
-    /** The leader answers no read barrier any more, and this member does not know yet that it is gone. */
+    /** Simulates an undetected leader failure: read barriers get no response. */
     public void silenceLeader() {
         isLeaderSilent = true;
     }
 
-    /** Waits until somebody has asked the silent leader for a read barrier. */
+    /** Waits until a read barrier is requested from the unresponsive leader. */
     public void awaitBarrier() throws InterruptedException {
         if (!barrierAsked.await(10, TimeUnit.SECONDS)) {
             throw new AssertionError("no read barrier was requested");

@@ -21,15 +21,15 @@ public abstract class KillConformance {
     @TempDir
     Path folder;
 
-    /** Puts into the folder what the program needs to find there. */
+    /** Prepares the directory for the child process. */
     protected void prepare(Path itsFolder) throws IOException {
-        // A store that is all in its folder needs nothing.
+        // A store that is entirely in its directory needs no preparation.
     }
 
-    /** Opens the store of the folder, as the program does. */
+    /** Opens the store in the directory, as the child process does. */
     protected abstract Store open(Path folder);
 
-    /** Its main method opens the store of the folder that is its argument, and hands it to {@link #write}. */
+    /** The child's main class. It opens the store in the directory given as its argument, and passes it to {@link #write}. */
     protected abstract Class<?> program();
 
     private static StoreCalls calls(Store store) {
@@ -95,13 +95,13 @@ public abstract class KillConformance {
         }
     }
 
-    /** Without a last line that the kill tore. */
+    /** Ignores a last line that the kill truncated. */
     private List<String> acknowledged() throws IOException {
         String text = Files.readString(folder.resolve("said"));
         return text.substring(0, text.lastIndexOf('\n')).lines().toList();
     }
 
-    /** In the child, until it is killed: each writer counts up its own key and says so once it is acknowledged. */
+    /** Runs in the child until it is killed. Each writer increments its own key and prints each acknowledged value. */
     public static void write(Store store) throws InterruptedException {
         Thread last = Thread.currentThread();
         for (int writer = 0; writer < WRITERS; writer++) {

@@ -28,7 +28,7 @@ public class SingleMemberLog implements ReplicatedLog {
     private static final int MOST_WAITING = 4096;
     private static final int MOST_IN_BATCH = 256;
 
-    /** When it is full, proposals are refused as busy. */
+    /** When the queue is full, proposals are rejected as busy. */
     private final BlockingQueue<Proposal> waiting = new ArrayBlockingQueue<>(MOST_WAITING);
 
     private @Nullable Thread worker;

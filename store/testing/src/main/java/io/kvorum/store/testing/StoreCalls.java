@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Wraps a store with text keys, values and events, to keep tests short. */
 public interface StoreCalls {
-    /** How long a test waits for what must happen. */
+    /** The timeout for expected events. */
     Duration PATIENCE = Duration.ofSeconds(20);
 
     /** The store that is called. */
@@ -57,7 +57,7 @@ public interface StoreCalls {
         return answer.items().stream().map(item -> item.value().utf8()).findFirst();
     }
 
-    /** What this replica has, with or without a quorum. */
+    /** The keys on this replica, with or without a quorum. */
     default List<String> keys(String prefix) {
         return store()
                 .range(new Operation.Range(KeyRange.prefix(Key.of(prefix))), Consistency.SERIALIZABLE)
@@ -74,7 +74,7 @@ public interface StoreCalls {
         return store().watch(new WatchRequest(KeyRange.prefix(Key.of(prefix)), new Revision(start), true));
     }
 
-    /** Events as text, until so many have come. */
+    /** Waits for the given number of events and returns them as text. */
     static List<String> take(WatchStream watch, int count) throws InterruptedException {
         List<String> seen = new ArrayList<>();
         long deadline = System.nanoTime() + PATIENCE.toNanos();

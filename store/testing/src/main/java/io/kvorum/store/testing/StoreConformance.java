@@ -81,7 +81,7 @@ public abstract class StoreConformance extends StoreFixture {
                     .answer();
             counts.add(page.count());
             more = page.more();
-            // the last item is seen again, as by readers that ask for one more than they show
+            // the last item is read again, as by readers that request one more than they return
             from = page.items().get(page.items().size() - 2).key().bytes().concat(Bytes.wrap(new byte[1]));
         }
 
@@ -149,7 +149,7 @@ public abstract class StoreConformance extends StoreFixture {
         assertThat(get("a")).isEmpty();
     }
 
-    /** etcd does not see that they meet. */
+    /** etcd does not detect this overlap. */
     @Test
     void aDeletionWithoutAnEndMayMeetAPut() {
         put("a", "1");

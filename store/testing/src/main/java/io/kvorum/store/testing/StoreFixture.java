@@ -13,7 +13,7 @@ abstract class StoreFixture implements StoreCalls {
     /** Opens the store of this test: empty at first, later with all that was written before it was closed. */
     protected abstract Store open();
 
-    /** How many operations a transaction may have. */
+    /** The maximum number of operations in a transaction. */
     protected int mostOperations() {
         return 3000;
     }

@@ -162,7 +162,7 @@ public abstract class WatchConformance extends StoreFixture {
         }
     }
 
-    /** Writers and watchers of different pace and place, all at once; each watcher must see its whole truth. */
+    /** With concurrent writers and watchers of different speeds and ranges, each watcher must see all its events. */
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3})
     void everyWatcherSeesEveryEventOfItsRangeOnceAndInOrder(long seed) throws Exception {
