@@ -8,7 +8,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>cli</artifactId>
-  <description>The command line; the only user of standard output.</description>
+  <description>The command-line interface: server, agent and the administration commands.</description>
 
   <dependencies>
     <dependency>

@@ -8,7 +8,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>control-plane</artifactId>
-  <description>Store, API server, controllers and scheduler in this process: in any folder, on free ports, without root.</description>
+  <description>An in-process datastore, API server, controllers and scheduler. Runs in any directory, on free ports and without root.</description>
 
   <dependencies>
     <dependency>

@@ -8,7 +8,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>server</artifactId>
-  <description>A server and an agent: the control plane, the node agent, configuration, systemd.</description>
+  <description>The server and the agent: configuration, startup order and systemd integration.</description>
 
   <dependencies>
     <dependency>

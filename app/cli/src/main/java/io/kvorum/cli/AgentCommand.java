@@ -16,7 +16,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 import picocli.CommandLine.Unmatched;
 
-/** {@code agent}: a node without a control plane, until SIGTERM. */
+/** {@code agent}: runs a node without a control plane until SIGTERM. */
 @Command(name = "agent", description = "Run this host as an agent node, without a control plane.")
 final class AgentCommand implements Callable<Integer> {
     private static final List<String> USAGE = List.of(

@@ -26,7 +26,7 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** {@code certificate}: how long this node's certificates live, and new ones before their time. */
+/** {@code certificate}: checks, rotates and trusts this node's certificates. */
 @Command(
         name = "certificate",
         mixinStandardHelpOptions = true,
@@ -46,7 +46,7 @@ final class CertificateCommand implements Runnable {
         spec.commandLine().usage(spec.commandLine().getOut());
     }
 
-    /** What both sub-commands are told. */
+    /** Flags shared by {@code check} and {@code rotate}. */
     static final class Choice {
         @Option(
                 names = {"-d", "--data-dir"},
@@ -78,7 +78,7 @@ final class CertificateCommand implements Runnable {
         }
     }
 
-    /** {@code certificate check}: exit code 1 when something has ended. */
+    /** {@code certificate check}: exits with code 1 if a certificate has expired. */
     @Command(
             name = "check",
             mixinStandardHelpOptions = true,
@@ -205,7 +205,7 @@ final class CertificateCommand implements Runnable {
         }
     }
 
-    /** {@code certificate rotate}: puts the leaves aside, so that new ones are made. */
+    /** {@code certificate rotate}: moves the leaf certificates to a backup directory, so that new ones are issued. */
     @Command(
             name = "rotate",
             mixinStandardHelpOptions = true,
@@ -233,7 +233,7 @@ final class CertificateCommand implements Runnable {
                 Path aside = asideFolder(file, now);
                 Files.createDirectories(aside);
                 String name = file.getFileName().toString().replaceAll("\\.crt$", "");
-                // the key last: whoever looks in between finds a pair that does not fit, and makes a new one
+                // Move the key last: a concurrent reader then finds a mismatched pair and issues a new one.
                 Files.move(file, aside.resolve(name + ".crt"));
                 Path key = file.resolveSibling(name + ".key");
                 if (Files.exists(key)) {
@@ -247,7 +247,7 @@ final class CertificateCommand implements Runnable {
             return 0;
         }
 
-        /** {@code server/tls-<unix>} beside {@code server/tls}, {@code agent/tls-<unix>} in {@code agent}. */
+        /** Returns the backup directory: {@code server/tls-<unix time>} or {@code agent/tls-<unix time>}. */
         private Path asideFolder(Path file, long now) {
             Path tls = choice.dataFolder.resolve("server/tls");
             boolean isServers = file.startsWith(tls);

@@ -12,7 +12,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** {@code certificate rotate-ca}: other authorities for the whole cluster. */
+/** {@code certificate rotate-ca}: replaces the cluster's CAs. */
 @Command(
         name = "rotate-ca",
         mixinStandardHelpOptions = true,

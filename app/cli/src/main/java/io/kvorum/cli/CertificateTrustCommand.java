@@ -20,8 +20,8 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /**
- * {@code certificate trust}: puts the cluster's authorities where this machine's programs look for them, so that curl and
- * its like believe the API and etcd without flags.
+ * {@code certificate trust}: adds the cluster's CAs to this host's trust store, so that clients such as curl trust the API server and
+ * etcd without flags.
  */
 @Command(
         name = "trust",
@@ -33,7 +33,7 @@ import picocli.CommandLine.Spec;
 final class CertificateTrustCommand implements Callable<Integer> {
     private static final int LIMIT_SECONDS = 60;
 
-    /** Where a distribution keeps what its owner trusts, and the command that makes it count. */
+    /** A Linux distribution's directory of trust anchors, and the command that updates the trust store from it. */
     private record Anchors(Path folder, List<String> renewal) {}
 
     private static final List<Anchors> KNOWN = List.of(
@@ -86,7 +86,7 @@ final class CertificateTrustCommand implements Callable<Integer> {
                                 + "each client"));
     }
 
-    /** By the name that each gets: what this node has, a server more than an agent. */
+    /** Returns this node's CA certificates by their names in the trust store. A server has more than an agent. */
     private Map<String, Path> authorities() throws IOException {
         Map<String, Path> found = new LinkedHashMap<>();
         Path tls = dataFolder.resolve("server/tls");

@@ -10,7 +10,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** {@code check-config}: says whether this machine can run pods. */
+/** {@code check-config}: checks that this host can run pods. */
 @Command(
         name = "check-config",
         mixinStandardHelpOptions = true,

@@ -8,9 +8,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Runs many commands of one tool in one process, so that the tool's AOT cache knows what each of them needs. {@code
- * dist/train} alone calls it, with the tool's name as the argument and a command a line on standard input, such as {@code
- * member list}. The last one runs as a process of its own would and ends this one.
+ * Runs many commands of one tool in one process to train the tool's AOT cache. Only {@code dist/train} calls it, with the tool's name as
+ * the argument and one command per line on standard input, such as {@code member list}. The last command runs through the tool's {@code
+ * main} method and exits the process.
  */
 final class CommandTraining {
     private CommandTraining() {}

@@ -16,7 +16,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code completion}: prints what makes a shell complete this command's words, or has the shell read it at its start. */
+/** {@code completion}: prints a shell completion script, or adds it to the shell's startup file. */
 @Command(
         name = "completion",
         mixinStandardHelpOptions = true,

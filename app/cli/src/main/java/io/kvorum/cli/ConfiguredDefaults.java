@@ -16,8 +16,8 @@ import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
 /**
- * Where this machine's server is, as its configuration file says, for commands that are not told. A file that cannot be read
- * or understood says nothing. One thread.
+ * Supplies defaults for {@code --data-dir} and {@code --server} from this host's configuration file. An unreadable or invalid file is
+ * ignored. Not thread-safe.
  */
 final class ConfiguredDefaults implements IDefaultValueProvider {
     private final Map<String, String> environment;
@@ -50,7 +50,7 @@ final class ConfiguredDefaults implements IDefaultValueProvider {
                 : null;
     }
 
-    /** Of a server that listens elsewhere than usual. */
+    /** Returns the local server's URL if the configuration sets its port. */
     private Optional<String> server() {
         return environment.containsKey("K3S_URL")
                 ? Optional.empty()

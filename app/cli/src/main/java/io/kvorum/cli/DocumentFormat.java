@@ -11,7 +11,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.SerializationFeature;
 import tools.jackson.databind.json.JsonMapper;
 
-/** How a document is shown. */
+/** Output format of a command. */
 enum DocumentFormat {
     TABLE,
     JSON,

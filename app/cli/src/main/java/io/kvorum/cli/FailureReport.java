@@ -9,7 +9,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.IExecutionExceptionHandler;
 import picocli.CommandLine.ParseResult;
 
-/** Says in a line what went wrong; a stack trace only for what nobody foresaw. */
+/** Prints a failure as one line, with a stack trace only for unexpected exceptions. */
 final class FailureReport implements IExecutionExceptionHandler {
     private static final int FAILED = 1;
     private static final int USED_WRONGLY = 2;

@@ -5,28 +5,27 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Keeps the heap as small as the load allows. Runs until closed, on a platform thread: busy virtual threads
- * would delay it.
+ * Keeps the heap as small as the load allows. Runs until closed, on a platform thread because busy virtual threads would delay it.
  *
- * <p>Collects the old generation when it holds half as much again as survived the last time: the serial collector by itself lets it
- * grow to the heap's limit first, and all of that stays resident. Gives a busy process a large young generation, since a small one is
- * collected many times a second then, and what lives for that long fills the old one; and takes it back when the load has gone.
+ * <p>Triggers a full collection when the old generation is 50% larger than after the last one. The serial collector alone lets it grow
+ * to the heap limit, all of which stays resident. Also enlarges the young generation under load, and shrinks it afterwards: a small one
+ * is collected many times a second, which promotes short-lived objects.
  */
 final class HeapCollector implements AutoCloseable {
     private static final Duration LOOK_EVERY = Duration.ofSeconds(10);
     private static final Duration FIRST_LOOK = Duration.ofSeconds(4);
     /** A collection that frees less is not worth its pause. */
     private static final long LEAST_GROWTH_BYTES = 24L << 20;
-    /** Growth at which a collection does not wait for the next look. */
+    /** Growth that triggers a collection before the next check. */
     private static final long ALERT_GROWTH_BYTES = 48L << 20;
 
-    /** More than the start of a small cluster puts into the old generation. */
+    /** More than a small cluster's startup puts into the old generation. */
     private static final long START_BYTES = 128L << 20;
-    /** Collections of the young generation between two looks; an idle server has one in 20 s. */
+    /** Young collections between two checks that indicate load; an idle server has one every 20 s. */
     private static final long BUSY_COLLECTIONS = 10;
-    /** The same load collects a young generation of twice the size half as often: with one limit it would change size for ever. */
+    /** A lower limit for hysteresis: the same load collects a young generation of twice the size half as often. */
     private static final long STILL_BUSY_COLLECTIONS = 4;
-    /** Each change of size is a full collection, so it should last. */
+    /** Idle checks before the young generation shrinks. Each resize costs a full collection. */
     private static final int CALM_LOOKS = 6;
 
     /** The serial collector's heap. */
@@ -35,10 +34,10 @@ final class HeapCollector implements AutoCloseable {
 
         long oldBytes();
 
-        /** What was left of the old generation after the last full collection; 0 before the first. */
+        /** Returns the old generation's size after the last full collection; 0 before the first. */
         long survivedBytes();
 
-        /** How often the young generation was collected so far. */
+        /** Returns the number of young collections so far. */
         long youngCollections();
 
         /** Calls the listener when the old generation has reached the size that was last given to {@link #alertAt}. */
@@ -46,7 +45,7 @@ final class HeapCollector implements AutoCloseable {
 
         void alertAt(long oldBytes);
 
-        /** Collects both generations, and makes the young one as large as it may be, or as small. */
+        /** Runs a full collection, and resizes the young generation to its maximum or minimum. */
         void collect(boolean isYoungLarge);
     }
 
@@ -58,12 +57,12 @@ final class HeapCollector implements AutoCloseable {
     private int calmLooks;
     private boolean isBusy;
 
-    /** @param calm runs after the start, and once after each minute with little to do */
+    /** @param calm runs after startup, and once whenever the process has been idle for a minute */
     HeapCollector(Runnable calm) {
         this.calm = calm;
     }
 
-    /** Begins to react to fast growth, as when a server catches up. Does nothing with a collector that returns memory by itself. */
+    /** Starts reacting to fast growth, as when a server catches up. Does nothing with a collector that releases memory automatically. */
     HeapCollector start() {
         Thread.ofPlatform()
                 .daemon()
@@ -72,7 +71,7 @@ final class HeapCollector implements AutoCloseable {
         return this;
     }
 
-    /** Begins the regular checks, whose pauses would slow down the start. */
+    /** Starts the periodic checks, whose pauses would have slowed down startup. */
     void nodeIsReady() {
         isReady = true;
         wakeUps.release();
@@ -116,7 +115,7 @@ final class HeapCollector implements AutoCloseable {
         return survived == 0 ? START_BYTES : survived + Math.max(growth, ALERT_GROWTH_BYTES);
     }
 
-    /** Large objects can fill the old generation up to the heap limit between two looks. */
+    /** Large objects can fill the old generation up to the heap limit between two checks. */
     void alerted(Heap heap) {
         if (!isClosed && heap.oldBytes() >= alertBytes(heap)) {
             heap.collect(true);

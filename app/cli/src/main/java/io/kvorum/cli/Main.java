@@ -11,7 +11,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** The program's entry: finds the command and runs it. Exit codes: 0 done, 1 failed, 2 used wrongly. */
+/** Entry point: selects and runs a command. Exit codes: 0 for success, 1 for failure, 2 for a usage error. */
 @Command(
         name = "kvorum",
         versionProvider = VersionLine.class,
@@ -22,25 +22,25 @@ import picocli.CommandLine.Spec;
             "`kvorum kubectl ...`, `kvorum crictl ...` and so on do the same."
         })
 public final class Main implements Runnable {
-    /** The launcher hands arguments on here, since a process's own arguments are readable by everybody. */
+    /** The launcher passes the arguments in this variable, because any user can read a process's command line. */
     private static final String ARGUMENTS = "KVORUM_ARGUMENTS";
 
     private static final List<String> VERSION = List.of("-v", "-V", "--version");
 
-    /** In the order of the help. A run reads only the classes of the command that it is about: start-up time. */
+    /** In the order of the help. To save startup time, only the invoked command's class is inspected. */
     private static final Map<String, Class<?>> COMMANDS = commands();
 
     @Spec
     private CommandSpec spec;
 
-    @SuppressWarnings("UnusedVariable") // picocli acts on it
+    @SuppressWarnings("UnusedVariable") // read by picocli
     @Option(
             names = {"-h", "--help"},
             usageHelp = true,
             description = "Show this help and exit.")
     private boolean isHelp;
 
-    @SuppressWarnings("UnusedVariable") // picocli acts on it
+    @SuppressWarnings("UnusedVariable") // read by picocli
     @Option(
             names = {"-v", "-V", "--version"},
             versionHelp = true,
@@ -58,7 +58,7 @@ public final class Main implements Runnable {
         return execute(root, SnapshotArguments.inOrder(root, arguments));
     }
 
-    /** An error fails the command as an exception does. Else the process would stay: parts that had started go on. */
+    /** Handles an {@link Error} like an exception. Otherwise, components that have already started would keep the process running. */
     static int execute(CommandLine command, String... arguments) {
         try {
             return command.execute(arguments);
@@ -83,12 +83,12 @@ public final class Main implements Runnable {
         return commands;
     }
 
-    /** With all commands. */
+    /** Builds the command line with all commands. */
     static CommandLine commandLine() {
         return commandLine("", "");
     }
 
-    /** With the commands that the first arguments need: themselves, or all where they are none of them or are about them. */
+    /** Builds the command line with only the command that the arguments name, or with all for help, completion and unknown names. */
     private static CommandLine commandLine(String first, String second) {
         String name = System.getenv().getOrDefault("KVORUM_NAME", "kvorum");
         boolean isAlone = COMMANDS.containsKey(first) && !first.equals("completion") && !first.equals("help");

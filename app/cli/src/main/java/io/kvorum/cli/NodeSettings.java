@@ -10,7 +10,7 @@ import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Where the settings of this machine's server or agent come from. Stateless. */
+/** Loads the settings of this host's server or agent. Stateless. */
 final class NodeSettings {
     static final Path CONFIG_FILE = NodeOptions.CONFIG.defaultValue();
 
@@ -23,7 +23,7 @@ final class NodeSettings {
         return Settings.merge(options, arguments, System.getenv(), new ConfigurationFiles(CONFIG_FILE));
     }
 
-    /** Logs as the settings want it, at first what is odd about them. */
+    /** Configures logging, then logs the configuration warnings. */
     static void startLogging(Settings settings, boolean isVerbose, Class<?> command) {
         Logging.start(isVerbose, settings.find(NodeOptions.LOG), settings.isOn(NodeOptions.ALSOLOGTOSTDERR));
         Logger log = LoggerFactory.getLogger(command);

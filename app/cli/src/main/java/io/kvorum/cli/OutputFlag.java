@@ -2,7 +2,7 @@ package io.kvorum.cli;
 
 import picocli.CommandLine.Option;
 
-/** {@code -o}, as the commands take it that show a document. */
+/** The {@code -o} flag, which selects the output format. */
 final class OutputFlag {
     @Option(
             names = {"-o", "--output"},

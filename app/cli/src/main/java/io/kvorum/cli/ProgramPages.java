@@ -16,29 +16,29 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Pages of the AOT cache and of the JVM's library: a start touches most of them, what comes after it a part. The others stay
- * mapped until the kernel is short of memory and goes looking for some. Any thread.
+ * Releases the resident pages of the AOT cache and libjvm. Startup touches most of them, but a running process needs only some; the
+ * kernel would keep the rest until memory is low. Thread-safe.
  */
 final class ProgramPages {
     private static final Logger LOG = LoggerFactory.getLogger(ProgramPages.class);
 
-    /** An area's first line in smaps; only of these files is it known that they stay mapped where they are. */
+    /** Matches the first line of a mapping in smaps. Only these files are known to stay mapped at the same address. */
     private static final Pattern AREA =
             Pattern.compile("([0-9a-f]+)-([0-9a-f]+) r-[-x]p [0-9a-f]+ \\S+ \\d+ +/.*(?:\\.aot|/libjvm\\.so)");
 
     private static final Pattern OTHER_AREA = Pattern.compile("[0-9a-f]+-[0-9a-f]+ .*");
 
-    /** Pages that were written to, and so differ from the file, wherever they are now: given back, they would be lost. */
+    /** Matches modified pages, resident or swapped. Releasing them would lose the changes. */
     private static final Pattern CHANGED = Pattern.compile("(?:Anonymous|Swap): +[1-9]\\d* kB");
 
-    /** Of madvise: pages of a file are read again when they are needed, from the kernel's cache as long as they are there. */
+    /** MADV_DONTNEED: file-backed pages are read again on the next access, from the page cache if they are still there. */
     private static final int DONTNEED = 4;
 
     private ProgramPages() {}
 
     record Area(long start, long end) {}
 
-    /** Gives back the pages of which the file has the same, all of them; what is still in use comes back by itself. */
+    /** Releases all unmodified pages. The kernel maps those that are still in use again on demand. */
     static void release() {
         try {
             release(unchanged(Files.readAllLines(Path.of("/proc/self/smaps"))));
@@ -47,7 +47,7 @@ final class ProgramPages {
         }
     }
 
-    /** @param smaps of a process, as proc(5) has it */
+    /** @param smaps the lines of a process's smaps file; see proc(5) */
     static List<Area> unchanged(List<String> smaps) {
         List<Area> areas = new ArrayList<>();
         boolean isProgram = false;

@@ -13,7 +13,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** By what a bundle is sealed or opened. A passphrase is never a flag's value: the list of processes shows those. */
+/** Flags for encrypting and decrypting a bundle. A passphrase is never a flag value, because the process list would show it. */
 final class SealFlags {
     @Option(
             names = "--passphrase-file",

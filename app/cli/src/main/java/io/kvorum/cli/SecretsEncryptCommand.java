@@ -16,7 +16,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code secrets-encrypt}: how Secrets stand in the store, and other keys for them. */
+/** {@code secrets-encrypt}: shows and changes the encryption of Secrets at rest. */
 @Command(
         name = "secrets-encrypt",
         mixinStandardHelpOptions = true,
@@ -88,7 +88,7 @@ final class SecretsEncryptCommand implements Callable<Integer> {
         return 0;
     }
 
-    /** In K3s's words. */
+    /** Runs the action and returns K3s's output for it. */
     private String answer(SecretsEncryptionClient admin) {
         return switch (act) {
             case "status" -> output.toLowerCase(Locale.ROOT).equals("json") ? admin.statusJson() : admin.status();

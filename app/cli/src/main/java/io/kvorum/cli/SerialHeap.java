@@ -10,17 +10,17 @@ import java.util.Optional;
 import javax.management.NotificationEmitter;
 
 /**
- * This JVM's heap, if the serial collector keeps it. After a full collection the young generation gets a {@code NewRatio}th of the old
- * one's capacity, between {@code NewSize} and {@code MaxNewSize}. Of these only the capacity can be changed while the JVM runs, by
- * the share of it that is to be free; what is free and was never used takes no memory.
+ * This JVM's heap under the serial collector. After a full collection, the young generation is sized to the old generation's capacity
+ * divided by {@code NewRatio}, between {@code NewSize} and {@code MaxNewSize}. Only that capacity can be changed at run time, through
+ * the heap free ratios. Free space that was never used takes no memory.
  */
 final class SerialHeap implements HeapCollector.Heap {
     private static final String LEAST_FREE = "MinHeapFreeRatio";
     private static final String MOST_FREE = "MaxHeapFreeRatio";
-    /** In percent: what survives differs from one collection to the next. */
+    /** In percent, because the surviving size varies between collections. */
     private static final int MARGIN = 5;
 
-    /** Java takes no 100; this is for the time before the first full collection, too. */
+    /** The JVM rejects 100. Also applies before the first full collection. */
     private static final int MOST = 95;
 
     private final MemoryPoolMXBean old;
@@ -88,14 +88,14 @@ final class SerialHeap implements HeapCollector.Heap {
     @Override
     public void collect(boolean isYoungLarge) {
         int free = isYoungLarge ? freeForLargeYoung() : 0;
-        // the one may never be above the other
+        // The minimum must never exceed the maximum.
         set(LEAST_FREE, 0);
         set(MOST_FREE, Math.max(free + 1, mostFree));
         set(LEAST_FREE, Math.max(free, leastFree));
         System.gc();
     }
 
-    /** The percentage of the old generation that is to be free so that the young one gets its largest size. */
+    /** Returns the free percentage of the old generation that gives the young generation its maximum size. */
     private int freeForLargeYoung() {
         long capacity = number("NewRatio") * number("MaxNewSize");
         return Math.clamp(100 - 100 * survivedBytes() / capacity + MARGIN, 0, MOST);

@@ -19,7 +19,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 import picocli.CommandLine.Unmatched;
 
-/** {@code server}: the control plane and the node agent, until SIGTERM. */
+/** {@code server}: runs the control plane and a kubelet until SIGTERM. */
 @Command(name = "server", description = "Run the control plane and a kubelet on this host.")
 final class ServerCommand implements Callable<Integer> {
     private static final List<String> USAGE = List.of(

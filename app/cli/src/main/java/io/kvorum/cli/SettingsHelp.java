@@ -7,15 +7,15 @@ import java.io.PrintWriter;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** Prints how a command is used, then its settings group by group; those that do nothing are only named, at the end. */
+/** Prints a command's usage, its options by group, and the names of the ignored options. */
 final class SettingsHelp {
     private static final int WIDTH = 110;
 
     private SettingsHelp() {}
 
     /**
-     * @param usage lines in which NAME stands for the program
-     * @param name by which the program was called
+     * @param usage lines in which NAME is a placeholder for {@code name}
+     * @param name the name that the binary was invoked as
      */
     static void print(OptionTable table, List<String> usage, String name, PrintWriter out) {
         usage.forEach(line -> out.println(line.replace("NAME", name)));

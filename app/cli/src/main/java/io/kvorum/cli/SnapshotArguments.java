@@ -9,8 +9,8 @@ import picocli.CommandLine;
 import picocli.CommandLine.Model.OptionSpec;
 
 /**
- * K3s takes {@code etcd-snapshot}'s flags also before the command below it, as in {@code etcd-snapshot --s3 save}, and without
- * one they mean {@code save}; here they stand behind it. Stateless.
+ * Reorders the arguments of {@code etcd-snapshot} so that flags follow the subcommand. K3s also accepts them before it, as in {@code
+ * etcd-snapshot --s3 save}, and defaults to {@code save}. Stateless.
  */
 final class SnapshotArguments {
     private static final String COMMAND = "etcd-snapshot";
@@ -48,7 +48,7 @@ final class SnapshotArguments {
         return Objects.requireNonNull(command.getSubcommands().get(name));
     }
 
-    /** A flag of the command itself: help and version. */
+    /** Returns true if the flag belongs to the command itself: help and version. */
     private static boolean isAbout(CommandLine command, String flag) {
         return command.getCommandSpec().optionsMap().containsKey(flag);
     }

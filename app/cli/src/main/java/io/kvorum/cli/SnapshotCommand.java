@@ -5,7 +5,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/** {@code etcd-snapshot}: backups of the cluster's store. */
+/** {@code etcd-snapshot}: backs up and restores the datastore. */
 @Command(
         name = "etcd-snapshot",
         mixinStandardHelpOptions = true,
@@ -18,7 +18,7 @@ import picocli.CommandLine.Spec;
             "The command prints the next steps when it finishes."
         })
 final class SnapshotCommand implements Runnable {
-    /** The commands below it. */
+    /** The subcommands. */
     static final List<Class<?>> BELOW = List.of(
             SnapshotSaveCommand.class,
             SnapshotListCommand.class,

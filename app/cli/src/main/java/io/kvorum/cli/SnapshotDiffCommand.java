@@ -10,7 +10,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code etcd-snapshot diff}: exit code 0 when both hold the same, 1 when not. */
+/** {@code etcd-snapshot diff}: exits with code 0 if both snapshots have the same content, and 1 otherwise. */
 @Command(
         name = "diff",
         mixinStandardHelpOptions = true,

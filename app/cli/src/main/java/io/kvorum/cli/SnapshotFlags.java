@@ -24,7 +24,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Flags that all of {@code etcd-snapshot}'s commands take, as K3s calls them. */
+/** Flags shared by all {@code etcd-snapshot} subcommands, with K3s's names. */
 final class SnapshotFlags {
     @Option(
             names = {"--data-dir", "-d"},
@@ -66,7 +66,7 @@ final class SnapshotFlags {
     @Mixin
     private SnapshotS3Flags s3 = new SnapshotS3Flags();
 
-    @SuppressWarnings("UnusedVariable") // K3s's commands take it
+    @SuppressWarnings("UnusedVariable") // accepted for compatibility with K3s
     @Option(
             names = {"--debug", "--alsologtostderr"},
             arity = "0..1",
@@ -74,7 +74,7 @@ final class SnapshotFlags {
             hidden = true)
     private boolean isVerbose;
 
-    @SuppressWarnings("UnusedVariable") // K3s's commands take them; the server knows its name, and logs
+    @SuppressWarnings("UnusedVariable") // accepted for compatibility with K3s; the server has its own name and log
     @Option(
             names = {"--node-name", "--log", "-l"},
             hidden = true)
@@ -87,7 +87,7 @@ final class SnapshotFlags {
             description = "Server configuration file to read the S3 settings from.")
     private @Nullable Path config;
 
-    /** A request with the folder in it, if one was named. */
+    /** Builds a request that includes the snapshot directory, if one is set. */
     ObjectNode request(String operation) {
         ObjectNode request = JsonMapper.shared().createObjectNode().put("operation", operation);
         if (folder != null) {
@@ -102,7 +102,7 @@ final class SnapshotFlags {
         return request;
     }
 
-    /** Tells what the bucket failed at. @return the exit code */
+    /** Prints any S3 error in the response, and returns the exit code. */
     static int bucketOutcome(JsonNode answer, PrintWriter err) {
         String failure = answer.path(SnapshotEndpoint.BUCKET_FAILURE).asString("");
         if (failure.isEmpty()) {
@@ -117,15 +117,15 @@ final class SnapshotFlags {
         return SnapshotClient.of(dataDir, server, token()).ask(request, new ProgressLine(err)::show);
     }
 
-    /** The snapshots on this machine, without asking a server. */
+    /** Returns the snapshots on this host, without contacting a server. */
     LocalSnapshots local(PrintWriter err) {
         Path place = folder == null ? dataDir.resolve("server/db/snapshots") : folder;
         return new LocalSnapshots(place, err::println);
     }
 
     /**
-     * The snapshot that somebody means, without asking a server: in the bucket with {@code --etcd-s3} or an address, unless
-     * there is a file of that name here; else on this machine.
+     * Finds a snapshot without contacting a server. Searches S3 for {@code --etcd-s3} or an S3 address, unless a local file has that
+     * name; otherwise searches this host.
      */
     FoundSnapshot find(String text, PrintWriter err) {
         boolean isInBucket =
@@ -140,7 +140,7 @@ final class SnapshotFlags {
         return FoundSnapshot.inBucket(new BucketDownload(options, err::println), text, folder);
     }
 
-    /** As {@link LocalSnapshots#inspect}, for a snapshot wherever it is. A token on the command line is judged as it is. */
+    /** Like {@link LocalSnapshots#inspect}, for a local or S3 snapshot. If the command line has a token, only that token is checked. */
     JsonNode inspect(FoundSnapshot found, PrintWriter err) {
         Path folder = dataDir.resolve("server");
         boolean isTyped = command.commandLine().getParseResult().hasMatchedOption("--token");
@@ -148,7 +148,7 @@ final class SnapshotFlags {
         return local(err).inspect(found.file(), wanted).put("file", found.place());
     }
 
-    /** The token given, else this machine's. */
+    /** Returns the given token, or else this host's. */
     String tokenText() {
         String given = token();
         try {
@@ -169,7 +169,7 @@ final class SnapshotFlags {
         return token == null || token.isEmpty() ? null : token;
     }
 
-    /** Says a few times a second at most how far long work is. */
+    /** Prints the progress of a long operation, at most a few times a second. */
     private record ProgressLine(PrintWriter err) {
         void show(String step, long done) {
             String amount =

@@ -20,7 +20,7 @@ import picocli.CommandLine.Spec;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** {@code etcd-snapshot restore}: a bundle on a bare machine, or one namespace; with {@code --dry-run}, nothing at all. */
+/** {@code etcd-snapshot restore}: restores a bundle on a new host, or one namespace. {@code --dry-run} changes nothing. */
 @Command(
         name = "restore",
         mixinStandardHelpOptions = true,

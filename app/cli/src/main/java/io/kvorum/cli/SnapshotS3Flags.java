@@ -11,7 +11,7 @@ import picocli.CommandLine.Model.ISetter;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Spec;
 
-/** Flags of the bucket that {@code etcd-snapshot} uses, one for each {@link S3Option}; the server's settings say the rest. */
+/** S3 flags of {@code etcd-snapshot}, one for each {@link S3Option}. Unset flags default to the server's settings. */
 @Command
 final class SnapshotS3Flags {
     private final SortedMap<String, String> given = new TreeMap<>();
@@ -21,7 +21,7 @@ final class SnapshotS3Flags {
         S3Option.ALL.forEach(option -> command.addOption(flag(option)));
     }
 
-    /** What was given, by the options' names. */
+    /** Returns the flags that are set, by option name. */
     SortedMap<String, String> given() {
         return Collections.unmodifiableSortedMap(given);
     }

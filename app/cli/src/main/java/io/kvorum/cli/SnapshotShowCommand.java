@@ -10,7 +10,7 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 import tools.jackson.databind.JsonNode;
 
-/** {@code etcd-snapshot show}: what is in a snapshot. */
+/** {@code etcd-snapshot show}: summarizes a snapshot's contents. */
 @Command(
         name = "show",
         mixinStandardHelpOptions = true,
@@ -64,7 +64,7 @@ final class SnapshotShowCommand implements Callable<Integer> {
         line(out, "other keys", atMost(seen) + seen.path("otherKeys").asString());
     }
 
-    /** Of very many keys not all are told apart, and one that was written twice may be counted twice. */
+    /** With very many keys the count is an upper bound, because a key that was written twice may be counted twice. */
     private static String atMost(JsonNode seen) {
         return seen.path("exact").asBoolean() ? "" : "at most ";
     }

@@ -11,7 +11,7 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 import tools.jackson.databind.JsonNode;
 
-/** {@code etcd-snapshot verify}: reads a snapshot through without a server. */
+/** {@code etcd-snapshot verify}: verifies a snapshot without a server. */
 @Command(
         name = "verify",
         mixinStandardHelpOptions = true,

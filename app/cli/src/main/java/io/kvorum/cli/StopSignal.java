@@ -7,17 +7,17 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** SIGTERM and SIGINT as a latch; the process ends when this is closed, so that parts can be stopped in order before. */
+/** Exposes SIGTERM and SIGINT as a latch. Delays the exit of the process until it is closed, so that components can stop in order. */
 final class StopSignal implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(StopSignal.class);
 
     private final CountDownLatch asked = new CountDownLatch(1);
     private final CountDownLatch stopped = new CountDownLatch(1);
-    /** Who starts the parts, as long as that takes. Guarded by this. */
+    /** The thread that starts the components, during startup. Guarded by this. */
     private @Nullable Thread starting;
 
     StopSignal() {
-        // the signal runs this hook; the process ends when it returns
+        // The signal runs this hook, and the process exits when it returns.
         Runtime.getRuntime().addShutdownHook(Thread.ofPlatform().name("stop").unstarted(() -> {
             ask();
             try {
@@ -35,16 +35,16 @@ final class StopSignal implements AutoCloseable {
         }
     }
 
-    /** Opens when somebody asks the process to end. */
+    /** Returns a latch that opens when the process receives a stop signal. */
     CountDownLatch asked() {
         return asked;
     }
 
     /**
-     * Starts something that may wait for other machines for minutes; who asks the process to end interrupts it.
+     * Runs a startup that may wait minutes for other hosts. A stop signal interrupts it.
      *
-     * @param start leaves nothing running when it fails
-     * @return empty when it was ended before it was done
+     * @param start must leave nothing running if it fails
+     * @return empty if the startup was interrupted
      */
     <T> Optional<T> start(Supplier<T> start) {
         begin();
@@ -54,7 +54,7 @@ final class StopSignal implements AutoCloseable {
             if (asked.getCount() > 0) {
                 throw e;
             }
-            // what an interrupt makes fail sounds like a fault, and is none
+            // A failure caused by the interrupt is not an error.
             LOG.atDebug().setCause(e).log("startup was interrupted");
             LOG.atInfo().log("received a stop signal during startup");
             return Optional.empty();
@@ -70,7 +70,7 @@ final class StopSignal implements AutoCloseable {
         }
     }
 
-    /** What was started is to be stopped in order, without an interrupt that comes late. */
+    /** Prevents a late interrupt from disturbing the orderly shutdown. */
     private synchronized void end() {
         starting = null;
         boolean ignored = Thread.interrupted();

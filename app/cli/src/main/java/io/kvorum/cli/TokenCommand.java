@@ -24,7 +24,7 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** {@code token}: what nodes show to join. */
+/** {@code token}: manages the tokens that nodes join with. */
 @Command(
         name = "token",
         mixinStandardHelpOptions = true,
@@ -35,7 +35,7 @@ import tools.jackson.databind.node.ObjectNode;
                     + "each server."
         })
 final class TokenCommand implements Runnable {
-    /** The commands below it. */
+    /** The subcommands. */
     static final List<Class<?>> BELOW =
             List.of(Create.class, Delete.class, Generate.class, Listing.class, Rotate.class);
 
@@ -47,7 +47,7 @@ final class TokenCommand implements Runnable {
         spec.commandLine().usage(spec.commandLine().getOut());
     }
 
-    /** Where the server of this machine is. */
+    /** Flags that locate the server. */
     static final class Where {
         @Option(
                 names = {"--data-dir", "-d"},
@@ -72,7 +72,7 @@ final class TokenCommand implements Runnable {
             return openToRead();
         }
 
-        /** For what asks without a library that logs. */
+        /** Opens a client for read requests, which use no library that logs. */
         TokenClient openToRead() {
             Path serverFolder = dataDir.resolve("server");
             return kubeconfig == null
@@ -81,7 +81,7 @@ final class TokenCommand implements Runnable {
         }
     }
 
-    /** {@code token create}: lets agents in for a time. */
+    /** {@code token create}: creates a bootstrap token for agents. */
     @Command(
             name = "create",
             mixinStandardHelpOptions = true,
@@ -132,7 +132,7 @@ final class TokenCommand implements Runnable {
         }
     }
 
-    /** {@code token delete}: ends tokens. */
+    /** {@code token delete}: deletes bootstrap tokens. */
     @Command(name = "delete", mixinStandardHelpOptions = true, description = "Delete bootstrap tokens.")
     static final class Delete implements Callable<Integer> {
         @Spec
@@ -160,7 +160,7 @@ final class TokenCommand implements Runnable {
         }
     }
 
-    /** {@code token generate}: what {@code create} takes. */
+    /** {@code token generate}: prints a random token for {@code create}. */
     @Command(
             name = "generate",
             mixinStandardHelpOptions = true,
@@ -169,7 +169,7 @@ final class TokenCommand implements Runnable {
         @Spec
         private CommandSpec spec;
 
-        @SuppressWarnings("UnusedVariable") // K3s's command takes its flags, and asks no server either
+        @SuppressWarnings("UnusedVariable") // accepted for compatibility with K3s, whose command contacts no server either
         @Mixin
         private Where where;
 
@@ -180,7 +180,7 @@ final class TokenCommand implements Runnable {
         }
     }
 
-    /** {@code token list}: the tokens that are good now. */
+    /** {@code token list}: lists the valid bootstrap tokens. */
     @Command(name = "list", mixinStandardHelpOptions = true, description = "List bootstrap tokens.")
     static final class Listing implements Callable<Integer> {
         @Spec
@@ -225,7 +225,7 @@ final class TokenCommand implements Runnable {
             return 0;
         }
 
-        /** Without their secrets, as in the table. */
+        /** Omits the secrets, as the table does. */
         static ArrayNode document(List<BootstrapToken> tokens) {
             ArrayNode all = JsonMapper.shared().createArrayNode();
             for (BootstrapToken token : tokens) {
@@ -247,7 +247,7 @@ final class TokenCommand implements Runnable {
         }
     }
 
-    /** {@code token rotate}: another server token for all servers. */
+    /** {@code token rotate}: replaces the server token on all servers. */
     @Command(
             name = "rotate",
             mixinStandardHelpOptions = true,

@@ -12,7 +12,7 @@ final class VersionLine implements IVersionProvider {
         };
     }
 
-    /** Has the format of K3s's, which scripts parse. */
+    /** Uses K3s's format, which scripts parse. */
     static String firstLine(String calledAs, Version version) {
         return "%s version %s (%s)".formatted(calledAs, version.kubernetes(), version.shortCommit());
     }

@@ -1,4 +1,4 @@
-/** The command line, one file per command; the only user of standard output. */
+/** The command-line interface, with one class per command. Only command-line tools write to standard output. */
 @NullMarked
 package io.kvorum.cli;
 

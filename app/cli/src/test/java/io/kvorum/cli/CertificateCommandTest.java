@@ -49,7 +49,7 @@ final class CertificateCommandTest {
     }
 
     @Test
-    void theTableShowsEachLeafWithItsAuthority() {
+    void tableShowsEachLeafWithItsCa() {
         Said said = certificate("check", "--output", "table", "--service", "admin");
 
         assertThat(said.exitCode()).isZero();
@@ -66,7 +66,7 @@ final class CertificateCommandTest {
     }
 
     @Test
-    void allFormatsTellTheSame() {
+    void allFormatsHaveTheSameContent() {
         assertThat(certificate("check", "-o", "json").out())
                 .contains("\"subject\" : \"system:node:h1\"", "\"status\" : \"OK\"");
         assertThat(certificate("check", "-o", "yaml").out()).contains("subject: system:node:h1", "- ClientAuth");
@@ -75,7 +75,7 @@ final class CertificateCommandTest {
     }
 
     @Test
-    void whatHasEndedIsAFailure() throws Exception {
+    void expiredCertificateFailsTheCheck() throws Exception {
         Files.delete(data.resolve("server/tls/client-admin.crt"));
         InstantSource past = InstantSource.offset(InstantSource.system(), Duration.ofDays(-400));
         Path old = data.resolve("old");
@@ -89,7 +89,7 @@ final class CertificateCommandTest {
     }
 
     @Test
-    void rotatingPutsLeavesAsideAndTheRunningServerMakesNewOnes() {
+    void rotateBacksUpLeavesAndTheRunningServerIssuesNewOnes() {
         var before = certificates.etcdClient().certificate();
 
         Said said = certificate("rotate", "--service", "etcd");
@@ -110,7 +110,7 @@ final class CertificateCommandTest {
     }
 
     @Test
-    void trustedAuthoritiesAreTheApisAndEtcds() throws Exception {
+    void trustInstallsTheApiAndEtcdCas() throws Exception {
         Path anchors = Files.createDirectories(data.resolve("anchors"));
 
         Said said = certificate("trust", "--anchors", anchors.toString());
@@ -123,7 +123,7 @@ final class CertificateCommandTest {
     }
 
     @Test
-    void trustIsTakenBackForOursAlone() throws Exception {
+    void trustRemoveDeletesOnlyTheClustersCas() throws Exception {
         Path anchors = Files.createDirectories(data.resolve("anchors"));
         Path foreign = Files.writeString(anchors.resolve("company.crt"), "theirs");
         certificate("trust", "--anchors", anchors.toString());

@@ -21,7 +21,7 @@ final class CompletionCommandTest {
         return out.toString();
     }
 
-    /** bash itself is asked what it would offer. */
+    /** Runs bash to get its completions. */
     private List<String> offered(String... typed) throws Exception {
         Path script = Files.writeString(folder.resolve("completion"), script("bash"));
         String words = String.join(" ", typed);
@@ -49,7 +49,7 @@ final class CompletionCommandTest {
     }
 
     @Test
-    void zshIsToldToReadBashsKind() {
+    void zshScriptEnablesBashCompletion() {
         assertThat(script("zsh")).startsWith("autoload").contains("bashcompinit");
     }
 }

@@ -39,7 +39,7 @@ final class ConfiguredDefaultsTest {
     }
 
     @Test
-    void whatTheConfigurationDoesNotSayIsLeftToTheCommand() throws Exception {
+    void unconfiguredOptionsKeepTheCommandsDefaults() throws Exception {
         ConfiguredDefaults defaults = of("token: [unclosed\n", Map.of());
 
         assertThat(defaults.defaultValue(option("--data-dir", "-d"))).isNull();

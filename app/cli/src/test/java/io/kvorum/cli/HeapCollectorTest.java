@@ -91,7 +91,7 @@ class HeapCollectorTest {
     }
 
     @Test
-    void itIsSaidOnceThatThereIsLittleToDo() {
+    void idleCallbackRunsOnce() {
         var heap = new Heap(60 * MB, 60 * MB);
 
         lookAfter(heap, 50, 1, 1, 1, 1, 1);
@@ -105,13 +105,13 @@ class HeapCollectorTest {
     void aSteadyLoadChangesItOnce() {
         var heap = new Heap(60 * MB, 60 * MB);
 
-        // the large one is collected half as often
+        // the large young generation is collected half as often
         lookAfter(heap, 10, 5, 5, 5, 5, 5, 5, 5);
 
         assertThat(heap.collections).containsExactly("large");
     }
 
-    /** Looks after so many further collections of the young generation each. */
+    /** Runs one check after each of the given numbers of young collections. */
     private void lookAfter(Heap heap, int... youngCollections) {
         for (int further : youngCollections) {
             heap.youngCollections += further;

@@ -9,7 +9,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
 final class MainTest {
-    /** A run builds the commands alone that it is about. */
+    /** Each run builds only the invoked command. */
     @Test
     void aCommandBelowAnotherIsFoundByEachOfItsNames() {
         Main.commandLine()

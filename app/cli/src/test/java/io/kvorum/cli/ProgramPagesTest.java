@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 class ProgramPagesTest {
     @Test
-    void onlyWhatTheFileHasTooIsGivenBack() {
+    void onlyUnmodifiedPagesAreReleased() {
         List<String> smaps = """
                 1000-3000 r--p 00000000 fe:00 12 /opt/my programs/lib/kvorum.aot
                 Rss:                  8 kB
@@ -36,7 +36,7 @@ class ProgramPagesTest {
     }
 
     @Test
-    void theProcessNeedsLessAfterwardsAndGoesOn() throws IOException {
+    void releaseReducesResidentMemoryAndTheProcessKeepsRunning() throws IOException {
         long before = residentOfFiles();
 
         ProgramPages.release();

@@ -10,7 +10,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** In a JVM of its own, which has a server's options. */
+/** Runs in a separate JVM with a server's options. */
 final class SerialHeapTest {
     private static final long MB = 1 << 20;
 
@@ -40,9 +40,9 @@ final class SerialHeapTest {
         return printed.lines().map(Long::parseLong).toList();
     }
 
-    /** Prints the size of the young generation's larger part at the start, under load, and when that has gone. */
+    /** Prints the size of the eden space at startup, under load, and after the load. */
     public static void main(String[] args) {
-        // as much as a server holds: the young generation's size depends on it
+        // as much as a server retains, because the young generation's size depends on it
         var held = new byte[30][(int) MB];
         try {
             SerialHeap.ofThisProcess().ifPresent(SerialHeapTest::printSizes);

@@ -16,7 +16,7 @@ final class SettingsHelpTest {
     }
 
     @Test
-    void theFirstLinesSayHowAClusterBegins() {
+    void usageShowsHowToStartACluster() {
         assertThat(help("server").subList(0, 8))
                 .anyMatch(line -> line.strip().startsWith("kvorum server --cluster-init "))
                 .anyMatch(line -> line.strip().startsWith("kvorum server --server https://FIRST:6443 --token TOKEN "));

@@ -10,7 +10,7 @@ final class SnapshotArgumentsTest {
     }
 
     @Test
-    void flagsMayStandBeforeTheCommandBelow() {
+    void flagsMayPrecedeTheSubcommand() {
         assertThat(ordered("etcd-snapshot --s3 --s3-bucket=b --s3-access-key test ls -o json"))
                 .isEqualTo("etcd-snapshot ls --s3 --s3-bucket=b --s3-access-key test -o json");
         assertThat(ordered("etcd-snapshot --s3 --s3-bucket b delete on-demand-h1-1"))

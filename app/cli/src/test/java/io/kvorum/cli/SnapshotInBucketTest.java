@@ -30,7 +30,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The commands that look into snapshots take those of a bucket too, without a server. */
+/** Tests that the commands that inspect snapshots can read them from S3 without a server. */
 class SnapshotInBucketTest {
     private static final String OLD = "on-demand-h1-1770000000";
     private static final String NEW = "on-demand-h1-1770000900";
@@ -38,7 +38,7 @@ class SnapshotInBucketTest {
     @TempDir
     private Path folder;
 
-    /** By their keys in the bucket. */
+    /** By object key. */
     private final SortedMap<String, byte[]> objects = new TreeMap<>();
 
     private HttpServer bucket;
@@ -122,7 +122,7 @@ class SnapshotInBucketTest {
     }
 
     @Test
-    void anAddressSaysWhichBucketItIsIn() throws IOException {
+    void s3AddressSelectsTheBucket() throws IOException {
         Said shown = run("show", "-o", "json", "--etcd-s3-bucket", "another", "s3://backups/edge/site-01/" + OLD);
 
         assertThat(shown.exitCode()).describedAs(shown.err()).isZero();
@@ -145,7 +145,7 @@ class SnapshotInBucketTest {
     }
 
     @Test
-    void aDamagedCopyIsRefused() throws IOException {
+    void corruptSnapshotIsRejected() throws IOException {
         byte[] damaged = objects.get("edge/site-01/" + NEW).clone();
         damaged[damaged.length / 2] ^= 1;
         objects.put("edge/site-01/" + NEW, damaged);

@@ -43,7 +43,7 @@ class SnapshotTokenTest {
         });
     }
 
-    /** Whoever asks whether a token fits means that one, though this machine has another that does. */
+    /** The check applies to the given token, even if this host has another one that matches. */
     @Test
     void aTokenOnTheCommandLineIsJudgedAsItIs() {
         assertThat(verify()).isZero();

@@ -14,7 +14,7 @@ class StopSignalTest {
     private final CountDownLatch neverOpened = new CountDownLatch(1);
 
     @Test
-    void aStartThatWaitsForOthersEndsWhenTheProcessIsAskedToStop() {
+    void stopSignalInterruptsAWaitingStartup() {
         try (var signal = new StopSignal()) {
             Optional<String> started = signal.start(() -> {
                 signal.ask();
@@ -41,7 +41,7 @@ class StopSignalTest {
     }
 
     @Test
-    void aStartThatFailsByItselfSaysWhy() {
+    void failedStartupReportsItsCause() {
         try (var signal = new StopSignal()) {
             assertThatThrownBy(() -> signal.start(() -> {
                         throw new OperatorError("the port is taken");

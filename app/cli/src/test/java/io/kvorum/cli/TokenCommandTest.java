@@ -19,7 +19,7 @@ final class TokenCommandTest {
     }
 
     @Test
-    void whatIsGeneratedIsWhatCreateTakes() {
+    void generatedTokenIsValidForCreate() {
         String token = said("token", "generate");
 
         assertThat(token.strip()).matches("[a-z0-9]{6}\\.[a-z0-9]{16}");
@@ -28,7 +28,7 @@ final class TokenCommandTest {
     }
 
     @Test
-    void aListForProgramsHoldsNoSecrets() {
+    void jsonListOmitsSecrets() {
         var token = new BootstrapToken(
                 "abcdef",
                 "0123456789abcdef",

@@ -12,13 +12,13 @@ import io.kvorum.model.TlsRules;
 import java.nio.file.Path;
 import java.util.Map;
 
-/** What {@code --kube-apiserver-arg} sets, with the files that it names. Immutable. */
+/** The parsed values of {@code --kube-apiserver-arg}, with the contents of the files that they name. Immutable. */
 record ApiSettings(
         ApiServerConfig.Limits limits,
         AdmissionSettings admission,
         AuthenticationArguments authentication,
         AuditArguments audit) {
-    /** @throws OperatorError when something in it makes no sense */
+    /** @throws OperatorError if an argument is invalid */
     static ApiSettings of(ControlPlaneSettings settings) {
         Arguments arguments = new Arguments(settings.arguments().apiServer());
         ApiServerConfig.Limits limits = ApiServerConfig.Limits.STANDARD;
@@ -43,10 +43,10 @@ record ApiSettings(
                 new AuditArguments(arguments));
     }
 
-    /** Of the port at which the API is served. */
+    /** Returns the TLS rules of the API port. */
     static TlsRules tls(Map<String, String> values) {
         Arguments arguments = new Arguments(values);
-        // versions before 1.2 are spoken to nobody
+        // versions before TLS 1.2 are never enabled
         boolean isTls13Alone = arguments
                 .oneOf("tls-min-version", "VersionTLS12", "VersionTLS13", "VersionTLS11", "VersionTLS10")
                 .equals("VersionTLS13");

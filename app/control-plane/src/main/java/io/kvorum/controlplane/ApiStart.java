@@ -39,8 +39,8 @@ public final class ApiStart {
     private final ServedKinds kinds = new ServedKinds(BuiltInKinds.load());
 
     /**
-     * @param tunnels to kubelets that cannot be reached at their address
-     * @param metrics what the API server's page of metrics shows
+     * @param tunnels connections to kubelets that cannot be reached directly
+     * @param metrics the registry that {@code /metrics} serves
      */
     ApiStart(
             ControlPlaneSettings settings,
@@ -57,7 +57,7 @@ public final class ApiStart {
         this.clock = clock;
     }
 
-    /** @param seal of what is secret in the store */
+    /** @param seal encrypts Secrets at rest */
     Registry registry(Store store, ValueSeal seal) {
         ClusterNetwork network = settings.network();
         RegistryConfiguration standard = RegistryConfiguration.STANDARD;
@@ -78,8 +78,8 @@ public final class ApiStart {
     }
 
     /**
-     * @param liveServers addresses of the API servers that run now
-     * @param storeAddresses addresses of the members of the store
+     * @param liveServers addresses of the running API servers
+     * @param storeAddresses addresses of the etcd members
      */
     ApiServer apiServer(
             Registry registry,

@@ -2,7 +2,7 @@ package io.kvorum.controlplane;
 
 import io.kvorum.model.IpNetwork;
 
-/** Addresses and names inside the cluster. */
+/** The cluster's IP ranges, node ports and DNS settings. */
 public record ClusterNetwork(
         IpNetwork clusterCidr,
         IpNetwork serviceCidr,
@@ -10,7 +10,7 @@ public record ClusterNetwork(
         int lastNodePort,
         String clusterDns,
         String clusterDomain) {
-    /** K3s's. */
+    /** K3s's defaults. */
     public static final ClusterNetwork STANDARD = new ClusterNetwork(
             IpNetwork.parse("10.42.0.0/16"),
             IpNetwork.parse("10.43.0.0/16"),

@@ -11,9 +11,9 @@ import java.time.Duration;
 import java.util.Base64;
 import java.util.Optional;
 
-/** Lets the controllers sign by this server's authorities; any thread. */
+/** Signs certificates with this server's CAs on behalf of the controllers. Thread-safe. */
 public final class ClusterSigners implements CertificateSigners {
-    /** For who does not say how long. */
+    /** Applies if the request specifies no duration. */
     private static final Duration USUAL_LIFE = Duration.ofDays(365);
 
     private final ServerCertificates certificates;

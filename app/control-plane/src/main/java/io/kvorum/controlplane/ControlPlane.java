@@ -20,8 +20,8 @@ import java.time.InstantSource;
 import java.util.List;
 
 /**
- * Store, API server, controllers and scheduler of one server, started one after the other; whoever starts them may put parts
- * of its own between them, and closes all by its list of parts. One thread.
+ * Starts one server's datastore, API server, controllers and scheduler in separate steps. The caller can start other components in
+ * between, and stops everything by closing its {@link Parts}. Not thread-safe.
  */
 public final class ControlPlane {
     private final ControlPlaneSettings settings;
@@ -32,8 +32,8 @@ public final class ControlPlane {
     private final PrometheusRegistry metrics = new PrometheusRegistry();
 
     /**
-     * @param parts takes in what is started
-     * @throws io.kvorum.model.OperatorError when the API server's settings make no sense
+     * @param parts collects the started components
+     * @throws io.kvorum.model.OperatorError if an API server argument is invalid
      */
     public ControlPlane(
             ControlPlaneSettings settings, ServerCertificates certificates, Parts parts, InstantSource clock) {
@@ -44,15 +44,15 @@ public final class ControlPlane {
         this.clock = clock;
     }
 
-    /** What the API server's page of metrics shows. */
+    /** Returns the registry that {@code /metrics} serves. */
     public PrometheusRegistry metrics() {
         return metrics;
     }
 
     /**
-     * Opens the log and the store; whether it can be written to shows in time.
+     * Opens the Raft log and the store, without waiting for it to accept writes.
      *
-     * @throws io.kvorum.model.OperatorError when it cannot be opened, or this server was removed from its cluster
+     * @throws io.kvorum.model.OperatorError if it cannot be opened, or if this server was removed from its cluster
      */
     public StoreStart.Opened openStore(ServerCertificates.Names names, MemberIdentity member, StoreOrigin origin) {
         StoreStart.Opened opened = StoreStart.open(settings, certificates, names, member, origin, clock);
@@ -61,11 +61,10 @@ public final class ControlPlane {
     }
 
     /**
-     * Serves the API in this process; the caller puts a listener before it.
+     * Starts the API server in this process. The caller provides the listener.
      *
-     * @param servers of the cluster
-     * @param tunnels to kubelets that cannot be reached at their address
-     * @param seal of what is secret in the store
+     * @param tunnels connections to kubelets that cannot be reached directly
+     * @param seal encrypts Secrets at rest
      */
     public ApiServer startApi(Store store, ClusterMembership servers, KubeletTunnels tunnels, ValueSeal seal) {
         var api = new ApiStart(settings, apiSettings, certificates, tunnels, metrics, clock);
@@ -79,9 +78,9 @@ public final class ControlPlane {
     }
 
     /**
-     * Runs controllers and scheduler whenever this server leads the store.
+     * Runs the controllers and the scheduler whenever this server is the datastore leader.
      *
-     * @param further what else the leader does
+     * @param further additional work of the leader
      */
     public void startLeaderTasks(ApiServer api, Store store, LeaderTask further) {
         ControllersConfig controllers = settings.failOver()

@@ -7,13 +7,12 @@ import java.util.Map;
 import java.util.OptionalLong;
 
 /**
- * What the control plane of one server needs to know.
+ * Settings of one server's control plane.
  *
- * @param folder that holds its certificates, keys and store: {@code <data-dir>/server}
- * @param nodeName of the machine that it runs on
- * @param peer where other members of the store reach this one
- * @param advertised where others reach the API
- * @param failOver how soon pods of a dead node run elsewhere
+ * @param folder the directory for certificates, keys and the datastore: {@code <data-dir>/server}
+ * @param nodeName the name of the node that it runs on
+ * @param peer the address at which other etcd members reach this one
+ * @param advertised the address at which clients reach the API server
  */
 public record ControlPlaneSettings(
         Path folder,
@@ -23,10 +22,10 @@ public record ControlPlaneSettings(
         ClusterNetwork network,
         FailOverProfile failOver,
         Arguments arguments) {
-    /** Where other members of the store come in, unless a test says otherwise. */
+    /** The etcd peer port. Only tests use another one. */
     public static final int PEER_PORT = 2380;
 
-    /** Upstream's own settings, by their names without dashes. */
+    /** Arguments of the upstream components, by name without dashes. */
     public record Arguments(Map<String, String> apiServer, Map<String, String> etcd, Map<String, String> controllers) {
         public static final Arguments NONE = new Arguments(Map.of(), Map.of(), Map.of());
 
@@ -41,7 +40,7 @@ public record ControlPlaneSettings(
         return folder.resolve("db/etcd");
     }
 
-    /** What the port of the API speaks. */
+    /** Returns the TLS rules of the API port. */
     public TlsRules apiTls() {
         return ApiSettings.tls(arguments.apiServer());
     }
@@ -50,16 +49,16 @@ public record ControlPlaneSettings(
         return new EtcdArguments(arguments.etcd());
     }
 
-    /** What {@code --etcd-arg=quota-backend-bytes} says of a datastore that is no etcd; empty for no limit. */
+    /** Returns {@code --etcd-arg=quota-backend-bytes} for a datastore other than etcd; empty for no limit. */
     public OptionalLong quotaBytes() {
         OptionalLong quota = etcd().quotaBytes();
         return quota.orElse(0) > 0 ? quota : OptionalLong.empty();
     }
 
     /**
-     * For a server that has no embedded etcd yet: the day it gets one is no time to find out.
+     * Validates the etcd arguments of a server that has no embedded etcd yet, so that they cannot fail a later migration.
      *
-     * @throws io.kvorum.model.OperatorError when one of etcd's settings makes no sense
+     * @throws io.kvorum.model.OperatorError if an argument is invalid
      */
     public void refuseUnfitEtcdArguments() {
         var _ = etcd().engine(storeFolder());

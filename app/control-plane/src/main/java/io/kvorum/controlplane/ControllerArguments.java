@@ -6,7 +6,7 @@ import io.kvorum.model.IpNetwork;
 import io.kvorum.model.OperatorError;
 import java.util.Map;
 
-/** What {@code --kube-controller-manager-arg} means to our controllers. */
+/** Applies {@code --kube-controller-manager-arg} to the controllers' configuration. */
 public final class ControllerArguments {
     private ControllerArguments() {}
 

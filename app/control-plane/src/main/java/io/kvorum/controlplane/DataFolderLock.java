@@ -8,7 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
-/** Keeps a second process off the same data; the kernel lets go of it when the process ends in whatever way. */
+/** Prevents two processes from using the same data directory. The kernel releases the lock however the process exits. */
 public final class DataFolderLock implements AutoCloseable {
     private final FileChannel channel;
 

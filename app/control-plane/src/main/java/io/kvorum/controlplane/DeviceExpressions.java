@@ -13,7 +13,7 @@ import java.util.Map;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Lets the scheduler read selectors of devices as the API server does. Any thread. */
+/** Evaluates CEL device selectors for the scheduler, in the same way as the API server. Thread-safe. */
 final class DeviceExpressions implements DeviceSelectors {
     private static final int MOST_KEPT = 200;
 

@@ -15,16 +15,16 @@ import java.util.OptionalLong;
 import java.util.TreeMap;
 
 /**
- * etcd's own settings, in etcd's spelling, as {@code --etcd-arg} hands them on.
+ * Parses {@code --etcd-arg}.
  *
- * @param values by the names of etcd's flags, without dashes
+ * @param values by the name of etcd's flag, without dashes
  */
 public record EtcdArguments(Map<String, String> values) {
     public EtcdArguments {
         values = Collections.unmodifiableMap(new TreeMap<>(values));
     }
 
-    /** @throws OperatorError when they make no sense; so do the others */
+    /** @throws OperatorError if a value is invalid, as do the other methods */
     public Timings timings() {
         int heartbeat =
                 number("heartbeat-interval", (int) Timings.DEFAULT.heartbeat().toMillis());
@@ -41,7 +41,7 @@ public record EtcdArguments(Map<String, String> values) {
         return number("snapshot-count", JRaftLogConfig.SNAPSHOT_ENTRIES);
     }
 
-    /** Between the members, and between them and their clients. */
+    /** Returns the TLS rules for peer and client connections. */
     public TlsRules tls() {
         String lowest = values.getOrDefault("tls-min-version", "");
         String suites = values.getOrDefault("cipher-suites", "");
@@ -73,10 +73,10 @@ public record EtcdArguments(Map<String, String> values) {
         }
     }
 
-    /** A store with its data in this folder. */
+    /** Returns the configuration of a store in this directory. */
     public EngineConfig engine(Path folder) {
         EngineConfig config = EngineConfig.in(folder).withAutoCompaction(autoCompaction());
-        // as etcd, where a request may live through two elections
+        // as in etcd, a request may outlast two elections
         Duration twoElections = Duration.ofSeconds(5).plus(timings().election().multipliedBy(2));
         if (twoElections.compareTo(config.requestDeadline()) > 0) {
             config = config.withRequestDeadline(twoElections);
@@ -85,7 +85,7 @@ public record EtcdArguments(Map<String, String> values) {
         return quota.isPresent() ? config.withQuotaBytes(quota.getAsLong()) : config;
     }
 
-    /** Most that the datastore may hold, a negative number for no limit; empty for what it has by itself. */
+    /** Returns the datastore's size limit, which is negative for no limit; empty for the datastore's default. */
     OptionalLong quotaBytes() {
         String quota = values.getOrDefault("quota-backend-bytes", "0");
         try {
@@ -96,7 +96,7 @@ public record EtcdArguments(Map<String, String> values) {
         }
     }
 
-    /** As etcd: a bare number is hours in periodic mode and revisions in revision mode; none or 0 means never. */
+    /** As in etcd, a bare number means hours in periodic mode and revisions in revision mode. No value or 0 disables compaction. */
     private AutoCompaction autoCompaction() {
         String retention = values.getOrDefault("auto-compaction-retention", "0");
         String mode = values.getOrDefault("auto-compaction-mode", "periodic");

@@ -13,7 +13,10 @@ import java.security.SecureRandom;
 import java.util.List;
 import java.util.Optional;
 
-/** Serves etcd's own API on the store: 2379 with TLS and client certificates, health and metrics on the loopback and where asked. */
+/**
+ * Starts the etcd API on the datastore: port 2379 with TLS and client certificates, and health and metrics on loopback and optionally on
+ * the node IP.
+ */
 public final class EtcdStart {
     public static final int CLIENT_PORT = 2379;
     private static final int HEALTH_PORT = 2381;
@@ -21,9 +24,9 @@ public final class EtcdStart {
     private EtcdStart() {}
 
     /**
-     * How this server's member is served.
+     * Returns the configuration of this member's etcd API.
      *
-     * @param exposesMetrics also on the node's address, where anybody can read them
+     * @param exposesMetrics true to also serve metrics on the node IP, without authentication
      */
     public static EtcdServerConfig config(
             ControlPlaneSettings settings,
@@ -58,7 +61,7 @@ public final class EtcdStart {
         return outside.equals(local) ? List.of(local) : List.of(local, outside);
     }
 
-    /** Without TLS: whoever reaches them reads them. */
+    /** These addresses have no TLS and no authentication. */
     public static List<InetSocketAddress> healthAddresses(String address, boolean exposesMetrics) {
         var local = new InetSocketAddress("127.0.0.1", HEALTH_PORT);
         var outside = new InetSocketAddress(address, HEALTH_PORT);

@@ -7,22 +7,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * How soon pods of a dead node run elsewhere; immutable.
+ * Timings that determine how soon a failed node's pods are rescheduled. Immutable.
  *
- * @param leaseRenewal how often a node says that it lives
- * @param nodeGrace how long its silence may last before it counts as lost
- * @param podsStay how long its pods stay after that, unless they say otherwise
+ * @param leaseRenewal the interval at which a node renews its Lease
+ * @param nodeGrace the time without a renewal before the node is marked unreachable
+ * @param podsStay the default toleration of pods for such a node
  */
 public record FailOverProfile(Duration leaseRenewal, Duration nodeGrace, Duration podsStay) {
     private static final Logger LOG = LoggerFactory.getLogger(FailOverProfile.class);
-    /** How often the controllers look at the nodes, and what it takes to schedule and start a pod whose image is there. */
+    /** The controllers' node monitor period, plus the time to schedule and start a pod whose image is present. */
     private static final Duration LOOK_AND_START = Duration.ofSeconds(8);
 
-    /** Upstream's: nothing moves because of a short outage, and after a power cut it takes six minutes. */
+    /** Upstream's timings: a short outage moves no pods, and failover after a power loss takes six minutes. */
     private static final FailOverProfile STANDARD =
             new FailOverProfile(Duration.ofSeconds(10), Duration.ofSeconds(40), Duration.ofMinutes(5));
 
-    /** For a site of a few nodes that must go on without one: three renewals in a row are missed before anything moves. */
+    /** For a small site that must keep running when a node fails: pods move after three missed renewals in a row. */
     private static final FailOverProfile EDGE =
             new FailOverProfile(Duration.ofSeconds(3), Duration.ofSeconds(12), Duration.ofSeconds(5));
 
@@ -39,12 +39,12 @@ public record FailOverProfile(Duration leaseRenewal, Duration nodeGrace, Duratio
         return new LostNodes(seconds, seconds);
     }
 
-    /** After a node's power went. */
+    /** Returns the expected time from a node's power loss until its replacement pods run. */
     Duration expected() {
         return nodeGrace.plus(podsStay).plus(LOOK_AND_START);
     }
 
-    /** Says what is to be expected, unless it is what everybody knows. */
+    /** Logs the expected failover times, unless they are upstream's defaults. */
     public void announce() {
         if (equals(EDGE)) {
             LOG.atInfo()

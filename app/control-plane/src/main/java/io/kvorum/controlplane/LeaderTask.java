@@ -4,13 +4,13 @@ import io.fabric8.kubernetes.client.KubernetesClient;
 import io.kvorum.client.Informers;
 import io.kvorum.model.Parts;
 
-/** What the server that leads the store does for the whole cluster, besides controllers and scheduler. */
+/** Cluster-wide work that the leader does in addition to the controllers and the scheduler. */
 public interface LeaderTask {
     /**
-     * Begins it with a new leadership, before the informers start.
+     * Starts the task for a new leadership term, before the informers start.
      *
-     * @param running takes in what has begun; it ends with the leadership, also where something else cannot begin
-     * @param client whose writes fail once another server leads
+     * @param running collects the started components; closed when the term ends or another task fails to start
+     * @param client its writes fail once another server is the leader
      */
     void begin(Parts running, KubernetesClient client, Informers informers);
 }

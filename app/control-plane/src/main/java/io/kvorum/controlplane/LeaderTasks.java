@@ -21,16 +21,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs controllers, scheduler and further tasks while this server leads the store, and only then. Leadership is heard on a
- * thread of the store that must not block, so a thread of its own starts and stops them.
+ * Runs the controllers, the scheduler and other tasks only while this server is the datastore leader. Starts and stops them on its own
+ * thread, because the datastore's leadership callback must not block.
  */
 final class LeaderTasks implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderTasks.class);
 
-    /** Whoever acts as leader names its term in every write, and a deposed leader's writes fail instead of racing. */
+    /** The leader sends its term with every write, so that a deposed leader's writes fail instead of racing. */
     private static final String TERM_HEADER = "Kvorum-Term";
 
-    /** The API, and who the tasks are to it. */
+    /** The API endpoint and the identities that the tasks use. */
     record ApiAccess(
             Endpoint api,
             ReloadableKeyManager supervisor,
@@ -59,14 +59,14 @@ final class LeaderTasks implements AutoCloseable {
     private final SchedulerConfig schedulerConfig;
     private final LeaderTask further;
     private final InstantSource clock;
-    /** Changes of leadership are rare; should ever 64 be waiting, the oldest are dropped, for only the newest counts. */
+    /** Leadership changes are rare. If the queue is full, the oldest is dropped, because only the newest matters. */
     private final BlockingQueue<Change> changes = new ArrayBlockingQueue<>(64);
 
     private final Thread thread;
-    /** What runs under the present leadership. */
+    /** The components of the current leadership term. */
     private Parts running = new Parts();
 
-    /** While the tasks start, which waits for an API that answers. */
+    /** True while the tasks start, which blocks until the API responds. */
     private boolean isStarting;
 
     private boolean isLeading;
@@ -111,7 +111,7 @@ final class LeaderTasks implements AutoCloseable {
                 latest = newer == null ? changes.take() : newer;
             }
         } catch (InterruptedException e) {
-            end(); // what is closed waits for its threads to end
+            end(); // before the interrupt flag is restored, because components wait for their threads to exit
             Thread.currentThread().interrupt();
         } finally {
             end();
@@ -119,8 +119,8 @@ final class LeaderTasks implements AutoCloseable {
     }
 
     /**
-     * How long a leadership must last before controllers start under it. The first after a quiet time need not wait; where
-     * the lead goes from hand to hand, starting them each time would keep the servers too busy to settle.
+     * Returns the milliseconds that a leadership must last before the controllers start; zero after a quiet period. If leadership
+     * changes rapidly, starting them each time would keep the servers too busy to settle.
      */
     private long settling() {
         long now = System.nanoTime();
@@ -169,7 +169,7 @@ final class LeaderTasks implements AutoCloseable {
         var _ = Thread.interrupted(); // the change that caused it is in the queue
     }
 
-    /** A start lists all objects, which is wasted work for a term that is over or an API that is closing. */
+    /** Interrupts a running start: it lists all objects, which is wasted work if the term is over or the API is closing. */
     private synchronized void announce(Change change) {
         enqueue(change);
         if (isStarting) {

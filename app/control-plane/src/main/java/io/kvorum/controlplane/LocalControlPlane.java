@@ -31,9 +31,8 @@ import java.time.InstantSource;
 import java.util.List;
 
 /**
- * A whole control plane without nodes in this process, on free ports of the loopback: for tests and tools. It needs a folder
- * and no privileges, and what was written is there again when it is started in the same folder. Started and closed by one
- * thread; clients from any.
+ * An in-process control plane without nodes, on free loopback ports, for tests and tools. It needs a directory and no privileges, and
+ * keeps its data across restarts in the same directory. Started and closed by one thread; any thread can create clients.
  */
 public final class LocalControlPlane implements AutoCloseable {
     private static final Duration START_LIMIT = Duration.ofMinutes(1);
@@ -52,10 +51,10 @@ public final class LocalControlPlane implements AutoCloseable {
     }
 
     /**
-     * Returns when the API takes writes.
+     * Returns when the API accepts writes.
      *
-     * @param folder for certificates and store; may be missing
-     * @throws OperatorError when it cannot be started; nothing is left running then
+     * @param folder the directory for certificates and data; created if missing
+     * @throws OperatorError if startup fails; nothing is left running
      */
     public static LocalControlPlane start(Path folder) throws InterruptedException {
         var parts = new Parts();
@@ -117,29 +116,29 @@ public final class LocalControlPlane implements AutoCloseable {
         return new LocalControlPlane(certificates, parts, apiServer, URI.create("https://127.0.0.1:" + api.getPort()));
     }
 
-    /** Taken by nobody a moment ago. */
+    /** Returns a port that was free a moment ago. */
     private static int freePort() throws IOException {
         try (var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             return socket.getLocalPort();
         }
     }
 
-    /** Such as {@code https://127.0.0.1:40123}. */
+    /** Returns the API server's URL, such as {@code https://127.0.0.1:40123}. */
     public URI address() {
         return address;
     }
 
-    /** Vouches for the certificate that is shown at the address. */
+    /** Returns the CAs that verify the API server's certificate. */
     public List<X509Certificate> authorities() {
         return certificates.serverAuthorities();
     }
 
-    /** The cluster's administrator, for clients that come by the address. */
+    /** Returns the admin identity, for clients that connect to {@link #address}. */
     public Identity administrator() {
         return certificates.admin();
     }
 
-    /** A client of the administrator that needs no connection; the caller closes it. */
+    /** Returns an in-process admin client. The caller closes it. */
     public KubernetesClient client() {
         var keys = new ReloadableKeyManager(certificates.admin());
         return Clients.inProcess("kubectl", api, () -> keys.identity().chain());

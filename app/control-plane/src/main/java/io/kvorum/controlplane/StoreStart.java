@@ -32,17 +32,17 @@ import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Opens the embedded store of a server: its log, its state, its place among the members. */
+/** Opens a server's embedded datastore: its Raft log, its state and its membership. */
 public final class StoreStart {
     private static final Logger LOG = LoggerFactory.getLogger(StoreStart.class);
     private static final Duration LEADER_PAUSE = Duration.ofMillis(20);
 
     private StoreStart() {}
 
-    /** The store owns the log. */
+    /** An open store and the Raft log that it owns. */
     public record Opened(EmbeddedStore store, JRaftLog log) {}
 
-    /** Opens the store; whether it can be written to shows in time. */
+    /** Opens the store, without waiting for it to accept writes. */
     public static Opened open(
             ControlPlaneSettings settings,
             ServerCertificates certificates,
@@ -74,7 +74,7 @@ public final class StoreStart {
         return EmbeddedStore.open(settings.etcd().engine(folder(settings).resolve("state")), log, clock);
     }
 
-    /** Only servers of this cluster have the peers' authority, so that its key is their common secret. */
+    /** Uses the peer CA's key as the shared secret, because only this cluster's servers have it. */
     public static MemberSearch search(ControlPlaneSettings settings, MemberIdentity member, JRaftLog log) {
         byte[] secret = Pem.keyPair(settings.folder().resolve("tls/etcd/peer-ca.key"))
                 .getPrivate()
@@ -129,7 +129,7 @@ public final class StoreStart {
                 cause);
     }
 
-    /** @throws OperatorError when the store does not serve any more, not even reads */
+    /** @throws OperatorError if the store has stopped and no longer serves reads */
     public static void refuseStopped(ControlPlaneSettings settings, EmbeddedStore store) {
         try {
             store.range(new Operation.Range(KeyRange.single(Key.of("kvorum"))), Consistency.SERIALIZABLE);
@@ -139,12 +139,12 @@ public final class StoreStart {
             }
             throw new OperatorError("the datastore has stopped: " + e.getMessage(), e);
         } catch (StoreException e) {
-            // it serves, if not this time
+            // A temporary failure: the store is still running.
             LOG.atDebug().addKeyValue("reason", e.getMessage()).log("the datastore did not respond to a health check");
         }
     }
 
-    /** @return false when nobody leads in time, which for a member of many may be because the others are off */
+    /** @return false if no leader is elected in time, for example because the other members are down */
     public static boolean awaitLeader(EmbeddedStore store, Duration limit) throws InterruptedException {
         long end = System.nanoTime() + limit.toNanos();
         while (store.leadership().leader() == null) {

@@ -1,4 +1,4 @@
-/** Store, API server, controllers and scheduler in this process. */
+/** Runs the datastore, API server, controllers and scheduler in this process. */
 @NullMarked
 package io.kvorum.controlplane;
 

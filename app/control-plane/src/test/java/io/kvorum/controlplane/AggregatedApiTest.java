@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** An API server of somebody else beside a whole control plane. */
+/** Tests API aggregation with an extension API server and a complete control plane. */
 @Timeout(180)
 class AggregatedApiTest {
     @TempDir
@@ -25,7 +25,7 @@ class AggregatedApiTest {
     private final AtomicBoolean isReady = new AtomicBoolean();
 
     @Test
-    void anApiServiceIsAvailableOnceItsServerAnswers() throws Exception {
+    void apiServiceIsAvailableOnceItsServerResponds() throws Exception {
         try (LocalControlPlane plane = LocalControlPlane.start(folder.resolve("plane"));
                 KubernetesClient client = plane.client()) {
             HttpsServer server = OtherApiServer.start(

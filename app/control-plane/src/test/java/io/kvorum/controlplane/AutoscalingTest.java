@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A HorizontalPodAutoscaler in a whole control plane, beside a server that says what pods use. */
+/** Tests a HorizontalPodAutoscaler with a complete control plane and a fake metrics server. */
 @Timeout(180)
 class AutoscalingTest {
     private static final Map<String, String> LABELS = Map.of("app", "web");
@@ -91,7 +91,7 @@ class AutoscalingTest {
                 .create();
     }
 
-    /** There is no node: the test itself says that the pod has been serving for long. */
+    /** There is no node, so the test sets a status in which the pod has been ready for a long time. */
     private static String runPod(KubernetesClient client) {
         Pod pod = client.pods()
                 .inNamespace("default")

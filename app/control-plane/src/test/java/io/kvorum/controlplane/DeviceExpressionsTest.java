@@ -48,7 +48,7 @@ class DeviceExpressionsTest {
     }
 
     @Test
-    void allThatOneSearchAsksIsBoundedTogether() {
+    void costLimitAppliesToAllSelectorsOfOneSearch() {
         Device wordy = new DeviceBuilder(CARD)
                 .addToAttributes(
                         "notes",
@@ -72,7 +72,7 @@ class DeviceExpressionsTest {
     }
 
     @Test
-    void whatHasNoAnswerNamesTheDevice() {
+    void evaluationErrorNamesTheDevice() {
         assertThatThrownBy(() -> matches("card.colour == 'red'"))
                 .isInstanceOf(AllocationFailed.class)
                 .hasMessageContaining("device card-0 of driver d.example.com")

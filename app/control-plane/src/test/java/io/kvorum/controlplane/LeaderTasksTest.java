@@ -61,7 +61,7 @@ class LeaderTasksTest {
     }
 
     @Test
-    void whatHasBegunEndsWhereTheRestCannotBegin() throws InterruptedException {
+    void startedTasksAreClosedWhenAnotherFailsToStart() throws InterruptedException {
         var ended = new CountDownLatch(1);
         LeaderTask failing = (running, client, informers) -> {
             running.started("first", ended::countDown);

@@ -20,7 +20,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** An API server of somebody else, which believes the front proxy alone. */
+/** An extension API server that trusts only the front proxy. */
 final class OtherApiServer {
     private OtherApiServer() {}
 
@@ -43,7 +43,7 @@ final class OtherApiServer {
         return server;
     }
 
-    /** Makes it serve a version of a group, behind a Service of the same cluster. */
+    /** Registers this server for a group version, behind a Service of the same cluster. */
     static void register(KubernetesClient client, int port, String group, String version) {
         client.resource(new ServiceBuilder()
                         .withNewMetadata()

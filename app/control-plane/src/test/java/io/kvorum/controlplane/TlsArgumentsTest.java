@@ -22,7 +22,7 @@ class TlsArgumentsTest {
     }
 
     @Test
-    void theLowestVersionIsSpelledAsEachProgramSpellsIt() {
+    void minimumVersionUsesEachComponentsSpelling() {
         assertThat(etcd(Map.of("tls-min-version", "TLS1.3")).versions()).containsExactly("TLSv1.3");
         assertThat(ApiSettings.tls(Map.of("tls-min-version", "VersionTLS13")).versions())
                 .containsExactly("TLSv1.3");
@@ -33,7 +33,7 @@ class TlsArgumentsTest {
     }
 
     @Test
-    void chosenSuitesStandBesideThoseOfTls13() {
+    void configuredSuitesAreAddedToTheTls13Suites() {
         assertThat(etcd(Map.of("cipher-suites", SUITE + ", TLS_ECDHE_RSA_WITH_CHACHA20_POLY1305"))
                         .cipherSuites())
                 .contains("TLS_AES_128_GCM_SHA256")

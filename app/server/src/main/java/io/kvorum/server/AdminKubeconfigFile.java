@@ -18,8 +18,8 @@ import java.util.Base64;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the kubeconfig of the cluster's administrator, which is made anew at every start. Who could read it before still can
- * when the flags no longer say so: services are often changed without repeating every flag.
+ * Writes the admin kubeconfig at every start. The file keeps its permissions when the flags no longer set them, because administrators
+ * often change a service without repeating every flag.
  */
 final class AdminKubeconfigFile {
     private static final String OWNER_ALONE = "rw-------";
@@ -51,7 +51,7 @@ final class AdminKubeconfigFile {
         }
     }
 
-    /** The folder itself holds no secret: who may read the file must be able to get there. */
+    /** The directory is not secret, and users who may read the file must be able to traverse it. */
     private static void makeFolder(Path file) {
         Path folder = file.toAbsolutePath().getParent();
         if (folder == null || Files.isDirectory(folder)) {

@@ -46,8 +46,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A running node without a control plane: the composition root of {@code agent}. It reads as the start order;
- * {@link #close} goes the same way back. Started and stopped by one thread.
+ * A running node without a control plane, and the composition root of {@code agent}. The code lists the components in startup order;
+ * {@link #close} stops them in reverse. Started and stopped by one thread.
  */
 public final class Agent implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Agent.class);
@@ -68,11 +68,10 @@ public final class Agent implements AutoCloseable {
     }
 
     /**
-     * Starts everything and returns when the node runs pods, or after a while when no server answers yet: the node goes on
-     * trying then.
+     * Starts all components. Returns when the node runs pods, or after a timeout if no server responds; the node then keeps retrying.
      *
-     * @param asked somebody wants this node to stop; ends the waiting for servers too
-     * @throws OperatorError when something stands in the way; nothing is left running then
+     * @param asked opens when the node must stop, which also cancels waiting for servers
+     * @throws OperatorError if startup fails; nothing is left running
      */
     public static Agent start(AgentConfig config, CountDownLatch asked) {
         var agent = new Agent(config, asked);
@@ -229,7 +228,7 @@ public final class Agent implements AutoCloseable {
                 .log(what);
     }
 
-    /** Blocks until somebody asks this node to stop. */
+    /** Blocks until a stop is requested. */
     public void awaitStop() throws InterruptedException {
         asked.await();
     }

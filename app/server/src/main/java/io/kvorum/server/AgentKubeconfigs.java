@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** The kubeconfigs of an agent's parts, where K3s has them: for people and tools that look for them. */
+/** Writes the kubeconfigs of an agent's components to K3s's paths, for users and tools that expect them there. */
 final class AgentKubeconfigs {
     private static final Map<String, String> FILES = new TreeMap<>(Map.of(
             "kubelet.kubeconfig", "client-kubelet",
@@ -15,7 +15,7 @@ final class AgentKubeconfigs {
 
     private AgentKubeconfigs() {}
 
-    /** @param servers the node's own way to them */
+    /** @param servers the URL through which this node reaches the servers */
     static void write(Path agentFolder, URI servers) {
         FILES.forEach((file, leaf) ->
                 AtomicFile.write(agentFolder.resolve(file), text(agentFolder, servers, leaf), "rw-------"));

@@ -32,22 +32,22 @@ import java.util.TreeMap;
 import javax.net.ssl.X509ExtendedKeyManager;
 import javax.net.ssl.X509TrustManager;
 
-/** Starts the node agent of this machine, which may be a server's own. */
+/** Starts the container runtime and the kubelet, on a server or an agent. */
 final class AgentStart {
     static final int KUBELET_PORT = 10250;
     private static final int HEALTH_PORT = 10248;
     private static final Duration PULL_LIMIT = Duration.ofMinutes(5);
 
-    /** Who the parts of the agent are to the API. */
+    /** API clients of the kubelet and the service proxy. */
     record Clients(KubernetesClient node, KubernetesClient proxy) {}
 
     private AgentStart() {}
 
     /**
-     * Begins to start what runs containers, which comes up meanwhile.
+     * Starts the container runtime in the background.
      *
-     * @param network {@link #podNetwork} of the cluster
-     * @throws OperatorError when this machine lacks it
+     * @param network the cluster's {@link #podNetwork}
+     * @throws OperatorError if the runtime is not available on this host
      */
     static NodeRuntime startRuntime(Path dataDir, NodeSettings node, PodNetwork network) {
         NodePaths paths = NodePaths.under(dataDir);
@@ -87,9 +87,9 @@ final class AgentStart {
     }
 
     /**
-     * What a node is told; a server knows it itself, an agent is told by servers.
+     * Settings of a node. A server takes them from its configuration; an agent receives the cluster-wide ones from a server.
      *
-     * @param hasCloudController whether the cluster's servers name the machine's provider
+     * @param hasCloudController true if the built-in cloud controller is enabled, which sets the provider ID
      */
     record Order(
             Path dataDir,
@@ -99,7 +99,7 @@ final class AgentStart {
             FailOverProfile failOver,
             NodeAgentConfig.Door door) {}
 
-    /** Of a server. */
+    /** Starts a server's kubelet. */
     static NodeAgent start(
             ServerConfig config,
             ServerCertificates certificates,
@@ -130,7 +130,7 @@ final class AgentStart {
                 clock);
     }
 
-    /** @throws OperatorError when this machine lacks what a node needs */
+    /** @throws OperatorError if this host does not meet a node's requirements */
     static NodeAgent start(Order order, Clients clients, NodeRuntime runtime, InstantSource clock)
             throws InterruptedException {
         var agent = new NodeAgent(
@@ -211,12 +211,12 @@ final class AgentStart {
         return overlay(flannelBackend).isPresent() ? PodNetwork.BUILT_IN : PodNetwork.INSTALLED;
     }
 
-    /** Of an agent, with keys that a server signed. */
+    /** Returns the kubelet's listener settings, with a certificate that a server signed. */
     static NodeAgentConfig.Door door(NodeSettings node, X509ExtendedKeyManager keys, X509TrustManager callers) {
         return new NodeAgentConfig.Door(node.address(), KUBELET_PORT, HEALTH_PORT, keys, callers);
     }
 
-    /** Where a node's own kubelet takes connections. */
+    /** Returns the address that this node's kubelet listens on. */
     static InetSocketAddress kubelet(NodeSettings node) {
         return new InetSocketAddress(node.address(), KUBELET_PORT);
     }

@@ -18,7 +18,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
-/** Makes a bare machine the cluster that a bundle holds; the server is to be started as usual then. One thread. */
+/** Restores a cluster from a bundle on a new host. The server is then started as usual. Not thread-safe. */
 public final class BundleRestore {
     private final Path configFile;
     private final Path dataFolder;
@@ -29,17 +29,17 @@ public final class BundleRestore {
         this.configFile = configFile;
         this.dataFolder = dataFolder;
         this.environment = new TreeMap<>(environment);
-        // the machine is to be the only server at first
+        // this host starts as the only server
         this.environment.remove("K3S_URL");
     }
 
     /**
-     * Does it.
+     * Restores the bundle.
      *
-     * @param notes hears what is being done, for people
-     * @return what to tell at the end
-     * @throws SnapshotRefused when the bundle cannot be opened by this
-     * @throws OperatorError when the store cannot be restored; what was there is as it was then
+     * @param notes receives progress messages
+     * @return the final message for the user
+     * @throws SnapshotRefused if the bundle cannot be decrypted
+     * @throws OperatorError if the datastore cannot be restored; the existing data is unchanged
      */
     public String run(Path file, Seal seal, InstantSource clock, Consumer<String> notes) {
         var bundle = new Bundle(file);
@@ -65,7 +65,7 @@ public final class BundleRestore {
         return ServerReset.run(ServerConfigReader.read(settings, LocalMachine.read()), clock, notes);
     }
 
-    /** Where a server's configuration and manifests are. */
+    /** Returns the directories of a server's configuration and manifests. */
     public static BundleContent.Folders folders(Path configFile, Path dataFolder) {
         Path config = configFile.toAbsolutePath().getParent();
         return new BundleContent.Folders(config == null ? configFile : config, dataFolder.resolve("server/manifests"));

@@ -9,13 +9,13 @@ import java.nio.file.StandardCopyOption;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Puts the image archives of the distribution where the node agent imports archives from. */
+/** Installs the distribution's image archives in the directory that the kubelet imports images from. */
 final class BundledImages {
     private static final Logger LOG = LoggerFactory.getLogger(BundledImages.class);
 
     private BundledImages() {}
 
-    /** A missing distribution folder (when run from a development tree) is no error: images may come otherwise. */
+    /** A missing distribution directory, as in a development tree, is not an error: the images may come from elsewhere. */
     static void provide(Path distributionImages, Path agentImages) {
         if (!Files.isDirectory(distributionImages)) {
             return;

@@ -7,7 +7,7 @@ import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.util.function.ToDoubleFunction;
 
-/** What a database that holds the cluster tells of itself, asked for when the metrics are read. */
+/** Metrics of a SQL datastore, which are queried at each scrape. */
 final class DatastoreMetrics {
     private DatastoreMetrics() {}
 
@@ -35,7 +35,7 @@ final class DatastoreMetrics {
                     try {
                         gauge.call(figure.applyAsDouble(store.databaseStatus()));
                     } catch (StoreException e) {
-                        // no figure is better than an old one
+                        // Report no value rather than a stale one.
                     }
                 })
                 .register(to);

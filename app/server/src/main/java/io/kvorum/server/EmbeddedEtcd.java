@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The store inside this process, of which each server is a member, with etcd's API on it. */
+/** Embedded etcd: the in-process datastore that every server is a member of, with the etcd API. */
 final class EmbeddedEtcd implements ServerStore {
     private static final Logger LOG = LoggerFactory.getLogger(EmbeddedEtcd.class);
     private static final Duration LEADER_LIMIT = Duration.ofSeconds(10);
@@ -41,7 +41,7 @@ final class EmbeddedEtcd implements ServerStore {
     private @Nullable ServerJoin join;
     private @Nullable EmbeddedStore store;
 
-    /** @param parts takes in what is started */
+    /** @param parts collects the started components */
     EmbeddedEtcd(ServerConfig config, Parts parts, InstantSource clock) {
         this.config = config;
         this.parts = parts;
@@ -68,11 +68,11 @@ final class EmbeddedEtcd implements ServerStore {
 
     @Override
     public ClusterMembership open(ControlPlane plane, ServerFiles files) throws InterruptedException {
-        // a member that runs already and is stopped again complains of it
+        // Check first: a member that starts and is then stopped again logs errors.
         PortProbe.requireFree(config.controlPlane().peer());
         StoreStart.Opened opened = plane.openStore(files.names(), files.member(), origin);
         store = opened.store();
-        // a reset that was cut off may have reached the log alone
+        // An interrupted reset may have updated only the log.
         MemberIdentity member = files.member().movedTo(opened.log().clusterId(), folder());
         String address = config.node().address();
         parts.started("member discovery", StoreStart.search(config.controlPlane(), member, opened.log()));
@@ -93,7 +93,7 @@ final class EmbeddedEtcd implements ServerStore {
         return new EtcdMembership(config.serverFolder(), store(), member);
     }
 
-    /** The others may be off still: then what is here is read, until they are back. */
+    /** The other servers may still be down. This server then serves reads from its local data until they return. */
     private void awaitLeader() throws InterruptedException {
         if (StoreStart.awaitLeader(store(), LEADER_LIMIT)) {
             StoreOrigin.markVoted(folder());

@@ -44,10 +44,13 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A store outside this process or in a file of its own; servers with the same endpoint and token are one cluster. */
+/**
+ * A datastore other than embedded etcd: SQLite, a database server or an external etcd. Servers with the same endpoint and token form one
+ * cluster.
+ */
 final class ExternalDatastore implements ServerStore {
     private static final Logger LOG = LoggerFactory.getLogger(ExternalDatastore.class);
-    /** A machine may be up before the database's is. */
+    /** This host may boot before the database host. */
     private static final Duration CONTACT_LIMIT = Duration.ofMinutes(5);
 
     private static final Duration PAUSE = Duration.ofSeconds(1);
@@ -58,12 +61,12 @@ final class ExternalDatastore implements ServerStore {
     private final InstantSource clock;
     private final ChangeOver changeOver;
     private @Nullable Store store;
-    /** Ports of etcd's API that another program had at the start. Written before requests come in. */
+    /** The etcd API's addresses, if another process used one of them at startup. Written before requests arrive. */
     private volatile List<InetSocketAddress> missingPorts = List.of();
 
     private volatile String toldObstacle = "";
 
-    /** @param parts takes in what is started */
+    /** @param parts collects the started components */
     ExternalDatastore(ServerConfig config, ChosenDatastore datastore, Parts parts, InstantSource clock) {
         this.config = config;
         this.datastore = datastore;
@@ -90,7 +93,7 @@ final class ExternalDatastore implements ServerStore {
             });
             parts.started("last seen change file", note.start());
         }
-        // K3s takes a file in db/etcd for a sign of embedded etcd
+        // K3s treats any file in db/etcd as a sign of embedded etcd.
         MemberIdentity self = MemberIdentity.ensure(
                 config.serverFolder().resolve("db/server"), config.node().name(), null);
         var shared = new SharedBootstrapData(opened, config.serverFolder(), config.agentFolder());
@@ -113,7 +116,7 @@ final class ExternalDatastore implements ServerStore {
         String token = config.admission().token();
         boolean isNew = !shared.take(token, clock.instant());
         ServerFiles files = ServerFiles.ensure(config, self, isNew, clock);
-        files.certificates().awaitServiceAccountKeys(); // the others are to begin with it
+        files.certificates().awaitServiceAccountKeys(); // the other servers need the key too
         if (isNew && !shared.put(files.token().password())) {
             shared.take(token, clock.instant());
             return ServerFiles.ensure(config, self, false, clock);
@@ -158,7 +161,7 @@ final class ExternalDatastore implements ServerStore {
                 new DatastoreMembership.SoleServer(config.node().address(), this::letOthersJoin));
     }
 
-    /** @return what to tell a server that wants to join and asks again and again */
+    /** Requests the migration, and returns the message for a joining server, which keeps retrying. */
     String letOthersJoin() {
         return changeOver()
                 .map(
@@ -169,9 +172,9 @@ final class ExternalDatastore implements ServerStore {
     }
 
     /**
-     * Has this server change over to embedded etcd soon, if it can.
+     * Requests a migration to embedded etcd, if one is possible.
      *
-     * @return why it cannot; empty when it does
+     * @return the reason why it is not; empty if it was requested
      */
     private synchronized Optional<String> changeOver() {
         Optional<String> obstacle = changeOver.isOrdered() ? Optional.empty() : obstacle();
@@ -198,7 +201,7 @@ final class ExternalDatastore implements ServerStore {
                         sizeBytes()));
     }
 
-    /** Another program may have had its port since before this server answered there: it goes on without. */
+    /** Another process may have used the port since before this server offered the etcd API, so the server can run without it. */
     private void startEtcdShim(ServerFiles files) {
         EtcdServerConfig served = EtcdStart.config(
                 config.controlPlane(),
@@ -230,7 +233,7 @@ final class ExternalDatastore implements ServerStore {
         return ((SqlStore) store()).databaseStatus().sizeBytes();
     }
 
-    /** For snapshots in the making, which are of no worth after a restart. */
+    /** Returns the directory for incomplete snapshots, which is deleted at startup. */
     private Path scratch() {
         return config.serverFolder().resolve("db/server/scratch");
     }
@@ -263,7 +266,7 @@ final class ExternalDatastore implements ServerStore {
         return !datastore.isShared() && changeOver.isOrdered();
     }
 
-    /** What has stopped, such as after a sync that failed, needs a new start; what is away comes back. */
+    /** A stopped datastore, for example after a failed sync, needs a restart. An unreachable one recovers without it. */
     @Override
     public void refuseStopped() {
         if (store instanceof SqlStore database) {

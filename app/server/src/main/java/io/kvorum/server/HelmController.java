@@ -12,11 +12,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Starts the Helm controller as the configuration says, unless that leaves it out. */
+/** Starts the Helm controller unless it is disabled. */
 record HelmController(ServerConfig config) {
     private static final List<String> PROXIES = List.of("HTTP_PROXY", "HTTPS_PROXY", "http_proxy", "https_proxy");
 
-    /** Of its kinds, in YAML. */
+    /** Returns its CustomResourceDefinitions in YAML. */
     List<String> definitions() {
         return isWanted() ? List.of(HelmCharts.definitions()) : List.of();
     }
@@ -41,7 +41,7 @@ record HelmController(ServerConfig config) {
         return new HelmSettings(image, config.listener().port(), jobs.resources(), proxies(System.getenv()));
     }
 
-    /** Those of this server; the cluster itself is reached without. */
+    /** Returns this server's proxy variables. Requests to the cluster itself bypass the proxy. */
     private Map<String, String> proxies(Map<String, String> environment) {
         Map<String, String> proxies = new TreeMap<>();
         PROXIES.stream().filter(environment::containsKey).forEach(name -> proxies.put(name, environment.get(name)));

@@ -14,15 +14,15 @@ import java.util.List;
 import javax.net.ssl.KeyManager;
 
 /**
- * What lets a node of a cluster with {@code --embedded-registry} share images.
+ * Starts a node's registry mirror for {@code --embedded-registry}.
  *
- * @param door of the node's kubelet, whose certificate the mirror shows too
- * @param identity of the node to others
- * @param agent knows the other nodes
+ * @param door the kubelet's listener, whose certificate the mirror also presents
+ * @param identity the client certificate for other nodes' mirrors
+ * @param agent supplies the list of nodes
  */
 record ImageSharing(
         NodeAgentConfig.Door door, KeyManager identity, List<X509Certificate> serverAuthorities, NodeAgent agent) {
-    /** Once the node's runtime is up. */
+    /** Call after the container runtime has started. */
     void start(Parts parts, NodeRuntime runtime) throws InterruptedException {
         var self = new ImageMirror.NodeIdentity(
                 door.bindAddress(),

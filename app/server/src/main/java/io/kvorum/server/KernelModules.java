@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.zip.GZIPInputStream;
 
-/** Tells whether the running kernel has a module: loaded, built in or loadable. One thread. */
+/** Checks whether a kernel module is loaded, built in or loadable. Not thread-safe. */
 final class KernelModules {
     private final Path host;
     private final String release;

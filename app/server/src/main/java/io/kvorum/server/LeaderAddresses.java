@@ -16,8 +16,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The site's virtual addresses, which this server has while it leads the store: so they move within an election. Each server
- * follows what Services and nodes have all the time, to have it at hand then.
+ * Assigns the virtual IPs to this server while it is the datastore leader, so that they fail over with the election. Every server
+ * watches Services and nodes, so that a new leader already knows the addresses.
  */
 final class LeaderAddresses implements AutoCloseable {
     private static final Duration NO_WAITING = Duration.ZERO;
@@ -28,9 +28,9 @@ final class LeaderAddresses implements AutoCloseable {
     private volatile boolean isLeading;
 
     /**
-     * @param nodeAddress on whose interface they are
-     * @param ofApi null for none
-     * @param client for the informers of nodes and Services
+     * @param nodeAddress selects the interface that gets the addresses
+     * @param ofApi the API server's virtual IP; null for none
+     * @param client for the Node and Service informers
      */
     LeaderAddresses(
             Store store,

@@ -25,9 +25,9 @@ import java.util.random.RandomGenerator;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
-/** Reads this machine's name and address. */
+/** Reads this host's name, IP addresses and node ID. */
 public final class LocalMachine {
-    /** Interfaces that the node itself makes, or that lead nowhere. */
+    /** Prefixes of virtual interfaces, whose addresses cannot be the node IP. */
     private static final List<String> NOT_OURS = List.of("cni", "flannel", "veth", "docker", "kube");
 
     private static final Pattern LISTED = Pattern.compile(" inet ([0-9.]+)(/[0-9]+)?");
@@ -53,7 +53,7 @@ public final class LocalMachine {
         }
     }
 
-    /** K3s's file: a machine that had an id there keeps it, and with it its name. */
+    /** Uses K3s's file, so that a host keeps its ID and therefore its node name. */
     static String nodeId(Path file, RandomGenerator random) {
         try {
             String present = Files.exists(file) ? Files.readString(file).strip() : "";
@@ -78,7 +78,7 @@ public final class LocalMachine {
                         () -> new OperatorError("this host has no IPv4 address other than loopback; set --node-ip"));
     }
 
-    /** Connecting a datagram socket asks the kernel for the route and sends nothing. */
+    /** Connecting a datagram socket looks up the route and sends nothing. */
     private static Optional<String> addressOfDefaultRoute() {
         try (var socket = new DatagramSocket()) {
             socket.connect(new InetSocketAddress(InetAddress.ofLiteral("198.51.100.1"), 9));
@@ -91,7 +91,7 @@ public final class LocalMachine {
         }
     }
 
-    /** With the default route on this card the node has the address that it has without naming a card. */
+    /** If the default route uses this interface, returns the same address as without {@code --flannel-iface}. */
     private static Optional<String> addressOf(String card) {
         try {
             Command list =
@@ -109,10 +109,9 @@ public final class LocalMachine {
     }
 
     /**
-     * In the order in which the card got them, but last those without a network: keepalived, kube-vip and such lend them to one
-     * machine after the other.
+     * Returns the addresses in the order of assignment, with /32 addresses last: keepalived and kube-vip move those between hosts.
      *
-     * @param listed by {@code ip -o}
+     * @param listed the output of {@code ip -o}
      */
     static List<String> addressesIn(String listed) {
         return LISTED.matcher(listed)

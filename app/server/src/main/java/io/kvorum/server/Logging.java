@@ -19,11 +19,9 @@ import java.util.List;
 import java.util.Optional;
 import org.slf4j.LoggerFactory;
 
-/**
- * Logs to standard error or a file, a line an event; set up in code, so that no configuration needs to be found and parsed.
- */
+/** Configures logging to standard error or a file, one line per event. Uses no configuration file, which saves startup time. */
 public final class Logging {
-    /** Libraries that say at INFO what no operator needs. */
+    /** Libraries whose INFO messages are of no use to operators. */
     private static final List<String> QUIET = List.of(
             "org.eclipse.jetty",
             "io.netty",
@@ -43,9 +41,9 @@ public final class Logging {
     }
 
     /**
-     * @param file to log into, which is set aside when it has grown; older ones go in the end
-     * @param isOnStandardError beside the file; without one it always is
-     * @throws OperatorError when the file cannot be written
+     * @param file the log file, which is rotated by size
+     * @param isOnStandardError true to log to standard error in addition to the file; implied without a file
+     * @throws OperatorError if the file cannot be written
      */
     public static void start(boolean isVerbose, Optional<Path> file, boolean isOnStandardError) {
         var context = (LoggerContext) LoggerFactory.getILoggerFactory();

@@ -12,25 +12,25 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The resolv.conf files that say where names outside the cluster are looked up.
+ * The resolv.conf files that list the upstream name servers.
  *
- * @param pods for pods that use their node's name servers; names none that only the node itself reaches
- * @param clusterDns for cluster DNS, which runs on the node and reaches those too
+ * @param pods for pods that use the node's name servers; omits servers that only the node can reach
+ * @param clusterDns for cluster DNS, which runs on the node and can reach all of them
  */
 record NameServerFiles(Path pods, Path clusterDns) {
     private static final Logger LOG = LoggerFactory.getLogger(NameServerFiles.class);
 
-    /** The second has what systemd-resolved itself asks, where the first names its stub on the loopback. */
+    /** The second file lists systemd-resolved's upstream servers when the first names its loopback stub. */
     private static final List<Path> MACHINE =
             List.of(Path.of("/etc/resolv.conf"), Path.of("/run/systemd/resolve/resolv.conf"));
 
-    /** As K3s has it. */
+    /** The same as in K3s. */
     private static final List<String> PUBLIC_SERVERS = List.of("nameserver 8.8.8.8", "nameserver 2001:4860:4860::8888");
 
     /**
-     * What {@code --resolv-conf} names, else what the machine has.
+     * Returns the file from {@code --resolv-conf}, or else the host's.
      *
-     * @param agentFolder where a list of public servers is written when no file of the machine is of use to pods
+     * @param agentFolder receives a file with public name servers if pods cannot use any of the host's files
      */
     static NameServerFiles of(@Nullable Path given, Path agentFolder) {
         return given == null
@@ -88,7 +88,7 @@ record NameServerFiles(Path pods, Path clusterDns) {
         }
     }
 
-    /** Domains to search and options stay as the machine has them. */
+    /** Keeps the host's search domains and options. */
     private static void write(Path substitute, Path own) {
         List<String> lines = new ArrayList<>(lines(own).stream()
                 .filter(line -> !line.strip().startsWith("nameserver"))

@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
 final class NodeShutdown implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NodeShutdown.class);
     private static final Duration QUERY_DEADLINE = Duration.ofSeconds(10);
-    /** For the rest of the service to stop after the pods. */
+    /** Time for the rest of the service to stop after the pods. */
     private static final Duration MARGIN = Duration.ofSeconds(90);
 
     private final NodeAgent kubelet;

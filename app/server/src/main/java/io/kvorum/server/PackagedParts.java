@@ -16,7 +16,7 @@ import java.time.InstantSource;
 import java.util.Optional;
 import java.util.Set;
 
-/** What K3s packs beside Kubernetes, as far as the leader does it; {@code --disable} leaves each out by its name. */
+/** Starts the packaged components that run on the leader. {@code --disable} turns each off by name. */
 final class PackagedParts {
     private final ServerConfig config;
     private final InstantSource clock;
@@ -26,7 +26,7 @@ final class PackagedParts {
         this.clock = clock;
     }
 
-    /** @param tasks closes them when another server leads */
+    /** @param tasks closes the components when this server loses leadership */
     void lead(Parts tasks, KubernetesClient client, Informers informers) {
         String host = config.node().name();
         if (isWanted(LocalStorage.NAME) && (!isSkipped(LocalStorage.NAME) || LocalStorage.isThere(client))) {
@@ -57,7 +57,7 @@ final class PackagedParts {
         return !config.leftOut().contains(name);
     }
 
-    /** As K3s's users leave out what it packs: the part does not come to the cluster, but goes on where it is there. */
+    /** Returns true if there is a K3s {@code .skip} file. A skipped component is not installed, but keeps running if it already is. */
     private boolean isSkipped(String name) {
         return Files.exists(config.serverFolder().resolve("manifests").resolve(name + ".yaml.skip"));
     }

@@ -12,19 +12,19 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Marker;
 
 /**
- * Lets a library say the same thing once in a while: one that tries four times a second to reach a server that is off would
- * fill a small disk otherwise. Any thread.
+ * Suppresses repeated log messages from a library. A library that retries an offline server four times a second would otherwise fill a
+ * small disk. Thread-safe.
  */
 final class RepeatFilter extends TurboFilter {
     private static final Duration WHILE = Duration.ofMinutes(1);
-    /** What a library can say is a few hundred constants; past that all is let through. */
+    /** Libraries have a few hundred distinct messages. Beyond this limit, messages are not filtered. */
     private static final int MOST = 2000;
 
     private final String prefix;
     private final LongSupplier nanoTime;
     private final Map<String, Long> lastSaid = new ConcurrentHashMap<>();
 
-    /** @param prefix of the loggers that are bounded */
+    /** @param prefix the name prefix of the loggers to filter */
     RepeatFilter(String prefix, LongSupplier nanoTime) {
         this.prefix = prefix;
         this.nanoTime = nanoTime;

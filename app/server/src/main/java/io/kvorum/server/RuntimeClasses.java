@@ -10,9 +10,9 @@ import io.kvorum.client.Result;
 import io.kvorum.kubelet.containerd.AlternativeRuntimes;
 import java.util.List;
 
-/** Brings a RuntimeClass for each runtime that nodes configure where they have it, as K3s does. One per leadership. */
+/** Creates a RuntimeClass for each alternative runtime that nodes can detect, as K3s does. One instance per leadership term. */
 final class RuntimeClasses implements AutoCloseable {
-    /** As {@code --disable} has it. */
+    /** The name in {@code --disable}. */
     static final String NAME = "runtimes";
 
     private final ControlLoop loop;

@@ -13,25 +13,25 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The JVM's second compiler, which is busy for many seconds after a start. Until it is done everything runs, only slower;
- * so on a machine with few processors requests, heartbeats and elections come first. Any thread.
+ * Lowers the priority of the JVM's C2 compiler threads, which are busy for many seconds after startup. On a host with few CPUs,
+ * requests, heartbeats and elections matter more: code that is not yet compiled only runs more slowly. Thread-safe.
  */
 public final class SecondCompiler {
     private static final Logger LOG = LoggerFactory.getLogger(SecondCompiler.class);
-    /** As the kernel shows it, which keeps 15 letters. Those that the JVM adds later inherit what the first one has. */
+    /** The kernel truncates thread names to 15 characters. Compiler threads that start later inherit the first one's priority. */
     private static final String NAME = "C2 CompilerThre";
 
     /**
-     * So much nicer than the thread that calls: it gets a tenth of what that one gets while both want the processor. With
-     * nothing at all it could not let go of a lock of the JVM that others wait for.
+     * Nice value relative to the calling thread, which gives the compiler a tenth of that thread's CPU time under contention. With no
+     * CPU time at all, it could not release JVM locks that other threads wait for.
      */
     static final int NICER = 10;
-    /** Of getpriority and setpriority: the number names a thread, on Linux; 0 is the calling one. */
+    /** PRIO_PROCESS of getpriority and setpriority. On Linux, the ID names a thread, and 0 is the calling thread. */
     private static final int BY_THREAD = 0;
 
     private SecondCompiler() {}
 
-    /** Where the kernel refuses, everything stays as it is. */
+    /** Changes nothing if the kernel rejects the call. */
     public static void giveWay() {
         List<Integer> threads = threads(Path.of("/proc/self/task"));
         if (!threads.isEmpty()) {
@@ -54,7 +54,7 @@ public final class SecondCompiler {
         try {
             return Files.readString(thread.resolve("comm")).strip().equals(NAME);
         } catch (IOException e) {
-            return false; // it has ended meanwhile
+            return false; // The thread has exited.
         }
     }
 

@@ -66,8 +66,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A running server: the composition root. It reads as the start order; {@link #close} goes the same way back. Started and
- * stopped by one thread.
+ * A running server, and the composition root of {@code server}. The code lists the components in startup order; {@link #close} stops
+ * them in reverse. Started and stopped by one thread.
  */
 public final class Server implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Server.class);
@@ -75,7 +75,7 @@ public final class Server implements AutoCloseable {
     private static final Duration AGENT_LIMIT = Duration.ofMinutes(2);
     private static final Path NODE_PASSWORD = Path.of("/etc/rancher/node/password");
     private static final Duration STORE_CHECK = Duration.ofMillis(250);
-    /** Requests under way may take this long to end when the server stops. */
+    /** Time for in-flight requests to finish when the server stops. */
     private static final Duration DRAIN = Duration.ofSeconds(5);
 
     private final ServerConfig config;
@@ -84,9 +84,9 @@ public final class Server implements AutoCloseable {
     private Parts parts = new Parts();
     private @Nullable ServerStore store;
     private @Nullable HttpsServer listener;
-    /** Has the API's port while the server is started anew. */
+    /** Holds the API port while the server restarts in-process. */
     private @Nullable HttpsServer meanwhile;
-    /** Opens when a server that starts anew is to stop instead; null at the first start, which is interrupted for that. */
+    /** Opens when the server must stop during an in-process restart. Null during the first start, which is interrupted instead. */
     private @Nullable CountDownLatch stopAsked;
 
     private Server(ServerConfig config) {
@@ -94,9 +94,9 @@ public final class Server implements AutoCloseable {
     }
 
     /**
-     * Starts everything and returns when the node is ready to run pods.
+     * Starts all components and returns when the node is ready to run pods.
      *
-     * @throws OperatorError when something stands in the way; nothing is left running then
+     * @throws OperatorError if startup fails; nothing is left running
      */
     public static Server start(ServerConfig config) {
         var server = new Server(config);
@@ -121,7 +121,7 @@ public final class Server implements AutoCloseable {
         }
     }
 
-    /** What is closed waits for its threads to end. */
+    /** Clears the interrupt flag while closing, because components wait for their threads to exit. */
     private void closeUninterrupted() {
         boolean wasInterrupted = Thread.interrupted();
         close();
@@ -175,12 +175,12 @@ public final class Server implements AutoCloseable {
         startAddons(files.certificates(), serving);
         serveMetrics(files.certificates(), serving.api());
         folders.allowReset();
-        // closed first: nobody waits for a leader, or for the virtual address, while all else here stops
+        // Closed first, so that leadership and the virtual IP move before the other components stop.
         parts.started("lead", store::handOverLeadership);
         say("the server is ready");
     }
 
-    /** What answers on the API's port. */
+    /** The components that serve requests on the API port. */
     private record Serving(ApiServer api, EventRecorder events, ClusterMembership membership, ServerPart snapshots) {}
 
     private Serving serve(ControlPlane plane, ServerFiles files, ClusterMembership membership) {
@@ -238,7 +238,7 @@ public final class Server implements AutoCloseable {
         return Objects.requireNonNull(store);
     }
 
-    /** However long the other servers are off, or the disk is full: whoever mends that needs this one running. */
+    /** Waits indefinitely: if the other servers are down or the disk is full, the repair needs this server running. */
     private void awaitFirstObjects(ApiServer api) throws InterruptedException {
         while (!whileStoreServes(BOOTSTRAP_LIMIT, api::awaitBootstrap)) {
             LOG.atWarn()
@@ -247,7 +247,7 @@ public final class Server implements AutoCloseable {
         }
     }
 
-    /** Unless the server is to start anew anyhow: others wait for that, to join it. */
+    /** Returns early if a migration is pending, because other servers wait for it to join. */
     private void awaitRunningPods(@Nullable NodeAgent agent) throws InterruptedException {
         if (agent != null
                 && !whileStoreServes(
@@ -275,7 +275,7 @@ public final class Server implements AutoCloseable {
 
     private void startAddons(ServerCertificates certificates, Serving serving) {
         Set<String> disabled = new TreeSet<>(config.leftOut());
-        // a file of this name brings the controller that is to look after HelmCharts instead
+        // a manifest with this name installs a replacement for the Helm controller
         disabled.remove(HelmCharts.NAME);
         started(new Addons(
                         config.serverFolder().resolve("manifests"),
@@ -291,7 +291,7 @@ public final class Server implements AutoCloseable {
         return parts.started(part.name(), part);
     }
 
-    /** A restore, or an exchange of the cluster's authorities. */
+    /** Completes an interrupted restore or CA rotation. */
     private StoreFolders finishWhatWasCutOff() {
         var folders = new StoreFolders(config.serverFolder(), config.agentFolder());
         folders.finish(clock.instant());
@@ -299,7 +299,7 @@ public final class Server implements AutoCloseable {
         return folders;
     }
 
-    /** It comes up while the rest starts. */
+    /** The runtime starts in parallel with the other components. */
     private NodeRuntime startRuntime() {
         return parts.started(
                 "container runtime",
@@ -334,7 +334,7 @@ public final class Server implements AutoCloseable {
         };
     }
 
-    /** By its name as its uid, as the kubelet has it: kubectl looks for a Node's Events by that. */
+    /** Uses the name as the UID, as the kubelet does, because kubectl finds a Node's Events by it. */
     private ObjectReference thisNode() {
         String name = config.node().name();
         return new ObjectReferenceBuilder()
@@ -368,7 +368,7 @@ public final class Server implements AutoCloseable {
         parts.started("HTTPS listener", () -> server.stop(DRAIN));
     }
 
-    /** Until the first objects are there, a cluster's very first node is refused, and asks again. */
+    /** A new cluster rejects its first node until the bootstrap objects exist; the kubelet retries. */
     private NodeAgent startAgent(ServerCertificates certificates, Serving serving, NodeRuntime runtime)
             throws InterruptedException {
         ApiServer api = serving.api();
@@ -404,7 +404,7 @@ public final class Server implements AutoCloseable {
         return agent;
     }
 
-    /** Once the node runs pods, since the hash alone takes half a second of a slow processor. */
+    /** Runs after the node is ready, because hashing takes half a second on a slow CPU. */
     private void registerNodePassword(ServerCertificates certificates, ApiServer api) {
         var passwords = new NodePasswords(new ClusterApi(api, certificates.supervisor()));
         parts.started(
@@ -421,10 +421,10 @@ public final class Server implements AutoCloseable {
     }
 
     /**
-     * A server that was off when it was removed hears of it now.
+     * Waits while checking the datastore. A server that was removed while it was down finds out here.
      *
-     * @return false when the time was too short
-     * @throws OperatorError when there is nothing to wait for any more; the text says why
+     * @return false on timeout
+     * @throws OperatorError if the datastore has stopped or a stop is requested
      */
     private boolean whileStoreServes(Duration limit, Waiting waiting) throws InterruptedException {
         long end = System.nanoTime() + limit.toNanos();
@@ -449,9 +449,9 @@ public final class Server implements AutoCloseable {
     }
 
     /**
-     * Blocks until somebody asks this server to stop, and starts it anew when its data is to go into another kind of store.
+     * Blocks until a stop is requested. Restarts the server in-process when it must migrate to embedded etcd.
      *
-     * @throws OperatorError when it cannot serve any more, such as after its removal from the cluster; the text says why
+     * @throws OperatorError if the server can no longer serve, for example after its removal from the cluster
      */
     public void awaitStop(CountDownLatch asked) throws InterruptedException {
         while (!asked.await(STORE_CHECK.toMillis(), TimeUnit.MILLISECONDS)) {
@@ -462,7 +462,7 @@ public final class Server implements AutoCloseable {
         }
     }
 
-    /** Within this process, as a restart would do it: containers run on. */
+    /** Restarts all components within this process. Containers keep running. */
     private void startAnew(CountDownLatch asked) {
         LOG.atInfo().log("restarting to migrate to embedded etcd, as requested by a client or another server");
         Objects.requireNonNull(listener).refuseNew();
@@ -488,7 +488,7 @@ public final class Server implements AutoCloseable {
         }
     }
 
-    /** New connections are refused first, so that load balancers fail over at once; running requests may end. */
+    /** Rejects new connections first, so that load balancers fail over immediately. In-flight requests may finish. */
     @Override
     public void close() {
         if (listener != null) {

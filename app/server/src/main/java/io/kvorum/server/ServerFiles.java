@@ -11,9 +11,9 @@ import java.time.Duration;
 import java.time.InstantSource;
 
 /**
- * What a server has on its disk before its store is open: keys, certificates and tokens, and which member of the store it is.
+ * The files that a server needs before it opens its datastore: keys, certificates, tokens and its member identity.
  *
- * @param names that its certificates speak for
+ * @param names the subject alternative names of its certificates
  */
 record ServerFiles(
         ServerCertificates certificates,
@@ -23,9 +23,9 @@ record ServerFiles(
         ServerCertificates.Names names) {
     private static final Duration CLOCK_TIMEOUT = Duration.ofMinutes(5);
     /**
-     * Reads what is there, and makes what is missing; the key of service accounts may be in the making still.
+     * Reads the existing files and creates the missing ones. The service account key may still be generated in the background.
      *
-     * @param isNewCluster whether nothing was ever written
+     * @param isNewCluster true if the datastore has never been written to
      */
     static ServerFiles ensure(ServerConfig config, MemberIdentity member, boolean isNewCluster, InstantSource clock) {
         if (!Files.exists(config.serverFolder().resolve("tls/server-ca.crt"))) {

@@ -11,20 +11,20 @@ import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The ports that a server listens on. */
+/** Checks and selects the addresses that a server listens on. */
 final class ServerPorts {
     private static final Logger LOG = LoggerFactory.getLogger(ServerPorts.class);
-    /** Where load balancers that were set up for RKE2 look for the supervisor. */
+    /** The supervisor port that load balancers configured for RKE2 expect. */
     private static final int SUPERVISOR_PORT = 9345;
 
     private ServerPorts() {}
 
-    /** Says so before anything is made or changed; the door's own binding comes last, when there is something to serve. */
+    /** Fails early, before any file is changed. The listener binds the port only when it is ready to serve. */
     static void refuseTaken(ServerConfig.Listener listener) {
         PortProbe.requireFree(new InetSocketAddress(listener.bindAddress(), listener.port()));
     }
 
-    /** Others would look for this server's ports there in vain. */
+    /** Rejects a node IP that is not assigned to this host, because other nodes could not reach this server there. */
     static void refuseForeign(String nodeAddress) {
         try {
             PortProbe.bind(new InetSocketAddress(nodeAddress, 0));
@@ -36,7 +36,7 @@ final class ServerPorts {
         }
     }
 
-    /** The API's port, and where it is looked for besides, if nobody else is there. */
+    /** Returns the API address, and the supervisor and loopback ports if they are free. */
     static InetSocketAddress[] listen(ServerConfig.Listener listener) {
         List<InetSocketAddress> addresses = new ArrayList<>();
         addresses.add(new InetSocketAddress(listener.bindAddress(), listener.port()));

@@ -9,45 +9,45 @@ import io.kvorum.supervisor.ServerPart;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.util.function.Supplier;
 
-/** What a server keeps its cluster's data in, and all that depends on which kind of store that is. Started by one thread. */
+/** A server's datastore, with all behaviour that depends on its kind. Started by one thread. */
 interface ServerStore {
     /**
-     * Brings keys, certificates and tokens onto this disk: from the cluster, if there is one already.
+     * Stores the keys, certificates and tokens on this host, taking them from the cluster if it exists.
      *
-     * @throws io.kvorum.model.OperatorError when the cluster does not want this server
+     * @throws io.kvorum.model.OperatorError if the cluster rejects this server
      */
     ServerFiles prepare() throws InterruptedException;
 
     /**
-     * Returns when the store answers, be it reads alone.
+     * Returns when the datastore serves at least reads.
      *
-     * @throws io.kvorum.model.OperatorError when it cannot be opened
+     * @throws io.kvorum.model.OperatorError if it cannot be opened
      */
     ClusterMembership open(ControlPlane plane, ServerFiles files) throws InterruptedException;
 
-    /** Once it is open. */
+    /** Valid after {@link #open}. */
     Store store();
 
-    /** The whole store as it is now, for a snapshot. Not for a datastore on other hosts. */
+    /** Returns the current content for a snapshot. Not supported for a datastore on other hosts. */
     FrozenContent content();
 
-    /** Lets another server lead, where servers choose one among themselves: this one is about to stop. */
+    /** Transfers leadership before this server stops, if the servers elect the leader themselves. */
     default void handOverLeadership() {
-        // Whoever leads next finds out by itself.
+        // The next leader takes over without a transfer.
     }
 
-    /** Whether the server is to be started again, since its data belongs into another kind of store now. */
+    /** Returns true if the server must restart to migrate to another kind of datastore. */
     default boolean isToChange() {
         return false;
     }
 
-    /** @throws io.kvorum.model.OperatorError when the store does not serve any more, not even reads; the text says why */
+    /** @throws io.kvorum.model.OperatorError if the datastore has stopped and no longer serves reads */
     void refuseStopped();
 
     /**
-     * Answers requests for snapshots.
+     * Returns the component that serves snapshot requests.
      *
-     * @param password of the server token
+     * @param password the server token's password
      */
     ServerPart snapshots(Supplier<String> password, ClusterApi api, PrometheusRegistry metrics);
 }

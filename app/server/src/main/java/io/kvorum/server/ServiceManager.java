@@ -14,8 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells systemd how the service is: datagrams to the Unix socket it names in {@code NOTIFY_SOCKET}, for which Java has no
- * classes of its own. Without that variable nothing happens. Any thread.
+ * Reports the service's state to systemd (sd_notify). Sends datagrams to the Unix socket in {@code NOTIFY_SOCKET} through native calls,
+ * because Java has no API for that. Does nothing if the variable is unset. Thread-safe.
  */
 public final class ServiceManager {
     private static final Logger LOG = LoggerFactory.getLogger(ServiceManager.class);
@@ -27,7 +27,7 @@ public final class ServiceManager {
 
     private final @Nullable String socket;
 
-    /** @param socket as in {@code NOTIFY_SOCKET}: a path, or a name behind @; null for none */
+    /** @param socket the value of {@code NOTIFY_SOCKET}: a path, or an abstract name after @; null for none */
     public ServiceManager(@Nullable String socket) {
         this.socket = socket;
     }
@@ -36,17 +36,17 @@ public final class ServiceManager {
         return new ServiceManager(System.getenv("NOTIFY_SOCKET"));
     }
 
-    /** The service works; who waits for its start may go on. */
+    /** Reports that startup is complete. */
     public void ready() {
         say("READY=1");
     }
 
-    /** The service is on its way down. */
+    /** Reports that the service is stopping. */
     public void stopping() {
         say("STOPPING=1");
     }
 
-    /** Asks for this much more time to start or stop. */
+    /** Requests this much more time to start or stop. */
     void extendTimeout(Duration time) {
         say("EXTEND_TIMEOUT_USEC=" + time.toMillis() * 1000);
     }

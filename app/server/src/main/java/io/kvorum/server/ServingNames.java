@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Every name and address this server's certificates speak for. */
+/** Lists the subject alternative names of this server's certificates. */
 final class ServingNames {
     private ServingNames() {}
 

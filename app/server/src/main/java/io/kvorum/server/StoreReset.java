@@ -18,7 +18,7 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.InstantSource;
 
-/** Makes this server the only member of the store it has on its disk, under a new cluster identity. One thread. */
+/** Makes this server the only member of its embedded etcd, with a new cluster ID. Not thread-safe. */
 final class StoreReset {
     private static final Duration LIMIT = Duration.ofMinutes(1);
 

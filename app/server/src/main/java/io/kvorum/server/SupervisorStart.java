@@ -19,13 +19,13 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Puts the supervisor together, which stands before the API on its port. */
+/** Builds the supervisor, which receives all requests on the API port and passes API requests on. */
 record SupervisorStart(ServerConfig config, ServerCertificates certificates, InstantSource clock) {
     /**
-     * @param password of the server token
-     * @param joinedBy hears under which host name or address somebody with a valid token reached this server
-     * @param tunnels null where servers always connect to nodes themselves
-     * @param parts that bring routes
+     * @param password the server token's password
+     * @param joinedBy receives the hostname or address through which a client with a valid token reached this server
+     * @param tunnels null if servers always connect to nodes directly
+     * @param parts components that contribute routes
      */
     Supervisor of(
             Supplier<String> password,

@@ -15,7 +15,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 
-/** Answers in place of the API while this server changes over: clients such as kubectl try again by themselves. Any thread. */
+/** Responds with 503 on the API port while this server migrates to embedded etcd, so that clients such as kubectl retry. Thread-safe. */
 final class UnavailableApi implements Endpoint {
     private static final byte[] STATUS = """
             {"kind":"Status","apiVersion":"v1","metadata":{},"status":"Failure","reason":"ServiceUnavailable","code":503,\
@@ -23,9 +23,9 @@ final class UnavailableApi implements Endpoint {
             """.getBytes(StandardCharsets.UTF_8);
 
     /**
-     * Listens on the API's port, which must be free, until it is closed.
+     * Listens on the API port until it is closed.
      *
-     * @throws io.kvorum.http.BindFailed when it is not
+     * @throws io.kvorum.http.BindFailed if the port is in use
      */
     static HttpsServer open(ServerConfig config) {
         Path folder = config.serverFolder().resolve("tls");

@@ -1,4 +1,4 @@
-/** Composition root: configuration, parts, start order, stop in reverse. */
+/** Composition roots of the server and the agent, which start the components in order and stop them in reverse. */
 @NullMarked
 package io.kvorum.server;
 

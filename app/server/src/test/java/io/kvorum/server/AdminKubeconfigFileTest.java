@@ -30,7 +30,7 @@ final class AdminKubeconfigFileTest {
     }
 
     @Test
-    void aModeAskedForIsGivenAndStaysWhenTheFlagIsGone() throws Exception {
+    void configuredModeIsAppliedAndKeptAfterTheFlagIsRemoved() throws Exception {
         assertThat(modeAfterWriting("rw-r--r--")).isEqualTo("rw-r--r--");
         assertThat(modeAfterWriting(null)).isEqualTo("rw-r--r--");
         assertThat(modeAfterWriting("rw-r-----")).isEqualTo("rw-r-----");

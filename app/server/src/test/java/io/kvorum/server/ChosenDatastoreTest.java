@@ -30,7 +30,7 @@ class ChosenDatastoreTest {
     private Path folder;
 
     @Test
-    void aSingleServerBeginsWithSqliteUnlessAFlagSaysOtherwise() {
+    void singleServerDefaultsToSqlite() {
         assertThat(chosen()).contains("SQLite");
         assertThat(chosen("--cluster-init")).isEmpty();
         assertThat(chosen("--server=https://10.0.0.1:6443")).isEmpty();
@@ -44,7 +44,7 @@ class ChosenDatastoreTest {
     }
 
     @Test
-    void anEmbeddedEtcdOnTheDiskGoesOnWhateverTheFlagsSay() throws IOException {
+    void existingEmbeddedEtcdOverridesTheFlags() throws IOException {
         write("db/etcd/member/wal/log");
         write("db/state.db");
 
@@ -53,7 +53,7 @@ class ChosenDatastoreTest {
     }
 
     @Test
-    void aK3sServersSqliteFileIsGoneOnWithUnlessAFlagAsksForEtcd() throws IOException {
+    void k3sSqliteFileIsUsedUnlessAFlagSelectsEtcd() throws IOException {
         write("db/state.db");
 
         assertThat(chosen()).contains("SQLite");
@@ -63,7 +63,7 @@ class ChosenDatastoreTest {
     }
 
     @Test
-    void aServerThatBeganItsOwnClusterGoesOnWithItThoughAFlagNamesAServerToJoin() throws IOException {
+    void serverWithItsOwnClusterIgnoresTheServerFlag() throws IOException {
         write("db/state.db");
         write("db/server/cluster-id");
 
@@ -76,7 +76,7 @@ class ChosenDatastoreTest {
     }
 
     @Test
-    void aSqliteFileIsLeftForEtcdOnceAnotherServerWantsToJoin() throws IOException {
+    void sqliteIsMigratedToEtcdWhenAnotherServerJoins() throws IOException {
         String elsewhere = "--datastore-endpoint=sqlite://" + folder.resolve("server/other.db");
         write("db/state.db");
         write("other.db");
@@ -97,7 +97,7 @@ class ChosenDatastoreTest {
     }
 
     @Test
-    void aServerWhoseDatastoreIsNoLongerNamedBeginsNoNewCluster() throws IOException {
+    void serverWithoutItsEndpointCreatesNoNewCluster() throws IOException {
         write("db/server/datastore");
 
         for (String[] flags : List.of(new String[0], new String[] {"--cluster-init"})) {
@@ -113,7 +113,7 @@ class ChosenDatastoreTest {
     }
 
     @Test
-    void anEndpointThatNamesNothingKnownIsRefusedWithoutItsPassword() {
+    void unknownEndpointIsRejectedWithoutShowingItsPassword() {
         assertThatThrownBy(() -> chosen("--datastore-endpoint=postgras://user:pass@db/k3s"))
                 .isInstanceOf(ConfigurationProblems.class)
                 .hasMessageContaining("--datastore-endpoint names no datastore known here")
@@ -139,7 +139,7 @@ class ChosenDatastoreTest {
     }
 
     @Test
-    void etcdBesideAnOwnSqliteClusterIsRejectedUnlessItWasMadeFromIt() throws IOException {
+    void etcdAlongsideASqliteClusterIsRejectedUnlessMigratedFromIt() throws IOException {
         write("db/state.db");
         write("db/server/cluster-id");
         write("db/etcd/member/wal/log");

@@ -22,7 +22,7 @@ class ClusterResetTest {
     private Path folder;
 
     @Test
-    void anEmptyFolderHasNothingToReset() {
+    void emptyDataDirectoryHasNothingToReset() {
         assertThatThrownBy(this::reset)
                 .isInstanceOf(OperatorError.class)
                 .hasMessageContaining("no etcd data to reset in")

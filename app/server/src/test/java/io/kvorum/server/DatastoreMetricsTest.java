@@ -28,7 +28,7 @@ class DatastoreMetricsTest {
     }
 
     @Test
-    void theSizeAndWhatCompactionHasLeftToDoAreTold() {
+    void sizeAndCompactionLagAreReported() {
         PrometheusRegistry registry = new PrometheusRegistry();
         SqlStore store = SqlStore.open(Datastore.defaultIn(folder), SqlSettings.DEFAULT, InstantSource.system());
         DatastoreMetrics.register(store, registry);

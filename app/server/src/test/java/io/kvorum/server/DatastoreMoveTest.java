@@ -49,7 +49,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class DatastoreMoveTest {
-    /** Where nobody else has etcd's ports. */
+    /** An address on which etcd's ports are free. */
     private static final String ADDRESS = "127.0.0.62";
 
     private static final InstantSource CLOCK = InstantSource.system();
@@ -122,7 +122,7 @@ class DatastoreMoveTest {
         }
         Files.writeString(file, "damaged since");
 
-        Path journal = Files.createFile(file.resolveSibling("state.db-journal")); // of a change that was cut off
+        Path journal = Files.createFile(file.resolveSibling("state.db-journal")); // left by an interrupted transaction
 
         reset("--cluster-reset-restore-path=" + snapshot);
 
@@ -145,7 +145,7 @@ class DatastoreMoveTest {
         }
     }
 
-    /** And what the next start does first. */
+    /** Resets the cluster, then runs the first steps of the next start. */
     private void reset(String... flags) {
         ServerCertificates.open(folder.resolve("server/tls"), CLOCK);
         begin = Stream.concat(Stream.of("--cluster-reset"), Stream.of(flags)).toList();
@@ -156,7 +156,7 @@ class DatastoreMoveTest {
     }
 
     @Test
-    void whatStandsInTheWayOfTheNewEtcdIsFoundBeforeAnythingMoves() throws IOException {
+    void portConflictIsDetectedBeforeTheMigrationStarts() throws IOException {
         begin = List.of();
         new ChangeOver(folder.resolve("server")).order();
 
@@ -168,12 +168,12 @@ class DatastoreMoveTest {
                 .contains("SQLite");
     }
 
-    /** Stands for the end of the process. */
+    /** Simulates the process being killed. */
     private static final class Killed extends RuntimeException {
         private static final long serialVersionUID = 1;
     }
 
-    /** @return false when the move is over before so many steps */
+    /** @return false if the migration finishes in fewer steps */
     private boolean isKilledAtStep(int last) {
         var steps = new AtomicInteger();
         try {
@@ -194,20 +194,20 @@ class DatastoreMoveTest {
     }
 
     @Test
-    void soIsOneForServersThatWantToJoinWithoutAFlag() throws Exception {
+    void migrationForAJoiningServerSurvivesAKillAtAnyStep() throws Exception {
         begin = List.of();
         killAtEveryStep(() -> new ChangeOver(folder.resolve("server")).order());
     }
 
     @Test
-    void aServerWhoseMoveForOthersFailsGoesOnWithItsFile() throws IOException {
+    void serverStaysOnSqliteIfARequestedMigrationFails() throws IOException {
         begin = List.of();
         new ChangeOver(folder.resolve("server")).order();
         Files.writeString(folder.resolve("server/db/etcd-restored"), "a file where the new etcd is to be");
 
         assertThatThrownBy(() -> move(() -> {})).hasMessageContaining("cannot complete");
 
-        folders(() -> {}).finish(CLOCK.instant()); // what a start does first
+        folders(() -> {}).finish(CLOCK.instant()); // the first step of a start
         assertThat(ChosenDatastore.of(config().datastoreSettings()).map(ChosenDatastore::name))
                 .contains("SQLite");
         assertThat(folder.resolve("server/db/etcd-restoring")).doesNotExist();
@@ -218,7 +218,7 @@ class DatastoreMoveTest {
         int step = 1;
         first.run();
         while (isKilledAtStep(step)) {
-            folders(() -> {}).finish(CLOCK.instant()); // what a start does first
+            folders(() -> {}).finish(CLOCK.instant()); // the first step of a start
             assertThat(ChosenDatastore.of(config().datastoreSettings()))
                     .as("step %d", step)
                     .isEmpty();

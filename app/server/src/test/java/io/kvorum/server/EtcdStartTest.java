@@ -21,7 +21,7 @@ class EtcdStartTest {
     private Path folder;
 
     @Test
-    void metricsLeaveTheMachineOnlyWhenAskedTo() {
+    void metricsAreExposedOnlyWhenConfigured() {
         var local = new InetSocketAddress("127.0.0.1", 2381);
 
         assertThat(healthAddresses(config())).containsExactly(local);

@@ -75,7 +75,7 @@ class ExternalDatastoreTest {
     }
 
     @Test
-    void endpointAndTokenAreAllThatMakesServersOneCluster() throws InterruptedException {
+    void serversWithTheSameEndpointAndTokenFormOneCluster() throws InterruptedException {
         ServerFiles first = start("first", _ -> store, "--token", "secret");
 
         ServerFiles second = start("second", _ -> store, "--token", "secret");
@@ -92,7 +92,7 @@ class ExternalDatastoreTest {
     }
 
     @Test
-    void aServerThatIsStartedWithoutItsEndpointLaterIsRefused() throws InterruptedException {
+    void restartWithoutTheEndpointIsRejected() throws InterruptedException {
         ServerFiles ignored = start("first", _ -> store);
 
         assertThatThrownBy(() -> ChosenDatastore.of(config("first").datastoreSettings()))
@@ -160,7 +160,7 @@ class ExternalDatastoreTest {
     }
 
     @Test
-    void whoWantsToJoinHearsWhichTakenPortKeepsAServerFromChangingOverToEtcd() throws Exception {
+    void joiningServerLearnsWhichPortBlocksTheMigration() throws Exception {
         ExternalDatastore datastore = sqlite("--node-ip", "127.0.0.61");
         var ignored = datastore.prepare();
 
@@ -179,7 +179,7 @@ class ExternalDatastoreTest {
     }
 
     @Test
-    void aServerOnSqliteIsToldOfEtcdsSettingsThatMakeNoSenseBeforeItHasAnEtcd() {
+    void invalidEtcdArgumentsAreRejectedOnSqlite() {
         assertThatThrownBy(() -> sqlite("--etcd-arg=heartbeat-interval=often").prepare())
                 .isInstanceOf(OperatorError.class)
                 .hasMessageContaining("heartbeat-interval must be a number");
@@ -201,7 +201,7 @@ class ExternalDatastoreTest {
     }
 
     @Test
-    void aServerWhoseStoreHasStoppedEndsSoThatItIsStartedAgain() throws InterruptedException {
+    void serverExitsWhenItsDatastoreHasStopped() throws InterruptedException {
         ExternalDatastore datastore = datastore("first", _ -> store);
         ServerFiles ignored = datastore.prepare();
         datastore.refuseStopped();

@@ -26,7 +26,7 @@ class FirstFilesTest {
     private Path folder;
 
     @Test
-    void theTokenOutlivesARestartAndPinsTheAuthority() throws IOException {
+    void tokenSurvivesARestartAndPinsTheCa() throws IOException {
         ServerToken first = TokenFiles.ensure(folder, null, CA);
         ServerToken second = TokenFiles.ensure(folder, null, CA);
 
@@ -36,7 +36,7 @@ class FirstFilesTest {
     }
 
     @Test
-    void anotherTokenThanTheClustersIsRefused() {
+    void differentTokenIsRejected() {
         TokenFiles.ensure(folder, "one", CA);
 
         assertThatThrownBy(() -> TokenFiles.ensure(folder, "two", CA))
@@ -46,7 +46,7 @@ class FirstFilesTest {
     }
 
     @Test
-    void aTokenFileThatAPowerCutLeftEmptyTakesTheGivenTokenAndNoRandomOne() throws IOException {
+    void emptyTokenFileAfterAPowerLossGetsTheConfiguredToken() throws IOException {
         TokenFiles.ensure(folder, "one", CA);
         Files.writeString(folder.resolve("token"), "");
 
@@ -57,7 +57,7 @@ class FirstFilesTest {
     }
 
     @Test
-    void whoCopiesTheTokenOfAgentsDoesNotGetTheServersWhereTheyHaveTheirOwn() throws IOException {
+    void agentTokenFileLinksToTheServerTokenUnlessAgentsHaveTheirOwn() throws IOException {
         ServerToken token = TokenFiles.ensure(folder, "one", CA);
         TokenFiles.showForAgents(folder, null, token);
         assertThat(folder.resolve("agent-token")).isSymbolicLink().hasContent(token.secureForm());
@@ -72,7 +72,7 @@ class FirstFilesTest {
     }
 
     @Test
-    void aTokenFileThatOthersMayReadIsRefused() throws IOException {
+    void tokenFileReadableByOthersIsRejected() throws IOException {
         TokenFiles.ensure(folder, null, CA);
         Files.setPosixFilePermissions(folder.resolve("token"), PosixFilePermissions.fromString("rw-r--r--"));
 
@@ -82,7 +82,7 @@ class FirstFilesTest {
     }
 
     @Test
-    void theKubeconfigHasTheModeAskedForAndReplacesWhatWasThere() throws IOException {
+    void kubeconfigHasTheConfiguredModeAndReplacesTheOldFile() throws IOException {
         ServerCertificates certificates =
                 ServerCertificates.open(folder.resolve("tls"), InstantSource.fixed(Instant.EPOCH));
         Path file = folder.resolve("etc/k3s.yaml");

@@ -13,7 +13,7 @@ class LocalMachineTest {
     private Path folder;
 
     @Test
-    void aMachineKeepsTheIdItMadeUpOnce() throws Exception {
+    void hostKeepsItsGeneratedNodeId() throws Exception {
         Path file = folder.resolve("node/id");
 
         String id = LocalMachine.nodeId(file, new Random(1));
@@ -24,7 +24,7 @@ class LocalMachineTest {
     }
 
     @Test
-    void aCardsOwnAddressStandsBeforeThoseThatAreLentToIt() {
+    void interfacesOwnAddressPrecedesVirtualIps() {
         assertThat(LocalMachine.addressesIn("""
                         3: eth1    inet 10.0.0.100/32 scope global eth1\\       valid_lft forever preferred_lft forever
                         3: eth1    inet 10.0.0.7/24 brd 10.0.0.255 scope global eth1\\       valid_lft forever

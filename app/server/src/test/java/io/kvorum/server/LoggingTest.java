@@ -39,7 +39,7 @@ class LoggingTest {
     }
 
     @Test
-    void aFileThatCannotBeWrittenIsRefusedByName() {
+    void unwritableLogFileIsRejectedWithItsName() {
         assertThatThrownBy(() -> Logging.start(false, Optional.of(folder), false))
                 .isInstanceOf(OperatorError.class)
                 .hasMessageContaining("cannot write the log to " + folder);

@@ -24,7 +24,7 @@ class NameServerFilesTest {
     }
 
     @Test
-    void aHandWrittenFileCountsBeforeThatOfSystemdResolved() throws IOException {
+    void customResolvConfOverridesSystemdResolved() throws IOException {
         Path own = file("own", "search home.example\nnameserver 192.168.1.1\n");
         Path systemd = file("systemd", "nameserver 192.168.1.2\n");
 
@@ -32,14 +32,14 @@ class NameServerFilesTest {
     }
 
     @Test
-    void behindAStubOnTheLoopbackPodsGetTheServersThatItAsks() throws IOException {
+    void podsGetTheUpstreamServersOfALoopbackStub() throws IOException {
         Path stub = file("stub", "nameserver 127.0.0.53\noptions edns0 trust-ad\n");
         Path systemd = file("systemd", "nameserver 192.168.1.2\n");
 
         assertThat(choose(stub, systemd)).isEqualTo(new NameServerFiles(systemd, systemd));
     }
 
-    /** Such as Pi-hole or dnsmasq on the node: cluster DNS still asks it, and so finds the names it alone knows. */
+    /** For example, Pi-hole or dnsmasq on the node. Cluster DNS still queries it, and so resolves names that only it knows. */
     @ParameterizedTest
     @ValueSource(strings = {"127.0.0.1", "::1", "fe80::1", "fe80::1%eth0", "0.0.0.0"})
     void withoutAServerThatPodsReachTheyGetPublicOnesAndClusterDnsKeepsTheNodes(String server) throws IOException {
@@ -51,9 +51,9 @@ class NameServerFilesTest {
         assertThat(chosen.clusterDns()).isEqualTo(own);
     }
 
-    /** Names asked for in an air-gapped place go nowhere, and need not wait for it. */
+    /** In an air-gapped network, such queries would only wait for a timeout. */
     @Test
-    void clusterDnsAsksNoPublicServerByItself() {
+    void clusterDnsDoesNotFallBackToPublicServers() {
         Path missing = folder.resolve("missing");
 
         assertThat(choose(missing, folder.resolve("also missing")).clusterDns()).isEqualTo(missing);

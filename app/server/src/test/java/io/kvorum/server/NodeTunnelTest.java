@@ -40,7 +40,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A server's supervisor and an agent's end of the tunnel, by TLS on loopback. */
+/** Connects a server's supervisor and an agent's tunnel client over TLS on loopback. */
 @Timeout(60)
 class NodeTunnelTest {
     private static final Duration SOON = Duration.ofSeconds(20);
@@ -161,7 +161,7 @@ class NodeTunnelTest {
     }
 
     @Test
-    void aTunnelThatEndedIsOpenedAgain() throws IOException {
+    void closedTunnelIsReopened() throws IOException {
         try (ServerTunnels agent = agent(node("n1"))) {
             await(() -> ofServer.door("n1").isPresent());
             int before = ofServer.door("n1").orElseThrow();
@@ -178,7 +178,7 @@ class NodeTunnelTest {
     }
 
     @Test
-    void whoIsNoNodeOpensNoTunnel() throws Exception {
+    void onlyNodesCanOpenATunnel() throws Exception {
         Identity admin = certificates.clientCa().issue(LeafProfile.client("admin", "system:masters"));
         try (Socket socket = Trust.clientContext(
                         new PinnedServerTrust(certificates.serverAuthorities()), new ReloadableKeyManager(admin))

@@ -26,7 +26,7 @@ class RepeatFilterTest {
     }
 
     @Test
-    void aLibraryThatRepeatsItselfIsHeardOnceAMinute() {
+    void repeatedLibraryMessageIsLoggedOnceAMinute() {
         Logger library = logger("library.core");
 
         for (int quarter = 0; quarter < 8 * 60; quarter++) {

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 class SecondCompilerTest {
     private static final Path SELF = Path.of("/proc/thread-self");
 
-    /** A thread of the name stands for the compiler's own, which a JVM may run without. */
+    /** A thread with the same name stands in for the compiler thread, which a JVM may not have. */
     @Test
     void theKernelPrefersAllThreadsButTheSecondCompilers()
             throws IOException, InterruptedException, ExecutionException, TimeoutException {
@@ -35,7 +35,7 @@ class SecondCompilerTest {
 
         long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(10);
         do {
-            SecondCompiler.giveWay(); // the kernel's list of threads ends early when one of them ends meanwhile
+            SecondCompiler.giveWay(); // the kernel's thread list is truncated if a thread exits while it is read
         } while (niceness(compiler) == before && System.nanoTime() < end);
 
         assertThat(niceness(compiler)).isEqualTo(Math.min(before + SecondCompiler.NICER, 19));

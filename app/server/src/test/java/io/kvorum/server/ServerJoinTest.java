@@ -54,7 +54,7 @@ class ServerJoinTest {
     @BeforeAll
     static void serve() {
         certificates = ServerCertificates.open(cluster.resolve("tls"), CLOCK);
-        // reached by 127.0.0.1, for which the certificate does not speak, as behind a load balancer
+        // reached at 127.0.0.1, which the certificate does not list, as behind a load balancer
         var keys = new ReloadableKeyManager(certificates.apiServing(
                 new ServerCertificates.Names("h1", List.of("kubernetes.default"), List.of(), "kvorum://member/1")));
         var tls = new Tls(keys, Trust.in(certificates.clientAuthorities()), ClientCertificates.WANTED);
@@ -111,7 +111,7 @@ class ServerJoinTest {
     }
 
     @Test
-    void theClustersKeysComeOntoTheNewcomersDisk() throws InterruptedException {
+    void joiningServerStoresTheClustersKeys() throws InterruptedException {
         ServerJoin join = prepare("secret", "--cluster-cidr", "10.52.0.0/16", "--agent-token", "agents");
         assertThat(join.clusterId()).isEqualTo(0xaa);
 
@@ -150,7 +150,7 @@ class ServerJoinTest {
     }
 
     @Test
-    void aWrongTokenAndAnAgentsAreRefusedAtOnce() {
+    void wrongTokenAndAgentTokenAreRejectedImmediately() {
         assertThatThrownBy(() -> prepare("wrong")).hasMessageContaining("not authorized");
         assertThatThrownBy(() -> prepare("agents")).hasMessageContaining("not authorized");
     }
@@ -176,7 +176,7 @@ class ServerJoinTest {
                 .hasMessageContaining("to begin a new cluster instead, delete " + newcomer.resolve("server/cluster"));
     }
 
-    /** What a server has that was one of the cluster. */
+    /** Writes the files of a server that was a member of the cluster. */
     private void leave(String token) throws IOException {
         Path folder = Files.createDirectories(newcomer.resolve("server"));
         Files.writeString(folder.resolve("token"), token);

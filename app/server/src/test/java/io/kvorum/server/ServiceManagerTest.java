@@ -46,12 +46,12 @@ final class ServiceManagerTest {
     }
 
     @Test
-    void systemdHearsThroughAPath() throws Exception {
+    void notifiesSystemdThroughAPath() throws Exception {
         hears(folder.resolve("notify").toString());
     }
 
     @Test
-    void systemdHearsThroughAnAbstractName() throws Exception {
+    void notifiesSystemdThroughAnAbstractSocket() throws Exception {
         hears("@kvorum-test-" + ProcessHandle.current().pid());
     }
 

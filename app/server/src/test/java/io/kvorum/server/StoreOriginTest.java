@@ -26,14 +26,14 @@ class StoreOriginTest {
     private Path folder;
 
     @Test
-    void anEmptyServerBeginsUnlessItIsToldToJoin() {
+    void emptyServerCreatesAClusterUnlessConfiguredToJoin() {
         assertThat(origin(config("--cluster-init"))).isEqualTo(StoreOrigin.NOTHING);
         assertThat(origin(config(JOIN))).isEqualTo(StoreOrigin.CLUSTER);
         assertThat(origin(config(JOIN, "--cluster-init"))).isEqualTo(StoreOrigin.CLUSTER);
     }
 
     @Test
-    void aServerThatHasVotedGoesOnFromItsDiskWhateverTheFlagsSay() throws IOException {
+    void serverThatHasVotedStartsFromDiskRegardlessOfFlags() throws IOException {
         writeLog();
         StoreOrigin.markVoted(folder.resolve("server/db/etcd"));
 
@@ -42,14 +42,14 @@ class StoreOriginTest {
     }
 
     @Test
-    void aServerThatWasCutOffWhileItJoinedGoesOnJoining() throws IOException {
+    void interruptedJoinIsResumed() throws IOException {
         writeLog();
 
         assertThat(origin(config(JOIN))).isEqualTo(StoreOrigin.CLUSTER);
     }
 
     @Test
-    void aServerThatLostItsStoreJoinsItsClusterAgainAndBeginsNoSecondOne() throws IOException {
+    void serverThatLostItsDataRejoinsInsteadOfCreatingACluster() throws IOException {
         Path memory = folder.resolve("server/cluster");
         Files.createDirectories(memory.getParent());
         Files.writeString(memory, "00000000000000aa\nhttps://10.0.0.2:6443\n");

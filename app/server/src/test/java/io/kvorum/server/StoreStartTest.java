@@ -35,7 +35,7 @@ class StoreStartTest {
     private Path folder;
 
     @Test
-    void whatWasWrittenIsThereAfterTheNextStartAndRevisionsGoOn() throws InterruptedException {
+    void dataAndRevisionsSurviveARestart() throws InterruptedException {
         Revision written;
         try (Store store = open()) {
             written = put(store, "a", "1");
@@ -52,7 +52,7 @@ class StoreStartTest {
     }
 
     @Test
-    void aServerThatWasResetTellsTheClusterThatItsLogBelongsTo() throws InterruptedException {
+    void resetServerReportsTheClusterIdOfItsLog() throws InterruptedException {
         try (Store store = open()) {
             put(store, "a", "1");
         }

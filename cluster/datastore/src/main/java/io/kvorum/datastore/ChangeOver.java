@@ -13,14 +13,14 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * The order to change over from SQLite to embedded etcd, given when another server wants to join. It stands on the disk, where
- * the start looks for it, and is good for one attempt: one that fails leaves a server that goes on with its file for a while.
- * One that ends with the process, such as by a power cut, is made once more by the next start. Any thread.
+ * A persistent request to migrate from SQLite to embedded etcd, made when another server wants to join. The next start finds
+ * it on disk and makes one attempt. After a failure, the server stays on SQLite and rejects new requests for a while. An attempt
+ * that is interrupted, for example by a power loss, is repeated once. Thread-safe.
  *
  * <pre>
- *  change-over          ordered
- *  change-over-begun    under way, or cut off
- *  change-over-failed   so lately that there is a pause
+ *  change-over          requested
+ *  change-over-begun    in progress, or interrupted
+ *  change-over-failed   failed; its modification time starts the pause
  * </pre>
  */
 public final class ChangeOver {
@@ -44,9 +44,9 @@ public final class ChangeOver {
     }
 
     /**
-     * Why it would come to nothing now; empty for no reason.
+     * Returns the reason why a migration would fail now, or empty.
      *
-     * @param dataBytes what the SQLite file takes; pages of etcd's may be half full
+     * @param dataBytes the size of the SQLite file; etcd may need twice as much because its pages can be half full
      */
     public Optional<String> obstacle(Instant now, long roomBytes, long dataBytes) {
         if (hasFailedLately(now)) {
@@ -72,7 +72,7 @@ public final class ChangeOver {
         }
     }
 
-    /** The server sees to it soon; asked again it does nothing. */
+    /** Requests the migration, which the server starts soon. Idempotent. */
     public synchronized void order() {
         if (!isOrdered) {
             AtomicFile.write(order, "to embedded etcd\n", "rw-------");
@@ -84,27 +84,27 @@ public final class ChangeOver {
         return isOrdered;
     }
 
-    /** The attempt that was ordered, if one was, is made now. */
+    /** Starts the requested attempt, if there is one. */
     synchronized void begin(Instant now) {
         if (!isOrdered) {
             return;
         }
         if (Files.exists(attempt)) {
-            failed(now); // the second time, unless it is done
+            failed(now); // the second attempt counts as failed until it is done
         } else {
             rename(order, attempt, now);
         }
         isOrdered = false;
     }
 
-    /** The attempt under way, if one is, came to nothing. */
+    /** Marks the current attempt, if there is one, as failed. */
     synchronized void failed(Instant now) {
         if (Files.exists(attempt)) {
             rename(attempt, failure, now);
         }
     }
 
-    /** A full disk allows it. */
+    /** Renaming works on a full disk. */
     private static void rename(Path from, Path to, Instant now) {
         try {
             Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
@@ -114,7 +114,7 @@ public final class ChangeOver {
         }
     }
 
-    /** There is an embedded etcd. */
+    /** Deletes the marker files, once embedded etcd exists. */
     synchronized void done() {
         for (Path each : new Path[] {order, attempt, failure}) {
             try {

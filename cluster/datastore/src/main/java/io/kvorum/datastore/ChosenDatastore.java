@@ -18,12 +18,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A datastore that is not the embedded etcd.
+ * A datastore other than embedded etcd, and the rules that select it.
  *
- * @param name for people, such as {@code PostgreSQL}
- * @param isShared whether several servers can use it
- * @param backup how it is saved
- * @param file that it is; null for a server elsewhere
+ * @param name for messages, such as {@code PostgreSQL}
+ * @param isShared true if several servers can use it
+ * @param backup instructions for backing it up
+ * @param file the SQLite file; null for a database server or an external etcd
  */
 public record ChosenDatastore(
         String name,
@@ -33,18 +33,18 @@ public record ChosenDatastore(
         Opening opening) {
     private static final Logger LOG = LoggerFactory.getLogger(ChosenDatastore.class);
 
-    /** Opens it, or throws a {@link io.kvorum.store.StoreException} while it does not answer. */
+    /** Opens the datastore. Throws {@link io.kvorum.store.StoreException} while it is unavailable. */
     public interface Opening {
         Store open(InstantSource clock);
     }
 
     /**
-     * What a server is to keep its data in, by K3s's rules: an embedded etcd goes on whatever the flags say, also where it
-     * was deleted to join the other servers again; {@code --cluster-init} and {@code --server} ask for one, and SQLite is
-     * used where nothing else is said. A SQLite file is left for etcd when another server wants to join.
+     * Selects the datastore by K3s's rules. An existing embedded etcd overrides the flags, even if its data was deleted to rejoin the
+     * other servers. {@code --cluster-init} and {@code --server} select embedded etcd, and SQLite is the default. SQLite is migrated to
+     * etcd when another server wants to join.
      *
-     * @return empty for the embedded etcd
-     * @throws io.kvorum.model.OperatorError when the data is in a datastore that no flag names any more
+     * @return empty for embedded etcd
+     * @throws io.kvorum.model.OperatorError if the data is in a datastore that the flags no longer name
      */
     public static Optional<ChosenDatastore> of(DatastoreSettings config) {
         return otherThanEtcd(config).filter(datastore -> !datastore.isLeft(config));
@@ -75,8 +75,8 @@ public record ChosenDatastore(
     }
 
     /**
-     * Whether the server is to become one of another cluster's. One that began a cluster of its own in SQLite goes on with that, as it
-     * does with an embedded etcd: else an address that leads to itself, such as a load balancer's, would keep it from starting.
+     * Returns true if the server must join another cluster. A server that created its own cluster in SQLite keeps it, as with embedded
+     * etcd. Otherwise a {@code --server} address that leads back to it, such as a load balancer's, would block its startup.
      */
     private static boolean joins(DatastoreSettings config) {
         if (!config.joins()) {
@@ -113,18 +113,18 @@ public record ChosenDatastore(
         return StoreOrigin.hasLog(server) || StoreOrigin.hasKnownServers(server);
     }
 
-    /** Whether the data is to go from this file into an embedded etcd, so that other servers can join. */
+    /** Returns true if a migration from this file to embedded etcd was requested. */
     private boolean isLeft(DatastoreSettings config) {
         return file != null && Files.exists(file) && new ChangeOver(config.serverFolder()).isOrdered();
     }
 
-    /** Where K3s has it. */
+    /** Returns the SQLite file at K3s's default path, if it exists. */
     private static Optional<ChosenDatastore> fileOf(DatastoreSettings config) {
         Datastore.Sqlite present = Datastore.defaultIn(config.serverFolder());
         return Files.exists(present.file()) ? Optional.of(of(present, config)) : Optional.empty();
     }
 
-    /** The SQLite file that holds the cluster; empty where an embedded etcd or a server elsewhere does. */
+    /** Returns the SQLite file that holds the cluster; empty if another kind of datastore does. */
     static Optional<Path> presentFile(DatastoreSettings config) {
         return hasEtcd(config.serverFolder())
                 ? Optional.empty()
@@ -133,7 +133,7 @@ public record ChosenDatastore(
                         .filter(Files::exists);
     }
 
-    /** What is to be moved into the embedded etcd that begins here; empty for nothing. */
+    /** Returns the datastore to migrate to a new embedded etcd, if any. */
     public static Optional<ChosenDatastore> toMove(DatastoreSettings config) {
         if (hasEtcd(config.serverFolder()) || joins(config)) {
             return Optional.empty();
@@ -171,7 +171,7 @@ public record ChosenDatastore(
                 node);
     }
 
-    /** A database server has a limit of its own, if any. */
+    /** The quota applies only to SQLite; a database server has its own limits. */
     private static SqlSettings fileSettings(DatastoreSettings config) {
         return SqlSettings.DEFAULT.withQuotaBytes(config.quotaBytes().get().orElse(SqlSettings.NO_QUOTA));
     }

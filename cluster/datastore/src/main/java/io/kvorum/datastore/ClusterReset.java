@@ -29,11 +29,11 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code server --cluster-reset}: makes this server the only member of a new cluster, with the data it has or with that of
- * a snapshot, and ends. Nothing is touched before the snapshot was read through and the token proven to fit. One thread.
+ * {@code server --cluster-reset}: makes this server the only member of a new cluster, with its existing data or with a snapshot's.
+ * Changes nothing until the snapshot and the token are verified. Not thread-safe.
  */
 public final class ClusterReset {
-    /** K3s's words, which people's scripts look for. */
+    /** K3s's wording, which scripts match. */
     private static final String DONE =
             "Managed etcd cluster membership has been reset, restart without --cluster-reset flag now. "
                     + "Backup and delete ${datadir}/server/db on each peer etcd server and rejoin the nodes";
@@ -63,9 +63,9 @@ public final class ClusterReset {
     /**
      * Resets the cluster. The caller holds the lock of the data directory.
      *
-     * @param notes hears what is being done, for people
-     * @return what to tell at the end
-     * @throws OperatorError when it cannot be done; the old data is as it was then
+     * @param notes receives progress messages
+     * @return the final message for the user
+     * @throws OperatorError if the reset fails; the old data is unchanged
      */
     public static String run(DatastoreSettings config, Request request, InstantSource clock, Consumer<String> notes) {
         try {
@@ -109,7 +109,7 @@ public final class ClusterReset {
     }
 
     private void refuseWithoutMembers() {
-        // an empty folder would get a SQLite file: there is nothing to reset yet
+        // An empty data directory selects SQLite, but has nothing to reset yet.
         ChosenDatastore.of(config).filter(datastore -> datastore.file() == null).ifPresent(datastore -> {
             throw new OperatorError(
                     "this server stores its data in %s, which has no membership to reset; start it without --cluster-reset"
@@ -117,7 +117,7 @@ public final class ClusterReset {
         });
     }
 
-    /** With a bucket set, a name means what is there; a file that is here is taken as it is. */
+    /** If S3 is configured, a name refers to a snapshot there, unless it is the path of a local file. */
     private Path found(String wanted) {
         Path folder = request.snapshots().folder();
         boolean isInBucket = BucketDownload.isAddress(wanted)
@@ -159,7 +159,7 @@ public final class ClusterReset {
                 "restored; the new cluster %016x starts at revision %d".formatted(member.clusterId(), reached.value()));
     }
 
-    /** Makes the folder, which has a state already, that of the only member of a new cluster. */
+    /** Adds the identity and Raft log of a new single-member cluster to a directory that already contains the state. */
     static MemberIdentity makeMember(DatastoreSettings config, Path restoring) {
         MemberIdentity member = MemberIdentity.ensure(restoring, config.nodeName(), null);
         RestoredLog.create(
@@ -171,9 +171,9 @@ public final class ClusterReset {
     }
 
     /**
-     * The cluster's authorities as the snapshot has them; empty when it has none, or those that are here already.
+     * Returns the CAs in the snapshot; empty if it has none and this host's are used.
      *
-     * @throws OperatorError when they are sealed to another token, or when there are none at all
+     * @throws OperatorError if they are encrypted with another token, or if neither the snapshot nor this host has CAs
      */
     private Optional<String> authorities(Inspection seen, Optional<String> password) {
         Path present = config.serverFolder().resolve("tls/server-ca.key");
@@ -201,7 +201,7 @@ public final class ClusterReset {
         };
     }
 
-    /** Names the number that the token was read as when the snapshot was made, if that fits. */
+    /** Suggests the token's numeric form if the snapshot was taken while the token was parsed as a number. */
     private static String numberAmong(SealedAuthorities.Unfit unfit, Optional<String> password) {
         return password.flatMap(NumericTokenCorrection::numberIn)
                 .filter(number -> unfit.present().stream().anyMatch(BootstrapCipher.storageKey(number)::endsWith))

@@ -24,21 +24,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Moves a cluster from another datastore into an embedded etcd, for {@code --cluster-init} or for servers that want to join.
- * What is cut off or fails leaves the old datastore as it is; the next start does it again, unless it failed and was for
- * others. Used by the starting thread.
+ * Migrates a cluster from another datastore to embedded etcd, for {@code --cluster-init} or so that other servers can join.
+ * An interrupted or failed migration leaves the old datastore unchanged. The next start repeats it, unless it failed and was
+ * requested through {@link ChangeOver}. Used by the starting thread.
  *
  * <pre>
- *  db/state.db            the old data, until the new etcd has its place
- *  db/etcd/moved          which SQLite file is still to be set aside
- *  db/state.db.migrated   the old data, for who wants to go back
+ *  db/state.db            the old data, until the new etcd is in place
+ *  db/etcd/moved          the path of the SQLite file that is still to be renamed
+ *  db/state.db.migrated   the old data, kept for rollback
  * </pre>
  */
 public final class DatastoreMove {
     private static final Logger LOG = LoggerFactory.getLogger(DatastoreMove.class);
     private static final String MARK = "moved";
 
-    /** Longer than a shared datastore waits for a leader that was killed. */
+    /** Longer than a shared datastore takes to replace a killed leader. */
     private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(30);
 
     private final DatastoreSettings config;
@@ -51,7 +51,7 @@ public final class DatastoreMove {
         this.folders = folders;
     }
 
-    /** Does it where it is due; afterwards this server has an embedded etcd with the data on its disk. */
+    /** Migrates if necessary. Afterwards, the data is in this server's embedded etcd. */
     public void run() {
         var changeOver = new ChangeOver(config.serverFolder());
         Optional<ChosenDatastore> source = ChosenDatastore.toMove(config);
@@ -67,7 +67,7 @@ public final class DatastoreMove {
     }
 
     private void move(ChosenDatastore source) {
-        // afterwards there is no way back
+        // Check now, because the migration cannot be undone.
         PortProbe.requireFree(config.peer());
         LOG.atInfo().addKeyValue("from", source.name()).log("migrating the cluster to embedded etcd");
         try (Store store = source.opening().open(clock)) {
@@ -108,7 +108,7 @@ public final class DatastoreMove {
         }
     }
 
-    /** Has the SQLite file set aside once the new etcd has its place. */
+    /** Marks the SQLite file to be renamed once the new etcd is in place. */
     static void replace(Path file, Path restoring) {
         AtomicFile.write(restoring.resolve(MARK), file.toString(), "rw-------");
     }
@@ -118,7 +118,7 @@ public final class DatastoreMove {
         return Files.exists(StoreOrigin.storeFolder(serverFolder).resolve(MARK));
     }
 
-    /** The logs belong to the file: its last changes, or what a change that was cut off has replaced. */
+    /** Also renames the journal files, which hold the latest changes or the undo data of an interrupted transaction. */
     private void setFileAside() {
         Path mark = StoreOrigin.storeFolder(config.serverFolder()).resolve(MARK);
         if (!Files.exists(mark)) {

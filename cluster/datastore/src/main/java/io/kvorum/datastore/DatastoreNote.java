@@ -9,8 +9,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * Names the datastore of a server whose disk does not show it: started without its endpoint, such as after an installation
- * that did not repeat it, that server would begin a new cluster and delete the pods of the old one. One thread.
+ * A file that records which datastore a server uses, if the data directory does not show it. Without it, a server that lost its
+ * endpoint, for example in a reinstallation, would create a new cluster and delete the old cluster's pods. Not thread-safe.
  *
  * @param serverFolder {@code <data-dir>/server}
  */
@@ -19,7 +19,7 @@ public record DatastoreNote(Path serverFolder) {
         return serverFolder.resolve("db/server/datastore");
     }
 
-    /** K3s's {@code state.db} is found without a note. */
+    /** K3s's default {@code state.db} needs no record. */
     public void write(ChosenDatastore datastore) {
         if (Datastore.defaultIn(serverFolder).file().equals(datastore.file())) {
             delete();
@@ -36,7 +36,7 @@ public record DatastoreNote(Path serverFolder) {
         }
     }
 
-    /** @throws OperatorError if this disk shows that the server belonged to a cluster, which the empty datastore then is not */
+    /** @throws OperatorError if the data directory shows that the server belonged to a cluster, so the empty datastore is the wrong one */
     public void rejectEmpty(ChosenDatastore datastore) {
         Path tls = serverFolder.resolve("tls");
         // Kvorum creates db/server before the CAs.
@@ -51,7 +51,7 @@ public record DatastoreNote(Path serverFolder) {
         }
     }
 
-    /** @throws OperatorError when there is a note */
+    /** @throws OperatorError if another datastore is recorded */
     void refuseNewCluster() {
         if (!Files.exists(file())) {
             return;

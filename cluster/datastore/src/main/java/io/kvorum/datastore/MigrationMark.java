@@ -74,7 +74,7 @@ public final class MigrationMark {
         store.txn(new Operation.Txn(List.of(), List.of(put), List.of()), fence);
     }
 
-    /** @throws OperatorError if the cluster has left this datastore */
+    /** @throws OperatorError if the cluster was migrated from this datastore */
     public void rejectIfMigrated() {
         Optional<String> mark = read();
         if (mark.isPresent()) {

@@ -17,12 +17,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the newest change that this server has seen beside the database, so that the next start knows an older copy of it.
- * A thread of its own writes; {@link #start} and {@link #close} once each.
+ * Records the last change that this server saw in a local file, so that the next start detects a database restored from an older backup.
+ * Writes on its own thread. Call {@link #start} and {@link #close} once each.
  */
 public final class SeenChangeNote implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SeenChangeNote.class);
-    /** A restored copy is older than that, and the disk is spared. */
+    /** A restored backup is normally older than this, and infrequent writes spare the disk. */
     private static final Duration EVERY = Duration.ofMinutes(1);
 
     private final Path file;
@@ -35,10 +35,10 @@ public final class SeenChangeNote implements AutoCloseable {
         this.store = store;
     }
 
-    /** @throws io.kvorum.store.StoreException while the database does not answer; it may be tried again */
+    /** @throws io.kvorum.store.StoreException while the database is unavailable; the call can be retried */
     public void confirm() {
         try {
-            // a damaged file must not keep the server from starting: as Latin-1 any bytes are a text
+            // A corrupt file must not block startup, and Latin-1 decodes any bytes.
             Optional<SeenChange> seen = Files.exists(file)
                     ? SeenChange.parse(
                             Files.readString(file, StandardCharsets.ISO_8859_1).strip())

@@ -13,18 +13,18 @@ import java.nio.file.StandardCopyOption;
 import java.time.Instant;
 
 /**
- * Puts a restored store in the place of the one that was there. A process that is killed in between leaves the old one or
- * the new one, and a start finishes what was begun. Used by one thread under the data folder's lock.
+ * Replaces the etcd directory with a restored one. If the process is killed, either the old or the new data remains, and
+ * the next start completes the replacement. Used by one thread under the data directory's lock.
  *
  * <pre>
- *  db/etcd             the one that counts
- *  db/etcd-restoring   a restore under way; worth nothing, and deleted by the next start
- *  db/etcd-restored    a whole one that has not taken its place yet
- *  db/etcd-old-1770638400   what was there before
+ *  db/etcd                  the current data
+ *  db/etcd-restoring        an incomplete restore, which the next start deletes
+ *  db/etcd-restored         a complete restore that is not in place yet
+ *  db/etcd-old-1770638400   the previous data
  * </pre>
  */
 public final class StoreFolders {
-    /** In a restored store: the cluster's authorities, and the token that goes with them. */
+    /** Files in a restored directory: the cluster's CAs, and the matching token. */
     static final String AUTHORITIES = "authorities.json";
 
     static final String TOKEN = "token";
@@ -38,7 +38,7 @@ public final class StoreFolders {
         this(serverFolder, agentFolder, () -> {});
     }
 
-    /** @param afterStep hears of every change on the disk; a failure of it is as good as a power cut there */
+    /** @param afterStep runs after every change on disk; tests throw from it to simulate a power loss */
     public StoreFolders(Path serverFolder, Path agentFolder, Runnable afterStep) {
         this.afterStep = afterStep;
         this.serverFolder = serverFolder;
@@ -50,7 +50,7 @@ public final class StoreFolders {
         return db.resolve("reset-flag");
     }
 
-    /** An empty folder for a restore. */
+    /** Creates an empty directory for a restore. */
     Path begin() {
         try {
             Path restoring = db.resolve("etcd-restoring");
@@ -62,7 +62,7 @@ public final class StoreFolders {
         }
     }
 
-    /** Ends a restore that nothing came of. */
+    /** Deletes an incomplete restore. */
     void discard() {
         try {
             Folders.delete(db.resolve("etcd-restoring"));
@@ -71,7 +71,7 @@ public final class StoreFolders {
         }
     }
 
-    /** From now on the restored store is the one that will count. */
+    /** Commits the restore: from now on, the restored data replaces the current data. */
     void complete() {
         try {
             Folders.syncAll(db.resolve("etcd-restoring"));
@@ -84,12 +84,12 @@ public final class StoreFolders {
     }
 
     /**
-     * Gives a whole restored store its place, if there is one.
+     * Moves a complete restore into place.
      *
-     * @return whether there was
+     * @return true if there was one
      */
     public boolean finish(Instant now) {
-        discard(); // a copy of the data that was cut off may take half the disk
+        discard(); // an interrupted copy of the data may take half the disk
         Path restored = db.resolve("etcd-restored");
         if (!Files.isDirectory(restored)) {
             return false;
@@ -139,7 +139,7 @@ public final class StoreFolders {
         }
     }
 
-    /** A server that serves may be reset again. */
+    /** Allows another reset, once the server has started. */
     public void allowReset() {
         try {
             Files.deleteIfExists(resetFlag());

@@ -15,7 +15,7 @@ class ChangeOverTest {
     private Path folder;
 
     @Test
-    void anOrderIsGoodForOneAttemptAndTheNextOneComesAWhileLater() {
+    void requestAllowsOneAttemptAndAFailureDelaysTheNext() {
         var first = new ChangeOver(folder);
         first.order();
         assertThat(new ChangeOver(folder).isOrdered()).isTrue();
@@ -32,7 +32,7 @@ class ChangeOverTest {
     }
 
     @Test
-    void anAttemptThatAPowerCutEndsIsMadeOnceMoreByTheNextStart() {
+    void attemptInterruptedByAPowerLossIsRepeatedOnce() {
         var first = new ChangeOver(folder);
         first.order();
         first.begin(NOW);
@@ -48,7 +48,7 @@ class ChangeOverTest {
     }
 
     @Test
-    void aDiskWithoutRoomForACopyIsAnObstacle() {
+    void insufficientDiskSpaceIsAnObstacle() {
         var changeOver = new ChangeOver(folder);
 
         assertThat(changeOver.obstacle(NOW, 1000 * MIB, 600 * MIB))

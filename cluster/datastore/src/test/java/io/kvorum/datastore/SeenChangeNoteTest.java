@@ -18,7 +18,7 @@ class SeenChangeNoteTest {
     private Path folder;
 
     @Test
-    void aDamagedNoteCountsAsNone() throws IOException {
+    void corruptFileIsIgnored() throws IOException {
         Path file = Files.write(folder.resolve("newest-change"), new byte[] {(byte) 0xff, 0, 0});
 
         try (SqlStore store = SqlStore.open(Datastore.defaultIn(folder), SqlSettings.DEFAULT, InstantSource.system())) {

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Wherever a restore is cut off, the old store or the new one counts. */
+/** Tests that a restore interrupted at any step leaves either the old or the new data. */
 class StoreFoldersTest {
     private static final Instant NOW = Instant.ofEpochSecond(1_770_638_400);
 
@@ -29,7 +29,7 @@ class StoreFoldersTest {
     }
 
     @Test
-    void aRestoreCutOffBeforeItWasCompleteLeavesTheOldStoreAndCanBeginAgain() throws IOException {
+    void interruptedIncompleteRestoreKeepsTheOldDataAndCanBeRepeated() throws IOException {
         Files.writeString(folders.begin().resolve("half"), "x");
 
         assertThat(folders.finish(NOW)).isFalse();
@@ -40,7 +40,7 @@ class StoreFoldersTest {
     }
 
     @Test
-    void aCompleteRestoreTakesItsPlaceAtTheNextStart() throws IOException {
+    void completeRestoreIsAppliedAtTheNextStart() throws IOException {
         restored();
 
         assertThat(folders.finish(NOW)).isTrue();
@@ -72,7 +72,7 @@ class StoreFoldersTest {
     }
 
     @Test
-    void authoritiesOfTheSnapshotTakeThePlaceOfOthersWhichAreKept() throws IOException {
+    void snapshotCasReplaceTheCurrentOnesWhichAreBackedUp() throws IOException {
         Files.createDirectories(server.resolve("tls"));
         Files.writeString(server.resolve("tls/server-ca.crt"), "old authority");
         Files.createDirectories(server.resolve("agent"));
@@ -104,7 +104,7 @@ class StoreFoldersTest {
     }
 
     @Test
-    void aSnapshotComesBackWithTheKeysOfSecretsOfItsTime() throws IOException {
+    void snapshotRestoresItsSecretsEncryptionKeys() throws IOException {
         restoreWith("""
                 {"ServerCA":{"Content":"bmV3"},"ServerCAKey":{"Content":"a2V5"},
                  "EncryptionConfig":{"Content":"dGhlbg=="},"EncryptionHash":{"Content":"c3RhcnQtMA=="}}
@@ -115,7 +115,7 @@ class StoreFoldersTest {
     }
 
     @Test
-    void aSnapshotOfBeforeThereWereKeysOfSecretsBringsNone() throws IOException {
+    void snapshotFromBeforeSecretsEncryptionRestoresNoKeys() throws IOException {
         restoreWith("{\"ServerCA\":{\"Content\":\"bmV3\"},\"ServerCAKey\":{\"Content\":\"a2V5\"}}");
 
         assertThat(server.resolve("cred/encryption-config.json")).doesNotExist();
@@ -123,7 +123,7 @@ class StoreFoldersTest {
     }
 
     @Test
-    void aPowerCutAfterAnyStepLeavesOneStoreWithItsOwnAuthoritiesAndToken() throws IOException {
+    void powerLossAfterAnyStepLeavesDataWithMatchingCasAndToken() throws IOException {
         boolean isCut = true;
         for (int steps = 0; isCut; steps++) {
             Path place = server.resolve("cut-" + steps);
@@ -160,7 +160,7 @@ class StoreFoldersTest {
         }
     }
 
-    /** @return whether it came to its end */
+    /** @return true if the restore finished */
     private static boolean restore(StoreFolders folders) throws IOException {
         Path restoring = folders.begin();
         Files.writeString(restoring.resolve("name"), "new");

@@ -26,8 +26,8 @@ final class TrainingClient implements AutoCloseable {
     private final LongAdder rejected;
 
     /**
-     * @param token empty for the administrator's certificate
-     * @param rejected counts the responses that are no success
+     * @param token empty to use the admin certificate
+     * @param rejected counts unsuccessful responses
      */
     TrainingClient(URI server, Path tlsDirectory, String token, LongAdder rejected) {
         this.server = server;
@@ -53,7 +53,7 @@ final class TrainingClient implements AutoCloseable {
         return send("POST", path, JSON, JSON, json(body));
     }
 
-    /** Has the server convert the object with a dry run, and creates it from that. */
+    /** Converts the object to protobuf with a server-side dry run, then creates it from the result. */
     void createAsProtobuf(String path, String body) throws IOException, InterruptedException {
         send("POST", path, PROTOBUF, PROTOBUF, send("POST", path + "?dryRun=All", JSON, PROTOBUF, json(body)));
     }

@@ -5,11 +5,11 @@ import java.net.URI;
 import java.nio.file.Path;
 
 /**
- * Everything an agent is told, checked and complete.
+ * The validated configuration of an agent.
  *
- * @param server such as {@code https://10.0.0.1:6443}: one of the cluster's, or a load balancer before them
- * @param isBalanced whether the node has a load balancer of its own, which finds the servers; else it knows that one alone
- * @param balancerPort of the loopback, which leads to whichever server serves
+ * @param server the URL of a server or of a load balancer in front of the servers, such as {@code https://10.0.0.1:6443}
+ * @param isBalanced true if the node runs a client-side load balancer that discovers all servers; otherwise it uses only {@code server}
+ * @param balancerPort the loopback port of that load balancer
  */
 public record AgentConfig(
         Path dataDir,
@@ -19,9 +19,9 @@ public record AgentConfig(
         int balancerPort,
         NodeSettings node,
         boolean isVerbose) {
-    /** What lets this node in. */
+    /** The token that this node joins with. */
     public record JoinSecret(String text) {
-        /** Hides it. */
+        /** Hides the token. */
         @Override
         public String toString() {
             return "JoinSecret[]";

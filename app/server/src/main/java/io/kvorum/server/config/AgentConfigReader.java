@@ -6,11 +6,11 @@ import java.net.URI;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Turns settings into an {@link AgentConfig}; what a server's node is told as well is read in the same way. */
+/** Converts {@link Settings} to an {@link AgentConfig}. {@link ServerConfigReader} reads the options that servers have too. */
 public final class AgentConfigReader {
     private AgentConfigReader() {}
 
-    /** @throws ConfigurationProblems everything that is wrong, at once */
+    /** @throws ConfigurationProblems with all errors at once */
     public static AgentConfig read(Settings settings, Machine machine) {
         var shared = new ServerConfigReader(settings, machine);
         @Nullable URI server = shared.server();

@@ -47,7 +47,7 @@ final class CommandLineFlags {
         return "unknown flag --" + flag + hint;
     }
 
-    /** Whether an unknown flag takes a value cannot be known; one problem is enough, so a bare word behind it is left out. */
+    /** An unknown flag may or may not take a value. Skips a following word so that only one error is reported. */
     private static void skipValue(int equals, ListIterator<String> rest) {
         if (equals < 0 && rest.hasNext() && rest.next().startsWith("-")) {
             rest.previous();

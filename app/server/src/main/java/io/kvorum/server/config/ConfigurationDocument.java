@@ -20,7 +20,7 @@ import org.snakeyaml.engine.v2.nodes.SequenceNode;
 import org.snakeyaml.engine.v2.nodes.Tag;
 import org.snakeyaml.engine.v2.schema.CoreSchema;
 
-/** Reads one YAML file of settings, whose values stay the text that was typed: a token {@code 12e4567} is no number. */
+/** Reads one YAML configuration file. Values stay strings as typed, so the token {@code 12e4567} is not parsed as a number. */
 final class ConfigurationDocument {
     private static final int LIMIT_BYTES = 1 << 20;
 
@@ -33,10 +33,10 @@ final class ConfigurationDocument {
     }
 
     /**
-     * The values by key, in the file's order. Of a key given twice the last one counts, as in K3s.
+     * Returns the values by key, in file order. The last value of a duplicate key applies, as in K3s.
      *
-     * @throws ConfigurationProblems when this is no YAML file of keys and values
-     * @throws IOException when the file cannot be read
+     * @throws ConfigurationProblems if the file is not a YAML mapping
+     * @throws IOException if the file cannot be read
      */
     Map<String, Node> entries() throws IOException {
         if (Files.size(file) > LIMIT_BYTES) {
@@ -85,9 +85,9 @@ final class ConfigurationDocument {
     }
 
     /**
-     * One text, several, or none for an empty value.
+     * Returns a value's strings: one, several, or none if it is empty.
      *
-     * @throws ConfigurationProblems when there are keys where a text belongs
+     * @throws ConfigurationProblems if the value contains a mapping
      */
     List<String> texts(String key, Node value) {
         List<Node> items = value instanceof SequenceNode list ? list.getValue() : List.of(value);

@@ -12,7 +12,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.snakeyaml.engine.v2.nodes.Node;
 
-/** {@code config.yaml} and then {@code config.yaml.d/*.yaml} in the order of their names; the last file counts. */
+/** Reads {@code config.yaml}, then {@code config.yaml.d/*.yaml} in name order. Later files override earlier ones. */
 public final class ConfigurationFiles {
     private final Path defaultFile;
 
@@ -82,7 +82,7 @@ public final class ConfigurationFiles {
             String name = appends ? key.substring(0, key.length() - 1) : key;
             Option<?> option = table.find(name).orElse(null);
             if (option == null) {
-                // as K3s: the same file may serve servers, agents and other versions
+                // As in K3s, servers, agents and other versions may share the file.
                 warnings.add("%s: %s"
                         .formatted(file, CommandLineFlags.unknown(table, name).replace("--", "")));
                 return;

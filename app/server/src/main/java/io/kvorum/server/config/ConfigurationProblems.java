@@ -2,7 +2,7 @@ package io.kvorum.server.config;
 
 import java.util.List;
 
-/** Everything that is wrong with the configuration, one sentence each. */
+/** Reports all configuration errors together, one sentence each. */
 public final class ConfigurationProblems extends RuntimeException {
     private final List<String> problems;
 

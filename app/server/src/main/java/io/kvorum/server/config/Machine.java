@@ -5,19 +5,19 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * What the machine says about itself where the operator said nothing.
+ * Properties of the host that serve as defaults for unset options.
  *
  * @param hostName in lower case
- * @param address finds the address of the interface with the default route; asked only when needed
- * @param nodeId eight hex digits that this machine keeps; made up when first asked for
- * @param addressOfInterface a network card's own IPv4 address, by the card's name
+ * @param address finds the address of the default route's interface; called only when needed
+ * @param nodeId eight hex digits that are stored on this host; generated on first use
+ * @param addressOfInterface finds a network interface's own IPv4 address by its name
  */
 public record Machine(
         String hostName,
         Supplier<String> address,
         Supplier<String> nodeId,
         Function<String, Optional<String>> addressOfInterface) {
-    /** One whose cards have no names. */
+    /** Creates a host without named network interfaces. */
     public Machine(String hostName, Supplier<String> address, Supplier<String> nodeId) {
         this(hostName, address, nodeId, _ -> Optional.empty());
     }

@@ -4,11 +4,11 @@ import java.util.Comparator;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Finds what somebody probably meant. */
+/** Suggests the closest match for a misspelled name. */
 final class NearestSpelling {
     private NearestSpelling() {}
 
-    /** The closest candidate, if it is close enough to be meant. */
+    /** Returns the closest candidate if it is close enough to be a likely typo. */
     static Optional<String> of(String word, Stream<String> candidates) {
         int limit = Math.max(2, word.length() / 4);
         return candidates
@@ -17,7 +17,7 @@ final class NearestSpelling {
                         .thenComparing(Comparator.naturalOrder()));
     }
 
-    /** Number of letters to add, drop or change. */
+    /** Returns the Levenshtein distance. */
     static int distance(String a, String b) {
         int[] previous = new int[b.length() + 1];
         for (int j = 0; j <= b.length(); j++) {

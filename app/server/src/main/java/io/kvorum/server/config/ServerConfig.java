@@ -22,13 +22,12 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Everything a server is told, checked and complete.
+ * The validated configuration of a server.
  *
- * @param dataDir {@code /var/lib/rancher/k3s} unless told otherwise
- * @param datastore names another datastore than the server's own
- * @param leftOut what {@code --disable} names
- * @param localVolumes where nodes keep the volumes of the class local-path
- * @param etcdArguments what {@code --etcd-arg} set, by key
+ * @param datastore the {@code --datastore-*} flags
+ * @param leftOut the names of disabled components
+ * @param localVolumes the directory for local-path volumes
+ * @param etcdArguments the values of {@code --etcd-arg}, by key
  */
 public record ServerConfig(
         Path dataDir,
@@ -51,11 +50,11 @@ public record ServerConfig(
         SnapshotSettings snapshots,
         Recovery recovery) {
     /**
-     * How HelmCharts are installed.
+     * Settings of the Jobs that install HelmCharts.
      *
-     * @param image for charts that name none; null for the one that is packed
-     * @param registry that system images come from; null for the one that their names tell
-     * @param resources as a container has them, in JSON; null for none
+     * @param image for charts that specify none; null for the bundled image
+     * @param registry the registry of system images; null for the one in the image name
+     * @param resources the container's resource requirements in JSON; null for none
      */
     public record HelmJobs(
             @Nullable String image,
@@ -63,20 +62,22 @@ public record ServerConfig(
             @Nullable String resources) {}
 
     /**
-     * What is to be done instead of serving.
+     * Settings of {@code --cluster-reset}.
      *
-     * @param isReset make this server the only member of its cluster
-     * @param snapshot what to restore then: a file, a name, a part of one, or a date; null for the data that is there
+     * @param isReset true to make this server the only member of its cluster instead of serving
+     * @param snapshot the snapshot to restore: a file, name, name prefix or date; null to keep the existing data
      */
     public record Recovery(boolean isReset, @Nullable String snapshot) {}
 
     /**
-     * @param localPort of the loopback, where this machine's programs reach the API as they do on agents
-     * @param virtualAddress of the site's network, which the server that leads has; null for none
-     * @param servicePool more such addresses, for Services
-     * @param tlsSans further names of the API's certificate
-     * @param isStrictAboutNames no other names than these are ever added to it
-     * @param exposesStoreMetrics also on the node's address, where anybody can read them
+     * Addresses and ports of the API server.
+     *
+     * @param localPort the loopback port on which local components reach the API, as on agents
+     * @param virtualAddress the virtual IP that the leader holds; null for none
+     * @param servicePool virtual IPs for Services
+     * @param tlsSans additional names in the API server's certificate
+     * @param isStrictAboutNames true if no other names may be added to that certificate
+     * @param exposesStoreMetrics true to also serve etcd metrics on the node IP, without authentication
      */
     public record Listener(
             String bindAddress,
@@ -94,10 +95,10 @@ public record ServerConfig(
         }
     }
 
-    /** What lets nodes in; null where the server makes it up or reads it from its own file. */
+    /** The tokens that nodes join with. Each is null if the server generates it or reads it from its data directory. */
     public record Admission(
             @Nullable String token, @Nullable String agentToken) {
-        /** Hides both. */
+        /** Hides both tokens. */
         @Override
         public String toString() {
             return "Admission[]";
@@ -105,13 +106,13 @@ public record ServerConfig(
     }
 
     /**
-     * Which cluster this server belongs to.
+     * Settings of the cluster that this server belongs to.
      *
-     * @param server one of the cluster to join; null for none
-     * @param isInit begin a new one
-     * @param flannelBackend the pod network between nodes
-     * @param leadsServices whether nodes lead Services' addresses to pods
-     * @param critical by flag: what must be the same on all servers
+     * @param server the server to join; null for none
+     * @param isInit true if {@code --cluster-init} is set
+     * @param flannelBackend the pod network backend
+     * @param leadsServices true if nodes run the service proxy
+     * @param critical the values that must be the same on all servers, by flag name
      */
     public record Cluster(
             @Nullable URI server,
@@ -127,12 +128,12 @@ public record ServerConfig(
             return server != null;
         }
 
-        /** Whether servers reach kubelets by tunnels that nodes open, where they cannot connect themselves. */
+        /** Returns true if servers may reach kubelets through tunnels that nodes open, when a direct connection is not possible. */
         public boolean isTunnelled() {
             return !"disabled".equals(critical.get(ServerOptions.EGRESS_SELECTOR_MODE.name()));
         }
 
-        /** Whether Secrets are encrypted in the store, and how: aescbc or secretbox. */
+        /** Returns the encryption provider for Secrets, aescbc or secretbox; empty if encryption is disabled. */
         public Optional<String> secretsEncryption() {
             return isOn(ServerOptions.SECRETS_ENCRYPTION)
                     ? Optional.of(critical.getOrDefault(
@@ -141,22 +142,22 @@ public record ServerConfig(
                     : Optional.empty();
         }
 
-        /** Whether nodes enforce NetworkPolicies. */
+        /** Returns true if nodes enforce NetworkPolicies. */
         public boolean enforcesPolicies() {
             return !isOn(ServerOptions.DISABLE_NETWORK_POLICY);
         }
 
-        /** Whether servers do what a cloud's controller does for nodes; otherwise somebody else's may. */
+        /** Returns true if the built-in cloud controller is enabled. Otherwise, an external one may run. */
         public boolean hasCloudController() {
             return !isOn(ServerOptions.DISABLE_CLOUD_CONTROLLER);
         }
 
-        /** Whether nodes give each other the images that they have. */
+        /** Returns true if nodes share their images through the embedded registry mirror. */
         public boolean sharesImages() {
             return isOn(ServerOptions.EMBEDDED_REGISTRY);
         }
 
-        /** Whether pods of a dead node are to run elsewhere within half a minute. */
+        /** Returns true if a failed node's pods are rescheduled within 30 seconds. */
         public boolean isEdgeFailOver() {
             return isOn(ServerOptions.EDGE_FAILOVER);
         }
@@ -167,18 +168,19 @@ public record ServerConfig(
     }
 
     /**
-     * @param mode such as {@code rw-------}; null for the mode that the file has already, and for the owner alone when there
-     *     is none
+     * Location and permissions of the admin kubeconfig.
+     *
+     * @param mode such as {@code rw-------}; null to keep the existing file's mode, or to restrict a new file to its owner
      */
     public record AdminKubeconfig(
             Path file, @Nullable String mode, @Nullable String group) {}
 
     /**
-     * This machine as a node.
+     * Settings of this host as a node.
      *
-     * @param externalAddresses by which others than the nodes reach it
-     * @param usesMirrorsAlone whether registries that have mirrors are not asked themselves
-     * @param startAnnotations what its Node says of how it was started
+     * @param externalAddresses the addresses at which clients outside the cluster reach it
+     * @param usesMirrorsAlone true if pulls never fall back from a mirror to its registry
+     * @param startAnnotations Node annotations that record the flags and environment
      */
     public record NodeSettings(
             String name,
@@ -219,12 +221,10 @@ public record ServerConfig(
         return dataDir.resolve("agent");
     }
 
-    /** How soon pods of a dead node run elsewhere. */
     public FailOverProfile failOver() {
         return FailOverProfile.of(cluster.isEdgeFailOver());
     }
 
-    /** What its control plane needs of this. */
     public ControlPlaneSettings controlPlane() {
         return new ControlPlaneSettings(
                 serverFolder(),
@@ -250,7 +250,6 @@ public record ServerConfig(
                 plane::quotaBytes);
     }
 
-    /** What it needs to join a cluster. */
     public JoinSettings joinSettings() {
         return new JoinSettings(
                 serverFolder(), cluster.server(), admission.token(), admission.agentToken(), cluster.critical());

@@ -33,17 +33,17 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Turns settings into a {@link ServerConfig}; each default is written here, once. */
+/** Converts {@link Settings} to a {@link ServerConfig}, and validates combinations of options. Not thread-safe. */
 public final class ServerConfigReader {
     private static final Pattern HOST_NAME = Pattern.compile("[a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?");
     private static final Pattern LABEL = Pattern.compile("[A-Za-z0-9./_-]+=[A-Za-z0-9._-]*");
     private static final Pattern TAINT =
             Pattern.compile("[A-Za-z0-9./_-]+(=[A-Za-z0-9._-]*)?:(NoSchedule|PreferNoSchedule|NoExecute)");
 
-    /** Stands for an address that was given wrongly, which is reported as a problem. */
+    /** Placeholder for an invalid URL, which is reported as a problem. */
     private static final URI NOWHERE = URI.create("https://nowhere.invalid");
 
-    /** Arguments that upstream takes several times; of all others the last one counts. */
+    /** Arguments that upstream accepts several times. For all others, the last value applies. */
     private static final Set<String> REPEATED = Set.of("oidc-required-claim");
 
     private static final String EVERY_ADDRESS = "0.0.0.0";
@@ -66,7 +66,7 @@ public final class ServerConfigReader {
         this.machine = machine;
     }
 
-    /** @throws ConfigurationProblems everything that is wrong, at once */
+    /** @throws ConfigurationProblems with all errors at once */
     public static ServerConfig read(Settings settings, Machine machine) {
         ServerConfig config = new ServerConfigReader(settings, machine).read();
         settings.refuseIfProblematic();
@@ -175,7 +175,7 @@ public final class ServerConfigReader {
                 settings.isOn(ServerOptions.ETCD_EXPOSE_METRICS));
     }
 
-    /** Of the loopback, where each node's own programs find the API. */
+    /** Returns the loopback port on which a node's components reach the API. */
     int balancerPort() {
         return settings.get(NodeOptions.LB_SERVER_PORT);
     }
@@ -235,7 +235,7 @@ public final class ServerConfigReader {
                 : null;
     }
 
-    /** K3s's list: servers that differ in one of these would not be one cluster. */
+    /** Returns K3s's critical configuration values, which must be the same on all servers. */
     private SortedMap<String, String> critical(ClusterNetwork network) {
         SortedMap<String, String> critical = new TreeMap<>();
         critical.put(ServerOptions.CLUSTER_CIDR.name(), network.clusterCidr().toString());
@@ -378,7 +378,7 @@ public final class ServerConfigReader {
         }
     }
 
-    /** A name alone switches on, as for the programs that these arguments are made for. */
+    /** A key without a value means {@code true}, as in the upstream components. */
     private Map<String, String> arguments(Option<String> option) {
         Map<String, String> map = new TreeMap<>();
         for (String argument : settings.list(option)) {

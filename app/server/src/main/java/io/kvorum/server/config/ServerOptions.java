@@ -264,7 +264,7 @@ public final class ServerOptions {
             SNAPSHOTS.flag("etcd-snapshot-compress", BOOLEAN).help("Compress snapshots");
 
     static final Option<Boolean> ETCD_S3 = S3.flag("etcd-s3", BOOLEAN).help("Upload snapshots to S3");
-    /** Derived from {@link S3Option}, which {@code etcd-snapshot} shares; by its name. */
+    /** By the name of the {@link S3Option}, which {@code etcd-snapshot} shares. */
     static final Map<String, Option<String>> ETCD_S3_OPTIONS = s3Options();
 
     private ServerOptions() {}

@@ -30,9 +30,9 @@ public final class Settings {
     }
 
     /**
-     * Merges all sources. Problems are kept until {@link #refuseIfProblematic}.
+     * Merges all sources. Errors are collected until {@link #refuseIfProblematic}.
      *
-     * @param files reads the configuration files once it is known which
+     * @param files reads the configuration files after {@code --config} is resolved
      */
     public static Settings merge(
             OptionTable table, List<String> arguments, Map<String, String> environment, ConfigurationFiles files) {
@@ -64,7 +64,7 @@ public final class Settings {
         return found;
     }
 
-    /** An empty text is no value, as templates leave it for a variable that is not set. */
+    /** Treats an empty string as no value, because templates produce one for an unset variable. */
     static List<String> split(Option<?> option, String value) {
         return option.kind() == Kind.LIST
                 ? Arrays.stream(value.split(","))
@@ -83,12 +83,12 @@ public final class Settings {
         return List.copyOf(warnings);
     }
 
-    /** What the Node says of this start. */
+    /** Returns the Node annotations that record the flags and environment. */
     SortedMap<String, String> startAnnotations() {
         return startAnnotations;
     }
 
-    /** Variables that are no settings of ours, but count for every program, are in there too. */
+    /** Returns all environment variables, including those that set no option. */
     Map<String, String> environment() {
         return environment;
     }
@@ -135,7 +135,7 @@ public final class Settings {
         }
     }
 
-    /** @throws ConfigurationProblems all of them at once, if there are any */
+    /** @throws ConfigurationProblems with all errors at once, if there are any */
     public void refuseIfProblematic() {
         if (!problems.isEmpty()) {
             throw new ConfigurationProblems(problems);

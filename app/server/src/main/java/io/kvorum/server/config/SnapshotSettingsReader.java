@@ -9,7 +9,7 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Turns settings into {@link SnapshotSettings}; each default is written here, once. Used by one thread. */
+/** Converts {@link Settings} to {@link SnapshotSettings}. Not thread-safe. */
 public final class SnapshotSettingsReader {
     private static final Pattern PREFIX = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,99}");
 
@@ -42,10 +42,9 @@ public final class SnapshotSettingsReader {
     }
 
     /**
-     * What the server's configuration says of a bucket, for commands that work without a server; a part of it that cannot be
-     * read counts as not said.
+     * Reads the server's S3 settings, for commands that work without a server. Unreadable settings are treated as unset.
      *
-     * @param file of the configuration; null for the one of the files
+     * @param file the configuration file; null for the default
      */
     public static S3Options s3(ConfigurationFiles files, @Nullable Path file, Map<String, String> environment) {
         List<String> arguments = file == null ? List.of() : List.of("--config", file.toString());

@@ -13,11 +13,11 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import tools.jackson.databind.json.JsonMapper;
 
-/** How a node was started, as K3s writes it at its Node for everybody to read; secrets are left out. Stateless. */
+/** Builds the Node annotations in which K3s records a node's flags and environment. Secrets are omitted. Stateless. */
 final class StartAnnotations {
     private static final String OMITTED = "********";
     private static final String VARIABLES = "K3S_";
-    /** Also of variables that only K3s knows. */
+    /** Also matches variables that only K3s uses. */
     private static final Pattern SECRET_VARIABLE = Pattern.compile(".*(TOKEN|SECRET|PASSWORD)");
 
     private static final Pattern PASSWORD_IN_URL = Pattern.compile("://[^/\\s]*:[^/\\s]*@");
@@ -26,7 +26,7 @@ final class StartAnnotations {
 
     private StartAnnotations() {}
 
-    /** @param ofFiles what stands in the configuration files, by option */
+    /** @param ofFiles the values from the configuration files, by option name */
     static SortedMap<String, String> of(
             OptionTable table,
             Map<String, List<String>> ofFiles,
@@ -44,7 +44,7 @@ final class StartAnnotations {
                 "k3s.io/node-config-hash", base32(Sha256.of(argumentsText + variablesText))));
     }
 
-    /** Flag and value are two words, however they were typed. */
+    /** Records a flag and its value as two elements, even if they were joined with an equals sign. */
     private static void addFlags(OptionTable table, List<String> arguments, List<String> shown) {
         Optional<Option<?>> awaitsValue = Optional.empty();
         for (String argument : arguments) {
@@ -89,7 +89,7 @@ final class StartAnnotations {
         return variables;
     }
 
-    /** Of 32 bytes, as Go's {@code encoding/base32} writes them. */
+    /** Encodes 32 bytes as Go's {@code encoding/base32} does. */
     private static String base32(byte[] sum) {
         String digits =
                 new BigInteger(1, sum).shiftLeft(DIGITS * 5 - sum.length * 8).toString(32);

@@ -1,4 +1,4 @@
-/** The one configuration layer: flags, files and environment become one tree of records, or one list of problems. */
+/** Declares the options, and converts flags, files and environment variables to one tree of records or one list of errors. */
 @NullMarked
 package io.kvorum.server.config;
 

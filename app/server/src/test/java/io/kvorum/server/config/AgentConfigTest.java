@@ -45,7 +45,7 @@ class AgentConfigTest {
     }
 
     @Test
-    void aNodeFindsItsServersByItselfUnlessToldOtherwise() {
+    void agentDiscoversServersUnlessLoadBalancingIsDisabled() {
         List<String> flags = List.of("--server", "https://10.0.0.1:6443", "--token", "s3cret");
         List<String> alone =
                 List.of("--server", "https://10.0.0.1:6443", "--token", "s3cret", "--disable-apiserver-lb");
@@ -55,7 +55,7 @@ class AgentConfigTest {
     }
 
     @Test
-    void whatIsMissingIsToldAtOnce() {
+    void allMissingOptionsAreReportedTogether() {
         var problems = catchThrowableOfType(ConfigurationProblems.class, () -> read(List.of(), Map.of()));
 
         assertThat(problems.problems())

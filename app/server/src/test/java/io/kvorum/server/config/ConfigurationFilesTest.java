@@ -42,7 +42,7 @@ class ConfigurationFilesTest {
     }
 
     @Test
-    void ofAKeyGivenTwiceTheLastOneCountsWithAWarning() throws IOException {
+    void lastValueOfADuplicateKeyAppliesWithAWarning() throws IOException {
         write("config.yaml", "kubelet-arg: container-log-max-files=3\nkubelet-arg: max-pods=50\n");
 
         assertThat(settings().list(NodeOptions.KUBELET_ARG)).containsExactly("max-pods=50");
@@ -65,7 +65,7 @@ class ConfigurationFilesTest {
     }
 
     @Test
-    void aFileInAnotherEncodingSaysSo() throws IOException {
+    void fileInAnotherEncodingIsReported() throws IOException {
         Files.write(folder.resolve("config.yaml"), "debug: true\n# Kühlraum\n".getBytes(StandardCharsets.ISO_8859_1));
         assertThatThrownBy(() -> settings().refuseIfProblematic())
                 .hasMessageContaining("config.yaml is not UTF-8 text; save it in that encoding");

@@ -51,7 +51,7 @@ class ServerConfigTest {
     }
 
     @Test
-    void aVirtualAddressIsNoMachinesOwnAndNeedsAnApiThatListensThere() {
+    void virtualIpMustDifferFromTheNodeIpAndRequiresListeningOnAllAddresses() {
         assertThatThrownBy(() -> read(
                         List.of("--node-ip", "10.0.0.1", "--virtual-ip", "10.0.0.1", "--bind-address", "10.0.0.1"),
                         Map.of()))
@@ -115,7 +115,7 @@ class ServerConfigTest {
     }
 
     @Test
-    void aNodesNameMayEndInItsMachinesId() {
+    void withNodeIdAppendsTheIdToTheNodeName() {
         assertThat(read(List.of("--with-node-id"), Map.of()).node().name()).isEqualTo("box-0123abcd");
         assertThat(read(List.of("--with-node-id", "--node-name", "shop"), Map.of())
                         .node()
@@ -134,7 +134,7 @@ class ServerConfigTest {
     }
 
     @Test
-    void aNodeWithoutAnAddressOfItsOwnHasThatOfTheCardForThePodNetwork() {
+    void nodeIpDefaultsToTheAddressOfTheFlannelInterface() {
         assertThat(read(List.of("--flannel-iface", "eth1"), Map.of()).node().address())
                 .isEqualTo("10.0.0.7");
         assertThat(read(List.of("--flannel-iface", "eth1", "--node-ip", "10.9.0.7"), Map.of())
@@ -199,7 +199,7 @@ class ServerConfigTest {
     }
 
     @Test
-    void ofAnArgumentThatIsRepeatedTheLastOneCountsUnlessItIsAList() {
+    void lastValueOfARepeatedArgumentAppliesUnlessItIsAList() {
         ServerConfig config = read(
                 List.of(
                         "--kube-apiserver-arg=oidc-required-claim=hd=a,b",
@@ -234,7 +234,7 @@ class ServerConfigTest {
     }
 
     @Test
-    void aKeyNobodyKnowsInAFileIsAWarningAndBrokenYamlAProblem() throws IOException {
+    void unknownKeyInAFileIsAWarningAndInvalidYamlAnError() throws IOException {
         write("config.yaml", "node-nam: x\n");
         assertThat(settings(List.of(), Map.of()).warnings())
                 .singleElement()
@@ -262,7 +262,7 @@ class ServerConfigTest {
     }
 
     @Test
-    void theApiServersSettingsOfK3ssHardeningGuideAllCount() throws IOException {
+    void apiServerArgumentsOfTheK3sHardeningGuideAreSupported() throws IOException {
         write("config.yaml", """
                 kube-apiserver-arg:
                   - "enable-admission-plugins=NodeRestriction"
@@ -333,7 +333,7 @@ class ServerConfigTest {
     }
 
     @Test
-    void aBucketTakesItsKeysFromAmazonsVariables() {
+    void s3CredentialsComeFromAwsVariables() {
         ServerConfig config = read(
                 List.of("--etcd-s3", "--etcd-s3-bucket=b", "--etcd-s3-folder=/edge/", "--etcd-s3-timeout=90s"),
                 Map.of("AWS_ACCESS_KEY_ID", "key", "AWS_SECRET_ACCESS_KEY", "hidden", "AWS_SESSION_TOKEN", "session"));

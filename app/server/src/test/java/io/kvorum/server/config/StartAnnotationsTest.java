@@ -34,7 +34,7 @@ class StartAnnotationsTest {
                 .containsEntry("k3s.io/node-env", "{\"K3S_NODE_NAME\":\"till\"}");
     }
 
-    /** By {@code printf '["server"]{}' | sha256sum | xxd -r -p | base32}. */
+    /** The expected value comes from {@code printf '["server"]{}' | sha256sum | xxd -r -p | base32}. */
     @Test
     void theHashIsThatOfBothTexts() {
         assertThat(annotations(List.of(), Map.of()))

@@ -1,6 +1,6 @@
 package io.kvorum.kubelet.config;
 
-/** So many bytes, inodes or processes, or a share of all there are. */
+/** A number of bytes, inodes or processes, or a percentage of the capacity. */
 public record Amount(long count, double share) {
     public static final Amount NONE = new Amount(0, 0);
 

@@ -15,17 +15,17 @@ import java.util.TreeMap;
 import javax.net.ssl.X509ExtendedKeyManager;
 import javax.net.ssl.X509TrustManager;
 
-/** Everything the node agent is told at start; parsed elsewhere, immutable, shared freely. */
+/** The kubelet's parsed configuration. Immutable. */
 public record NodeAgentConfig(
         Identity identity, NodePaths paths, Network network, Images images, Limits limits, Door door) {
 
     /**
-     * Who this node is.
+     * Identity of this node.
      *
-     * @param externalAddresses for others than nodes
-     * @param providerId by which clouds and their tools know the machine; empty to leave it to others
-     * @param awaitsCloud whether a cloud's controller of the administrator's is to say where the machine is, before pods come
-     * @param annotations further ones of the Node
+     * @param externalAddresses the addresses at which clients outside the cluster reach it
+     * @param providerId the cloud provider's ID of the host; empty if another component sets it
+     * @param awaitsCloud true if an external cloud controller manager must initialize the node before it runs pods
+     * @param annotations additional Node annotations
      * @param roles become {@code node-role.kubernetes.io/...} labels
      */
     public record Identity(
@@ -52,13 +52,13 @@ public record NodeAgentConfig(
     public record Taint(String key, String value, String effect) {}
 
     /**
-     * What pods are told about the cluster's names and networks.
+     * DNS and network settings of the cluster.
      *
-     * @param resolvConf of pods that use their node's name servers
-     * @param dnsResolvConf of cluster DNS, which runs on the node and so reaches servers on its loopback
-     * @param overlay how packets get to pods of other nodes; empty where something else takes care of it
-     * @param enforcesPolicies whether NetworkPolicies act
-     * @param leadsServices whether this node leads Services' addresses to pods; something else may
+     * @param resolvConf the file for pods that use the node's name servers
+     * @param dnsResolvConf the file for cluster DNS, which runs on the node and can reach name servers on loopback
+     * @param overlay the backend for pod traffic between nodes; empty if another CNI plugin provides it
+     * @param enforcesPolicies true if NetworkPolicies are enforced
+     * @param leadsServices true if this node runs the service proxy
      */
     public record Network(
             String clusterDnsAddress,
@@ -70,7 +70,7 @@ public record NodeAgentConfig(
             Optional<OverlayConfig.Backend> overlay,
             boolean enforcesPolicies,
             boolean leadsServices) {
-        /** With VXLAN between nodes, which works wherever they reach each other. */
+        /** Uses VXLAN between nodes, which works wherever they can reach each other. */
         public Network(
                 String clusterDnsAddress,
                 String clusterDomain,
@@ -90,8 +90,8 @@ public record NodeAgentConfig(
         }
 
         /**
-         * Where pods ask for names: where nobody leads the Service's address to the node's own server, at that server's. What
-         * leads Services instead knows no pod behind cluster DNS.
+         * Returns the name server address for pods. Without the built-in service proxy, it is the node's local DNS address, because a
+         * replacement proxy finds no pods behind the DNS Service.
          */
         public String podDnsAddress() {
             return leadsServices ? clusterDnsAddress : DnsConfig.LOCAL_ADDRESS;
@@ -111,7 +111,7 @@ public record NodeAgentConfig(
         }
     }
 
-    /** The sandbox image; it is imported from the images folder like all bundled ones. */
+    /** Image settings. The pause image is imported from the images directory, like all bundled images. */
     public record Images(String pauseImage, Duration pullDeadline) {}
 
     /**
@@ -190,7 +190,7 @@ public record NodeAgentConfig(
         }
     }
 
-    /** The kubelet's own HTTPS door; only certificates of {@code callers} may come in. */
+    /** The kubelet's HTTPS listener, which accepts only client certificates that {@code callers} trusts. */
     public record Door(
             String bindAddress, int port, int healthPort, X509ExtendedKeyManager keys, X509TrustManager callers) {}
 }

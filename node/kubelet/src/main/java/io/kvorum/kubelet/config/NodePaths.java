@@ -2,9 +2,9 @@ package io.kvorum.kubelet.config;
 
 import java.nio.file.Path;
 
-/** Where the node agent keeps its things; the same places as K3s. */
+/** The kubelet's directories and files, at the same paths as in K3s. */
 public record NodePaths(Path agent, Path kubelet, Path run, Path podLogs, Path containerLogs) {
-    /** The places of a normal install, for a data folder such as {@code /var/lib/rancher/k3s}. */
+    /** Returns the standard paths for a data directory such as {@code /var/lib/rancher/k3s}. */
     public static NodePaths under(Path data) {
         return new NodePaths(
                 data.resolve("agent"),
@@ -26,7 +26,7 @@ public record NodePaths(Path agent, Path kubelet, Path run, Path podLogs, Path c
         return agent.resolve("etc/containerd/config.toml");
     }
 
-    /** Which socket crictl asks on this node. */
+    /** The file that names the CRI socket for crictl. */
     public Path crictlConfig() {
         return agent.resolve("etc/crictl.yaml");
     }
@@ -39,7 +39,7 @@ public record NodePaths(Path agent, Path kubelet, Path run, Path podLogs, Path c
         return agent.resolve("etc/cni/net.d");
     }
 
-    /** Where those who extend the pods' network on K3s put their plugins, such as Multus and Istio. */
+    /** The directory in which K3s users install additional CNI plugins, such as Multus and Istio. */
     public Path cniPlugins() {
         return agent.resolveSibling("data").resolve("cni");
     }
@@ -52,7 +52,7 @@ public record NodePaths(Path agent, Path kubelet, Path run, Path podLogs, Path c
         return containerdRoot().resolve("containerd.log");
     }
 
-    /** Links to the programs that this node has selected. */
+    /** Links to the binaries that this node has selected. */
     public Path programs() {
         return run.resolve("bin");
     }
@@ -65,17 +65,17 @@ public record NodePaths(Path agent, Path kubelet, Path run, Path podLogs, Path c
         return containerdRun().resolve("containerd.sock");
     }
 
-    /** Where storage drivers listen, each in a folder of its name. */
+    /** The sockets of CSI drivers, each in a directory with the driver's name. */
     public Path plugins() {
         return kubelet.resolve("plugins");
     }
 
-    /** Where their registrars listen. */
+    /** The sockets of plugin registrars. */
     public Path pluginRegistry() {
         return kubelet.resolve("plugins_registry");
     }
 
-    /** Where device plugins listen, and register. */
+    /** The sockets of device plugins and of their registration service. */
     public Path devicePlugins() {
         return kubelet.resolve("device-plugins");
     }

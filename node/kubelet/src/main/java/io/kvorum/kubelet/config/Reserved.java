@@ -7,7 +7,7 @@ import java.util.Collections;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** What of a node is kept for its system, so that the scheduler does not give it to pods; by resource. Immutable. */
+/** The resources of a node that are reserved for the system and not allocatable to pods, by resource name. Immutable. */
 public record Reserved(SortedMap<String, BigDecimal> amounts) {
     public static final Reserved NOTHING = new Reserved(Collections.emptySortedMap());
     private static final String CPU = "cpu";
@@ -28,7 +28,7 @@ public record Reserved(SortedMap<String, BigDecimal> amounts) {
         return new Reserved(sum);
     }
 
-    /** What pods may request of this capacity. */
+    /** Returns the allocatable part of this capacity. */
     public Quantity leftOf(String resource, Quantity capacity) {
         BigDecimal reserved = amounts.get(resource);
         if (reserved == null) {
@@ -38,7 +38,7 @@ public record Reserved(SortedMap<String, BigDecimal> amounts) {
         return resource.equals(CPU) ? new Quantity(whole(left.movePointRight(3)) + "m") : new Quantity(whole(left));
     }
 
-    /** As {@link #leftOf(String, Quantity)}; CPU is counted in millicores. */
+    /** Like {@link #leftOf(String, Quantity)}, with CPU in millicores. */
     public long leftOf(String resource, long capacity) {
         BigDecimal reserved = amounts.getOrDefault(resource, BigDecimal.ZERO);
         BigDecimal scaled = resource.equals(CPU) ? reserved.movePointRight(3) : reserved;

@@ -3,7 +3,7 @@ package io.kvorum.kubelet.config;
 import java.util.Arrays;
 import java.util.Optional;
 
-/** What a node may run short of, by the names that kubelet arguments have for it; the most urgent first. */
+/** An eviction signal, with its name in kubelet arguments. Ordered by urgency, highest first. */
 public enum Signal {
     MEMORY("memory.available", "memory", Condition.MEMORY),
     NODE_DISK("nodefs.available", "ephemeral-storage", Condition.DISK),
@@ -12,7 +12,7 @@ public enum Signal {
     IMAGE_INODES("imagefs.inodesFree", "inodes", Condition.DISK),
     PIDS("pid.available", "pids", Condition.PIDS);
 
-    /** What a Node says of it. */
+    /** The Node condition that reports the pressure. */
     public enum Condition {
         MEMORY,
         DISK,
@@ -37,7 +37,7 @@ public enum Signal {
         return text;
     }
 
-    /** As requests and events call it. */
+    /** Returns the resource name used in requests and events. */
     public String resource() {
         return resource;
     }

@@ -9,8 +9,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Which kernel parameters pods may set on this node: those that upstream holds for safe, and {@code allowedUnsafe}, names or
- * beginnings of names with a {@code *} behind them.
+ * The sysctls that pods may set on this node: upstream's safe set, and {@code allowedUnsafe}, which lists names or prefixes that end
+ * with {@code *}.
  */
 public record SysctlRules(List<String> allowedUnsafe) {
     private static final Set<String> SAFE = Set.of(
@@ -36,7 +36,7 @@ public record SysctlRules(List<String> allowedUnsafe) {
         return new SysctlRules(KubeletOptions.ALLOWED_UNSAFE_SYSCTLS.defaultValue());
     }
 
-    /** @throws SetupFailed when the pod sets one that it may not */
+    /** @throws SetupFailed if the pod sets a forbidden sysctl */
     public void check(Pod pod) {
         PodSpec spec = pod.getSpec();
         List<Sysctl> wanted = Optional.ofNullable(spec.getSecurityContext())
@@ -66,7 +66,7 @@ public record SysctlRules(List<String> allowedUnsafe) {
                                 : name.equals(rule));
     }
 
-    /** {@code net/ipv4/conf/eth0.1/mtu} is the other way to write {@code net.ipv4.conf.eth0/1.mtu}. */
+    /** Converts the slash form, {@code net/ipv4/conf/eth0.1/mtu}, to {@code net.ipv4.conf.eth0/1.mtu}. */
     private static String withDots(String name) {
         int slash = name.indexOf('/');
         int dot = name.indexOf('.');

@@ -4,11 +4,11 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * When a node is short of something.
+ * An eviction threshold.
  *
- * @param least below this it is
- * @param reclaim how much more than {@code least} must be free again until it is not
- * @param grace how long it may last before pods go, which then get time to end; empty for one that is acted upon at once
+ * @param least the node is under pressure when less than this is available
+ * @param reclaim the amount above {@code least} that must be available before the pressure ends
+ * @param grace how long a soft threshold may be exceeded before pods are evicted gracefully; empty for a hard threshold
  */
 public record Threshold(Signal signal, Amount least, Amount reclaim, Optional<Duration> grace) {
     public static Threshold hard(Signal signal, Amount least) {

@@ -1,4 +1,4 @@
-/** What the node agent is told at its start, and where it keeps its files. */
+/** The kubelet's options, configuration and paths. */
 @NullMarked
 package io.kvorum.kubelet.config;
 

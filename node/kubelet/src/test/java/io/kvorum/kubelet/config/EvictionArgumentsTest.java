@@ -33,7 +33,7 @@ class EvictionArgumentsTest {
     }
 
     @Test
-    void softThresholdsComeBesidesWithTheirGrace() {
+    void softThresholdsAreAddedWithTheirGracePeriods() {
         EvictionSettings settings = evictions(Map.of(
                 "eviction-soft", "memory.available<10%",
                 "eviction-soft-grace-period", "memory.available=1m30s",
@@ -58,7 +58,7 @@ class EvictionArgumentsTest {
                 "eviction-soft; memory.available<10%; eviction-soft-grace-period",
                 "eviction-pressure-transition-period; soon; a duration",
             })
-    void nonsenseIsRefusedWithWhatIsExpected(String name, String value, String expected) {
+    void invalidValueIsRejectedWithTheExpectedFormat(String name, String value, String expected) {
         assertThatThrownBy(() -> evictions(Map.of(name, value)))
                 .isInstanceOf(OperatorError.class)
                 .hasMessageContaining("--kubelet-arg eviction-")

@@ -35,7 +35,7 @@ class KubeletArgumentsTest {
     }
 
     @Test
-    void nonsenseIsRefusedWithItsName() {
+    void invalidValueIsRejectedWithTheArgumentName() {
         for (Map.Entry<String, String> each : Map.of(
                         "max-pods",
                         "many",
@@ -65,7 +65,7 @@ class KubeletArgumentsTest {
     }
 
     @Test
-    void containersWithoutASeccompProfileAreConfinedWhereTheNodeSaysSo() {
+    void seccompDefaultConfinesContainersWithoutAProfile() {
         assertThat(Limits.usual().security().seccompByDefault()).isFalse();
         assertThat(applied(Map.of("seccomp-default", "true")).security().seccompByDefault())
                 .isTrue();

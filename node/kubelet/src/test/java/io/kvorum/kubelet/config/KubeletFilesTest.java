@@ -17,7 +17,7 @@ class KubeletFilesTest {
     private Path folder;
 
     @Test
-    void filesSayTheSameAsArgumentsWhichCountMore() throws IOException {
+    void filesAreEquivalentToArgumentsWhichOverrideThem() throws IOException {
         write("00-k3s-defaults.conf", "maxPods: 1");
         write("10-shop.conf", """
                 apiVersion: kubelet.config.k8s.io/v1beta1
@@ -44,7 +44,7 @@ class KubeletFilesTest {
     }
 
     @Test
-    void aFileThatAnArgumentNamesComesFirst() throws IOException {
+    void fileNamedByConfigIsReadFirst() throws IOException {
         Path own = write("own.yaml", "maxPods: 50\ncontainerLogMaxFiles: 2\n");
         write("10.conf", "maxPods: 60");
 

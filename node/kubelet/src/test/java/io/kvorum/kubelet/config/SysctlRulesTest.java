@@ -42,7 +42,7 @@ class SysctlRulesTest {
     }
 
     @Test
-    void anUnsafeParameterIsRefusedUntilTheNodeAllowsIt() {
+    void unsafeSysctlIsRejectedUntilTheNodeAllowsIt() {
         Pod pod = setting("net.core.somaxconn", false);
 
         assertForbidden(
@@ -55,7 +55,7 @@ class SysctlRulesTest {
     }
 
     @Test
-    void aPodOnTheMachinesNetworkDoesNotChangeIt() {
+    void hostNetworkPodCannotSetNetworkSysctls() {
         assertForbidden(
                 SysctlRules.usual(), setting("net.ipv4.tcp_syncookies", true), "not allowed with host net enabled");
     }
